@@ -1,8 +1,8 @@
 import { defineConfig } from "vitest/config";
-import { ClosingLineReporter } from "./tools/setup/closing-line-reporter";
-import { DepthReporter } from "./tools/setup/depth/depth-reporter";
+import { SummaryLineReporter } from "./tools/setup/closing-line-reporter";
+import { EngineCoverageReporter } from "./tools/setup/depth/depth-reporter";
 import { isolatedPool } from "./tools/setup/isolation/isolated-pool";
-import { LabOrder } from "./tools/setup/lab-order";
+import { LargestFirstSequencer } from "./tools/setup/lab-order";
 import { findLabFiles, findMockingFiles } from "./tools/setup/test-files";
 
 const labFiles = [...findLabFiles()];
@@ -19,8 +19,8 @@ export default defineConfig({
     hookTimeout: 300_000,
     // The summary quotes each failure, and "{ state: 'refused', …(2) }" does not explain one.
     chaiConfig: { truncateThreshold: 2_000 },
-    reporters: ["default", new DepthReporter(), new ClosingLineReporter()],
-    sequence: { sequencer: LabOrder },
+    reporters: ["default", new EngineCoverageReporter(), new SummaryLineReporter()],
+    sequence: { sequencer: LargestFirstSequencer },
     setupFiles: ["tools/setup/property-runs.ts"],
     tags: [{ name: "core", description: "A lab scenario that CI runs on every commit." }],
     projects: [

@@ -14,11 +14,11 @@ const on = Object.fromEntries(
   eventNames.map((name) => [
     name,
     (listener: (payload: unknown) => void): (() => void) => {
-      const heard = (_event: unknown, told: unknown, payload: unknown): void => {
-        if (told === name) listener(payload);
+      const handleEvent = (_event: unknown, eventName: unknown, payload: unknown): void => {
+        if (eventName === name) listener(payload);
       };
-      ipcRenderer.on(eventChannel, heard);
-      return () => void ipcRenderer.removeListener(eventChannel, heard);
+      ipcRenderer.on(eventChannel, handleEvent);
+      return () => void ipcRenderer.removeListener(eventChannel, handleEvent);
     },
   ]),
 );

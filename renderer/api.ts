@@ -1,7 +1,7 @@
-import type { EventName, EventPayload, Reply, RequestName, Takes } from "../contract/ipc/channels";
+import type { EventName, EventPayload, RequestReply, RequestName, RequestInput } from "../contract/ipc/channels";
 
 interface Bridge {
-  readonly request: { readonly [N in RequestName]: (argument: Takes<N>) => Promise<Reply<N>> };
+  readonly request: { readonly [N in RequestName]: (argument: RequestInput<N>) => Promise<RequestReply<N>> };
   readonly on: { readonly [N in EventName]: (listener: (payload: EventPayload<N>) => void) => () => void };
 }
 
@@ -12,12 +12,12 @@ declare global {
 }
 
 /** Sends a request to the core. Never rejects; errors are returned in the reply. */
-export function request<N extends RequestName>(name: N, argument: Takes<N>): Promise<Reply<N>> {
-  const ask: (taken: Takes<N>) => Promise<Reply<N>> = window.evenkeel.request[name];
-  return ask(argument);
+export function request<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestReply<N>> {
+  const send: (requestArgument: RequestInput<N>) => Promise<RequestReply<N>> = window.evenkeel.request[name];
+  return send(argument);
 }
 
-export function listen<N extends EventName>(name: N, listener: (payload: EventPayload<N>) => void): () => void {
-  const subscribe: (heard: (payload: EventPayload<N>) => void) => () => void = window.evenkeel.on[name];
+export function subscribeToEvent<N extends EventName>(name: N, listener: (payload: EventPayload<N>) => void): () => void {
+  const subscribe: (handler: (payload: EventPayload<N>) => void) => () => void = window.evenkeel.on[name];
   return subscribe(listener);
 }

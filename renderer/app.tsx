@@ -1,20 +1,20 @@
 import { Alert, Button, Loader, MantineProvider, Text, useMantineColorScheme } from "@mantine/core";
 import { lazy, memo, Suspense, useEffect, useRef, type ReactElement } from "react";
-import { useWords, useWordsOfStore, WordsContext } from "./i18n/words";
-import { Keys } from "./search/keys";
-import { ContainedView } from "./components/contained-view";
-import { QuestionDialog } from "./components/question-dialog";
-import { UpcomingActs } from "./components/upcoming-acts";
+import { useTranslator, useTranslatorFromStore, TranslatorContext } from "./i18n/words";
+import { KeyboardShortcuts } from "./search/keys";
+import { ViewErrorBoundary } from "./components/contained-view";
+import { PromptDialog } from "./components/question-dialog";
+import { PendingRecoveryAlerts } from "./components/upcoming-acts";
 import { SideBar } from "./side-bar";
-import type { Place } from "./state/place";
+import type { Route } from "./state/place";
 import { acknowledgeDamage, useStore } from "./state/store";
-import { cssVariables, theme } from "./style/theme";
+import { resolveCssVariables, theme } from "./style/theme";
 import { FleetView } from "./views/fleet/fleet-view";
 import { AddedClusterNotices } from "./views/add-cluster/found-clusters-preflight";
 
 // Views that the start page does not need are loaded on demand.
 const ClusterView = lazy(() => import("./views/cluster/cluster-view").then((file) => ({ default: file.ClusterView })));
-const FleetThen = lazy(() => import("./views/history/fleet-then").then((file) => ({ default: file.FleetThen })));
+const LazyHistoricalFleet = lazy(() => import("./views/history/fleet-then").then((file) => ({ default: file.HistoricalFleetView })));
 const HostView = lazy(() => import("./views/hosts/host-view").then((file) => ({ default: file.HostView })));
 const HostsView = lazy(() => import("./views/hosts/hosts-view").then((file) => ({ default: file.HostsView })));
 const SettingsView = lazy(() =>
@@ -23,18 +23,18 @@ const SettingsView = lazy(() =>
 
 export function App(): ReactElement {
   return (
-    <MantineProvider theme={theme} cssVariablesResolver={cssVariables} defaultColorScheme="auto">
-      <WordsContext.Provider value={useWordsOfStore()}>
-        <ContainedView of="window">
-          <Frame />
-        </ContainedView>
-      </WordsContext.Provider>
+    <MantineProvider theme={theme} cssVariablesResolver={resolveCssVariables} defaultColorScheme="auto">
+      <TranslatorContext.Provider value={useTranslatorFromStore()}>
+        <ViewErrorBoundary of="window">
+          <AppLayout />
+        </ViewErrorBoundary>
+      </TranslatorContext.Provider>
     </MantineProvider>
   );
 }
 
-function Frame(): ReactElement {
-  const { language } = useWords();
+function AppLayout(): ReactElement {
+  const { language } = useTranslator();
   const { setColorScheme } = useMantineColorScheme();
   const place = useStore((state) => state.place);
   const colours = useStore((state) => state.preferences.colours);
@@ -53,28 +53,28 @@ function Frame(): ReactElement {
       <SideBar />
       <main className="page" ref={page} tabIndex={-1}>
         <div className="page-inside">
-          <Notices />
-          <ContainedView of={name}>
-            <Suspense fallback={<Waiting />}>
-              <Shown place={place} />
+          <GlobalNotices />
+          <ViewErrorBoundary of={name}>
+            <Suspense fallback={<LoadingIndicator />}>
+              <RouteView place={place} />
             </Suspense>
-          </ContainedView>
+          </ViewErrorBoundary>
         </div>
       </main>
-      <Keys />
-      <QuestionDialog />
+      <KeyboardShortcuts />
+      <PromptDialog />
     </div>
   );
 }
 
-export function Waiting(): ReactElement {
-  const { word } = useWords();
+export function LoadingIndicator(): ReactElement {
+  const { word } = useTranslator();
   return <Loader role="status" size="sm" m="auto" aria-label={word("ui/loading")} />;
 }
 
 /** Shows app-wide notices, such as a stopped core, a failed request or a corrupt data file. */
-function Notices(): ReactElement {
-  const { word, said } = useWords();
+function GlobalNotices(): ReactElement {
+  const { word, said } = useTranslator();
   const isCoreRunning = useStore((state) => state.isCoreRunning);
   const trouble = useStore((state) => state.trouble);
   const written = useStore((state) => state.written);
@@ -103,7 +103,7 @@ function Notices(): ReactElement {
           {word("ui/written", { path: written })}
         </Alert>
       )}
-      <UpcomingActs />
+      <PendingRecoveryAlerts />
       <AddedClusterNotices />
       {damage.map(({ damageId, sentence, isNewer }) => (
         <Alert key={damageId} color="red" title={word(isNewer ? "store/newer.title" : "ui/damage")}>
@@ -123,10 +123,10 @@ function Notices(): ReactElement {
  * Renders the view for a route. It re-renders only when the route changes, because each view subscribes to its own
  * data.
  */
-const Shown = memo(function Shown({ place }: { readonly place: Place }): ReactElement {
+const RouteView = memo(function RouteView({ place }: { readonly place: Route }): ReactElement {
   switch (place.kind) {
     case "fleet":
-      return place.atMs === undefined ? <FleetView /> : <FleetThen atMs={place.atMs} />;
+      return place.atMs === undefined ? <FleetView /> : <LazyHistoricalFleet atMs={place.atMs} />;
     case "settings":
       return <SettingsView />;
     case "hosts":

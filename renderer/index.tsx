@@ -1,7 +1,7 @@
 import "./draw";
-import { beginLooking } from "./state/looked";
-import { begin, beginKeeping } from "./state/store";
+import { startVisitTracking } from "./state/looked";
+import { initializeStore, startSavingFleet } from "./state/store";
 
-beginLooking();
-beginKeeping();
-void begin();
+startVisitTracking();
+startSavingFleet();
+void initializeStore();

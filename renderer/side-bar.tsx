@@ -1,22 +1,22 @@
 import { IconLayoutList, IconSearch, IconServer2, IconSettings } from "@tabler/icons-react";
 import { memo, useMemo, type ReactElement } from "react";
 import type { ClusterSummary } from "../contract/model/assessment";
-import { openFinder } from "./search/keys";
-import { useWords } from "./i18n/words";
-import { LevelSign, useIsStale, useLevelNow } from "./components/level-sign";
+import { openSearch } from "./search/keys";
+import { useTranslator } from "./i18n/words";
+import { LevelIcon, useIsStale, useCurrentLevel } from "./components/level-sign";
 import { useBriefAge } from "./components/time";
-import { go, useStore } from "./state/store";
-import { byEnvironment, type EnvironmentGroup } from "./views/fleet/fleet-model";
+import { navigate, useStore } from "./state/store";
+import { groupByEnvironment, type EnvironmentGroup } from "./views/fleet/fleet-model";
 
-type Placed = Pick<ClusterSummary, "clusterId" | "environment" | "level" | "name">;
+type SidebarCluster = Pick<ClusterSummary, "clusterId" | "environment" | "level" | "name">;
 
 /**
  * The navigation sidebar. It lists all clusters by environment and shows how long each unhealthy cluster has had its
  * problem.
  */
 export function SideBar(): ReactElement {
-  const { word } = useWords();
-  const groups = useGroups();
+  const { word } = useTranslator();
+  const groups = useEnvironmentGroups();
   const place = useStore((state) => state.place);
   const current = place.kind === "cluster" ? place.clusterId : null;
   return (
@@ -25,7 +25,7 @@ export function SideBar(): ReactElement {
         <span className="brand-icon" />
         Evenkeel
       </div>
-      <button type="button" className="find" onClick={openFinder}>
+      <button type="button" className="find" onClick={openSearch}>
         <IconSearch size={16} aria-hidden />
         <span className="grow left">{word("ui/find-or-do")}</span>
         <kbd>Ctrl K</kbd>
@@ -34,7 +34,7 @@ export function SideBar(): ReactElement {
         type="button"
         className="to"
         aria-current={place.kind === "fleet" ? "page" : undefined}
-        onClick={() => go({ kind: "fleet" })}
+        onClick={() => navigate({ kind: "fleet" })}
       >
         <IconLayoutList size={16} aria-hidden />
         {word("ui/fleet")}
@@ -43,7 +43,7 @@ export function SideBar(): ReactElement {
         type="button"
         className="to"
         aria-current={place.kind === "hosts" ? "page" : undefined}
-        onClick={() => go({ kind: "hosts" })}
+        onClick={() => navigate({ kind: "hosts" })}
       >
         <IconServer2 size={16} aria-hidden />
         {word("ui/hosts")}
@@ -65,7 +65,7 @@ export function SideBar(): ReactElement {
           type="button"
           className="to"
           aria-current={place.kind === "settings" ? "page" : undefined}
-          onClick={() => go({ kind: "settings" })}
+          onClick={() => navigate({ kind: "settings" })}
         >
           <IconSettings size={16} aria-hidden />
           {word("ui/settings")}
@@ -79,10 +79,10 @@ export function SideBar(): ReactElement {
  * Groups the clusters by environment. Recomputed only when a name, environment or health level changes, because each
  * link subscribes to its own cluster.
  */
-function useGroups(): readonly EnvironmentGroup<Placed>[] {
-  const placed = useStore(({ fleet }) =>
+function useEnvironmentGroups(): readonly EnvironmentGroup<SidebarCluster>[] {
+  const clustersKey = useStore(({ fleet }) =>
     JSON.stringify(
-      [...(fleet?.values() ?? [])].map(({ clusterId, environment, level, name }): Placed => ({
+      [...(fleet?.values() ?? [])].map(({ clusterId, environment, level, name }): SidebarCluster => ({
         clusterId,
         environment,
         level,
@@ -90,7 +90,7 @@ function useGroups(): readonly EnvironmentGroup<Placed>[] {
       })),
     ),
   );
-  return useMemo(() => byEnvironment(JSON.parse(placed) as readonly Placed[]), [placed]);
+  return useMemo(() => groupByEnvironment(JSON.parse(clustersKey) as readonly SidebarCluster[]), [clustersKey]);
 }
 
 const ClusterLink = memo(function ClusterLink({
@@ -101,32 +101,32 @@ const ClusterLink = memo(function ClusterLink({
   readonly isCurrent: boolean;
 }): ReactElement | null {
   const cluster = useStore(({ fleet }) => fleet?.get(clusterId));
-  return cluster === undefined ? null : <LinkTo cluster={cluster} isCurrent={isCurrent} />;
+  return cluster === undefined ? null : <ClusterLinkButton cluster={cluster} isCurrent={isCurrent} />;
 });
 
-function LinkTo({
+function ClusterLinkButton({
   cluster,
   isCurrent,
 }: {
   readonly cluster: ClusterSummary;
   readonly isCurrent: boolean;
 }): ReactElement {
-  const level = useLevelNow(cluster);
+  const level = useCurrentLevel(cluster);
   const since = useIsStale(cluster) ? undefined : cluster.worstFinding?.firstSeenAt;
   return (
     <button
       type="button"
       className="to"
       aria-current={isCurrent ? "page" : undefined}
-      onClick={() => go({ kind: "cluster", clusterId: cluster.clusterId, page: "overview" })}
+      onClick={() => navigate({ kind: "cluster", clusterId: cluster.clusterId, page: "overview" })}
     >
-      <LevelSign level={level} />
+      <LevelIcon level={level} />
       <span className="cut">{cluster.name}</span>
-      {since !== undefined && <Since atMs={since} />}
+      {since !== undefined && <ProblemAge atMs={since} />}
     </button>
   );
 }
 
-function Since({ atMs }: { readonly atMs: number }): ReactElement {
+function ProblemAge({ atMs }: { readonly atMs: number }): ReactElement {
   return <span className="since">{useBriefAge(atMs)}</span>;
 }

@@ -1,10 +1,10 @@
 import { IntlMessageFormat } from "intl-messageformat";
-import { unitSchema } from "../model/figure";
+import { metricUnitSchema } from "../model/figure";
 import { formatUnit, messageFormats } from "./format";
-import type { Catalogue, Fact, Language, Sentence } from "./message";
+import type { Catalogue, MessageParam, Language, Message } from "./message";
 
 /** A parameter can be a message code whose template has placeholders of its own. Deeper nesting is not expanded. */
-const deepest = 1;
+const maxNestingDepth = 1;
 
 /**
  * Parameters that only select more specific advice. If one is missing, as in an older stored message, the general text
@@ -15,7 +15,7 @@ const optionalSelectors = ["topology", "cause"];
 /**
  * Matches a placeholder: the parameter name, optionally followed by an ICU plural or select clause or by a format name.
  */
-const slot = /\{\{\s*([A-Za-z0-9]+)\s*(?:,\s*(?:((?:plural|select)\s*,(?:[^{}]|\{[^{}]*\})+)|([A-Za-z]+)\s*))?\}\}/g;
+const placeholderPattern = /\{\{\s*([A-Za-z0-9]+)\s*(?:,\s*(?:((?:plural|select)\s*,(?:[^{}]|\{[^{}]*\})+)|([A-Za-z]+)\s*))?\}\}/g;
 
 /**
  * Formats a message. Templates refer to parameters as `{{name}}` or `{{name, format}}` and support ICU `plural` and
@@ -23,46 +23,46 @@ const slot = /\{\{\s*([A-Za-z0-9]+)\s*(?:,\s*(?:((?:plural|select)\s*,(?:[^{}]|\
  * such as a role, is replaced by that message, filled with the same parameters. An empty parameter is shown as "none"
  * and a missing one as "(not reported)". A code without a template is printed as is, so that the mistake is visible.
  */
-export function say(catalogue: Catalogue, language: Language, sentence: Sentence): string {
-  return filled(catalogue, language, simplify(catalogue, sentence), () => wordsOf(catalogue, "assess/not-told") ?? "…");
+export function formatMessage(catalogue: Catalogue, language: Language, sentence: Message): string {
+  return renderTemplate(catalogue, language, replaceClosedPortError(catalogue, sentence), () => getMessageTemplate(catalogue, "assess/not-told") ?? "…");
 }
 
 /**
  * Replaces the SSH client's obscure error for a closed port. This is done while formatting because stored messages
  * contain that error too.
  */
-function simplify(catalogue: Catalogue, sentence: Sentence): Sentence {
+function replaceClosedPortError(catalogue: Catalogue, sentence: Message): Message {
   const { code, facts } = sentence;
   const isClosedPort = code === "ssh/dial-refused" && /Connection refused$/i.test(String(facts["problem"]));
-  return isClosedPort && Object.hasOwn(catalogue, closedPort) ? { code: closedPort, facts } : sentence;
+  return isClosedPort && Object.hasOwn(catalogue, closedPortCode) ? { code: closedPortCode, facts } : sentence;
 }
 
-const closedPort = "report/port-closed";
+const closedPortCode = "report/port-closed";
 
 /** Lists the placeholders for which a message has no parameter. Used by tests. */
-export function unfilled(catalogue: Catalogue, sentence: Sentence): readonly string[] {
+export function listUnfilledPlaceholders(catalogue: Catalogue, sentence: Message): readonly string[] {
   const names: string[] = [];
-  filled(catalogue, "en", sentence, (name) => (names.push(name), ""));
+  renderTemplate(catalogue, "en", sentence, (name) => (names.push(name), ""));
   return names;
 }
 
-function filled(
+function renderTemplate(
   catalogue: Catalogue,
   language: Language,
-  { code, facts }: Sentence,
+  { code, facts }: Message,
   missing: (name: string) => string,
 ): string {
   const fill = (template: string, depth: number): string =>
-    template.replace(slot, (_slot, name: string, choice: string | undefined, format: string | undefined) => {
+    template.replace(placeholderPattern, (_slot, name: string, choice: string | undefined, format: string | undefined) => {
       const fact = Object.hasOwn(facts, name) ? facts[name] : undefined;
       if (fact === undefined && choice !== undefined && optionalSelectors.includes(name))
-        return chosen(language, choice, "other");
-      if (fact === undefined || depth > deepest) return missing(name);
-      if (choice !== undefined) return chosen(language, choice, fact);
-      const words = typeof fact === "string" ? wordsOf(catalogue, fact === "" ? "assess/none" : fact) : undefined;
-      return words === undefined ? sayFact(language, fact, format, facts) : fill(words, depth + 1);
+        return formatIcuChoice(language, choice, "other");
+      if (fact === undefined || depth > maxNestingDepth) return missing(name);
+      if (choice !== undefined) return formatIcuChoice(language, choice, fact);
+      const nestedTemplate = typeof fact === "string" ? getMessageTemplate(catalogue, fact === "" ? "assess/none" : fact) : undefined;
+      return nestedTemplate === undefined ? formatMessageParam(language, fact, format, facts) : fill(nestedTemplate, depth + 1);
     });
-  const template = wordsOf(catalogue, code);
+  const template = getMessageTemplate(catalogue, code);
   return template === undefined ? `${code} ${JSON.stringify(facts)}` : fill(template, 0);
 }
 
@@ -70,24 +70,24 @@ function filled(
  * Returns the template for a code. Only own properties count, because a parameter value such as `constructor` would
  * match an inherited one.
  */
-export function wordsOf(catalogue: Catalogue, code: string): string | undefined {
+export function getMessageTemplate(catalogue: Catalogue, code: string): string | undefined {
   return Object.hasOwn(catalogue, code) ? catalogue[code] : undefined;
 }
 
 /** The `unit` format takes the unit from the parameter named `unit`, for messages that can describe any metric. */
-function sayFact(language: Language, fact: Fact, format: string | undefined, facts: Sentence["facts"]): string {
-  const unit = format === "unit" ? unitSchema.safeParse(facts["unit"]).data : undefined;
+function formatMessageParam(language: Language, fact: MessageParam, format: string | undefined, facts: Message["facts"]): string {
+  const unit = format === "unit" ? metricUnitSchema.safeParse(facts["unit"]).data : undefined;
   if (unit !== undefined) return formatUnit(fact, unit, language);
   const formatted = format === undefined ? undefined : messageFormats[format];
   return typeof fact === "number" && formatted !== undefined ? formatted(fact, language) : String(fact);
 }
 
 /** Caches the parsed ICU plural and select clauses. */
-const choices = new Map<string, IntlMessageFormat>();
+const icuFormatCache = new Map<string, IntlMessageFormat>();
 
-function chosen(language: Language, choice: string, fact: Fact): string {
+function formatIcuChoice(language: Language, choice: string, fact: MessageParam): string {
   const key = `${language} ${choice}`;
-  const read = choices.get(key) ?? new IntlMessageFormat(`{fact, ${choice}}`, language, undefined, { ignoreTag: true });
-  choices.set(key, read);
-  return String(read.format({ fact }));
+  const icuFormat = icuFormatCache.get(key) ?? new IntlMessageFormat(`{fact, ${choice}}`, language, undefined, { ignoreTag: true });
+  icuFormatCache.set(key, icuFormat);
+  return String(icuFormat.format({ fact }));
 }

@@ -1,22 +1,22 @@
 import { z } from "zod";
 
 /** A parameter of a message. The template specifies its unit, as in `{{lagBytes, bytes}}`. */
-export const factSchema = z.union([z.string(), z.number(), z.boolean()]);
-export type Fact = z.infer<typeof factSchema>;
+export const messageParamSchema = z.union([z.string(), z.number(), z.boolean()]);
+export type MessageParam = z.infer<typeof messageParamSchema>;
 
 /**
  * A user-facing message: a catalogue code and its parameters. The UI, reports and CLI each format it when it is
  * displayed, so all show the same text in the reader's language.
  */
-export const sentenceSchema = z.object({ code: z.string(), facts: z.record(z.string(), factSchema) });
-export type Sentence = z.infer<typeof sentenceSchema>;
+export const messageSchema = z.object({ code: z.string(), facts: z.record(z.string(), messageParamSchema) });
+export type Message = z.infer<typeof messageSchema>;
 
 /** Every known message code. Modules that own message files add their codes by declaration merging. */
 // oxlint-disable-next-line typescript/no-empty-object-type -- filled by the parts that own message files
 export interface Messages {}
-export type Code = Extract<keyof Messages, string>;
+export type MessageCode = Extract<keyof Messages, string>;
 
-export function sentence(code: Code, facts: Readonly<Record<string, Fact>> = {}): Sentence {
+export function createMessage(code: MessageCode, facts: Readonly<Record<string, MessageParam>> = {}): Message {
   return { code, facts: { ...facts } };
 }
 

@@ -2,17 +2,17 @@ import { z } from "zod";
 import type { EventName, RequestName } from "./channel-names";
 import { channelSchema, channelStatusSchema } from "../model/alerts";
 import { assessmentSchema, clusterSummarySchema } from "../model/assessment";
-import { automaticKindSchema, automaticModeSchema, automaticSchema, upcomingSchema } from "../model/automatic";
-import { serviceCertificateSchema, servicePlaceSchema } from "../model/certificates";
-import { damageSchema } from "../model/damage";
+import { autoRecoveryKindSchema, autoRecoveryModeSchema, autoRecoveryStatusSchema, scheduledRecoverySchema } from "../model/automatic";
+import { serviceCertificateSchema, serviceEndpointSchema } from "../model/certificates";
+import { corruptFileSchema } from "../model/damage";
 import { evidenceDetailSchema } from "../model/figure";
-import { levelSchema } from "../model/health";
-import { historyRequestSchema, historySchema } from "../model/history";
+import { healthLevelSchema } from "../model/health";
+import { historyRequestSchema, metricHistorySchema } from "../model/history";
 import { hostKeysSchema, stoppedPasswordSchema } from "../model/host-keys";
 import { columnChoiceSchema, importFormatSchema, importOutcomeSchema, importPreviewSchema } from "../model/hosts";
 import {
   addressHostsSchema,
-  answerSchema,
+  promptResponseSchema,
   clusterNameSchema,
   discoveredClusterSchema,
   discoveryProgressSchema,
@@ -23,22 +23,22 @@ import {
   loginChangeSchema,
   loginSchema,
   nodeSchema,
-  questionSchema,
+  userPromptSchema,
   rediscoverySchema,
   serviceAccessSchema,
 } from "../model/inventory";
 import { logCursorSchema, logsSchema } from "../model/logs";
 import { hostPlanSchema, maintenanceSchema } from "../model/maintenance";
-import { pastRequestSchema, pastSchema } from "../model/past";
+import { eventHistoryRequestSchema, eventHistorySchema } from "../model/past";
 import { preferencesSchema } from "../model/preferences";
 import { preflightSchema } from "../model/preflight";
-import { planAnswerSchema, runRecordSchema } from "../model/recovery";
+import { planResponseSchema, runRecordSchema } from "../model/recovery";
 import { reportFormatSchema } from "../model/report";
-import { keptSecretsSchema, secretNameSchema } from "../model/secrets";
-import { catalogueSchema, languageSchema, sentenceSchema } from "../i18n/message";
+import { savedSecretsSchema, secretNameSchema } from "../model/secrets";
+import { catalogueSchema, languageSchema, messageSchema } from "../i18n/message";
 import { memberSettingsSchema, settingsChangeSchema } from "../model/settings";
 
-const maintenanceWish = z
+const maintenanceRequestSchema = z
   .object({
     node: z.string().min(1).max(255),
     forMs: z
@@ -51,9 +51,9 @@ const maintenanceWish = z
 const clusterId = z.object({ clusterId: z.string().max(64) }).strict();
 const runId = z.object({ runId: z.string().max(64) }).strict();
 const channelName = z.object({ name: z.string().max(255) }).strict();
-const nothing = z.void();
+const voidSchema = z.void();
 
-function request<T extends z.ZodType, G extends z.ZodType>(
+function defineRequest<T extends z.ZodType, G extends z.ZodType>(
   takes: T,
   gives: G,
 ): { readonly takes: T; readonly gives: G } {
@@ -62,34 +62,34 @@ function request<T extends z.ZodType, G extends z.ZodType>(
 
 /** Every request that the renderer can send to the core, with its input and output schemas. There is no other API. */
 export const requests = {
-  "about:read": request(
-    nothing,
+  "about:read": defineRequest(
+    voidSchema,
     z.object({ version: z.string(), electron: z.string(), engines: z.array(engineDescriptionSchema) }),
   ),
-  "catalogue:read": request(z.object({ language: languageSchema }).strict(), catalogueSchema),
-  "preferences:read": request(nothing, preferencesSchema),
-  "preferences:write": request(preferencesSchema.strict(), preferencesSchema),
+  "catalogue:read": defineRequest(z.object({ language: languageSchema }).strict(), catalogueSchema),
+  "preferences:read": defineRequest(voidSchema, preferencesSchema),
+  "preferences:write": defineRequest(preferencesSchema.strict(), preferencesSchema),
 
-  "alerts:list": request(nothing, z.array(channelStatusSchema)),
+  "alerts:list": defineRequest(voidSchema, z.array(channelStatusSchema)),
   /** Refused if a channel has this name already, unless `replace` is set. */
-  "alerts:save": request(
+  "alerts:save": defineRequest(
     z.object({ channel: channelSchema.strict(), replace: z.boolean() }).strict(),
     z.array(channelStatusSchema),
   ),
-  "alerts:remove": request(channelName, z.array(channelStatusSchema)),
-  "alerts:test": request(channelName, z.object({ problem: sentenceSchema.nullable() })),
+  "alerts:remove": defineRequest(channelName, z.array(channelStatusSchema)),
+  "alerts:test": defineRequest(channelName, z.object({ problem: messageSchema.nullable() })),
 
-  "damage:read": request(nothing, z.array(damageSchema)),
-  "damage:acknowledge": request(z.object({ damageId: z.string().max(300) }).strict(), z.array(damageSchema)),
+  "damage:read": defineRequest(voidSchema, z.array(corruptFileSchema)),
+  "damage:acknowledge": defineRequest(z.object({ damageId: z.string().max(300) }).strict(), z.array(corruptFileSchema)),
 
-  "fleet:read": request(nothing, z.array(clusterSummarySchema)),
-  "cluster:read": request(clusterId, assessmentSchema.nullable()),
-  "cluster:refresh": request(clusterId, nothing),
-  "cluster:forget": request(clusterId, nothing),
-  "cluster:rename": request(z.object({ clusterId: z.string().max(64), name: clusterNameSchema }).strict(), nothing),
-  "settings:read": request(clusterId, z.array(memberSettingsSchema)),
+  "fleet:read": defineRequest(voidSchema, z.array(clusterSummarySchema)),
+  "cluster:read": defineRequest(clusterId, assessmentSchema.nullable()),
+  "cluster:refresh": defineRequest(clusterId, voidSchema),
+  "cluster:forget": defineRequest(clusterId, voidSchema),
+  "cluster:rename": defineRequest(z.object({ clusterId: z.string().max(64), name: clusterNameSchema }).strict(), voidSchema),
+  "settings:read": defineRequest(clusterId, z.array(memberSettingsSchema)),
   /** Applies the same change to each listed member. Refused while the cluster has an unresolved recovery. */
-  "settings:change": request(
+  "settings:change": defineRequest(
     z
       .object({
         clusterId: z.string().max(64),
@@ -99,12 +99,12 @@ export const requests = {
       .strict(),
     z.array(memberSettingsSchema),
   ),
-  "certificates:read": request(clusterId, z.array(serviceCertificateSchema)),
+  "certificates:read": defineRequest(clusterId, z.array(serviceCertificateSchema)),
   /**
    * Replaces the pinned certificates with those that the services present now. Refused unless the typed name and all
    * fingerprints match.
    */
-  "certificates:accept": request(
+  "certificates:accept": defineRequest(
     z
       .object({
         clusterId: z.string().max(64),
@@ -112,7 +112,7 @@ export const requests = {
         reason: z.string().min(1).max(2000),
         accepted: z
           .array(
-            servicePlaceSchema
+            serviceEndpointSchema
               .extend({ oldFingerprint: z.string().max(128), newFingerprint: z.string().max(128) })
               .strict(),
           )
@@ -122,23 +122,23 @@ export const requests = {
       .strict(),
     z.array(serviceCertificateSchema),
   ),
-  "cluster:set-environment": request(
+  "cluster:set-environment": defineRequest(
     z.object({ clusterId: z.string().max(64), environment: environmentSchema.nullable() }).strict(),
-    nothing,
+    voidSchema,
   ),
   /** Mutes a cluster's alerts until `untilMs`. Null unmutes the cluster. */
-  "cluster:mute": request(
+  "cluster:mute": defineRequest(
     z.object({ clusterId: z.string().max(64), untilMs: z.number().nullable(), reason: z.string().max(2000) }).strict(),
-    nothing,
+    voidSchema,
   ),
   /**
    * Returns evidence from the last poll or, with `atMs`, the response that first raised a finding active at that time.
    */
-  "evidence:read": request(
+  "evidence:read": defineRequest(
     z.object({ clusterId: z.string().max(64), evidenceId: z.string().max(400), atMs: z.number().optional() }).strict(),
     evidenceDetailSchema.nullable(),
   ),
-  "logs:read": request(
+  "logs:read": defineRequest(
     z
       .object({
         clusterId: z.string().max(64),
@@ -151,26 +151,26 @@ export const requests = {
       .strict(),
     logsSchema,
   ),
-  "history:read": request(historyRequestSchema, historySchema),
+  "history:read": defineRequest(historyRequestSchema, metricHistorySchema),
   /** Saves the chart data as CSV to a file chosen in the system dialog. Returns null if the dialog was cancelled. */
-  "metrics:export": request(
+  "metrics:export": defineRequest(
     z.object({ rows: z.array(z.array(z.string().max(1_000).or(z.number())).max(10)).max(50_000) }).strict(),
     z.object({ path: z.string() }).nullable(),
   ),
-  "past:read": request(pastRequestSchema, pastSchema),
+  "past:read": defineRequest(eventHistoryRequestSchema, eventHistorySchema),
   /** Returns the assessment of a cluster at an earlier time, or null if the cluster was not monitored then. */
-  "cluster:then": request(
+  "cluster:then": defineRequest(
     z.object({ clusterId: z.string().max(64), atMs: z.number() }).strict(),
-    z.object({ assessment: assessmentSchema.nullable(), problem: sentenceSchema.nullable() }),
+    z.object({ assessment: assessmentSchema.nullable(), problem: messageSchema.nullable() }),
   ),
-  "fleet:then": request(z.object({ atMs: z.number() }).strict(), z.array(clusterSummarySchema)),
+  "fleet:then": defineRequest(z.object({ atMs: z.number() }).strict(), z.array(clusterSummarySchema)),
 
-  "hosts:list": request(nothing, z.array(knownHostSchema)),
+  "hosts:list": defineRequest(voidSchema, z.array(knownHostSchema)),
   /**
    * The file is chosen in the system dialog so that the renderer cannot read arbitrary files. Returns null if the
    * dialog was cancelled.
    */
-  "hosts:preview-import": request(
+  "hosts:preview-import": defineRequest(
     z
       .object({
         format: importFormatSchema.nullable(),
@@ -182,8 +182,8 @@ export const requests = {
     importPreviewSchema.nullable(),
   ),
   /** Refers to the preview by its ID, so the renderer never supplies host data. */
-  "hosts:accept-import": request(z.object({ importId: z.string().max(64) }).strict(), importOutcomeSchema),
-  "discovery:start": request(
+  "hosts:accept-import": defineRequest(z.object({ importId: z.string().max(64) }).strict(), importOutcomeSchema),
+  "discovery:start": defineRequest(
     z
       .object({
         discoveryId: z.string().max(64),
@@ -195,7 +195,7 @@ export const requests = {
     discoverySchema,
   ),
   /** Discovers a saved cluster again, from its hosts and from `logins`. Changes nothing. */
-  "discovery:again": request(
+  "discovery:again": defineRequest(
     z
       .object({
         discoveryId: z.string().max(64),
@@ -208,20 +208,20 @@ export const requests = {
     rediscoverySchema,
   ),
   /** Saves what `discovery:again` found. `remove` names members that it did not find. Refused during a recovery of the cluster. */
-  "discovery:apply": request(
+  "discovery:apply": defineRequest(
     z.object({ discoveryId: z.string().max(64), remove: z.array(z.string().max(255)).max(10_000) }).strict(),
-    nothing,
+    voidSchema,
   ),
-  "discovery:keep": request(
+  "discovery:keep": defineRequest(
     z.object({ name: clusterNameSchema, cluster: discoveredClusterSchema }).strict(),
     clusterId,
   ),
-  "host-key:read": request(z.object({ login: loginSchema.strict() }).strict(), hostKeysSchema),
+  "host-key:read": defineRequest(z.object({ login: loginSchema.strict() }).strict(), hostKeysSchema),
   /**
    * Replaces the known host key with the key that the host presents now. Refused unless the typed name and both
    * fingerprints match.
    */
-  "host-key:replace": request(
+  "host-key:replace": defineRequest(
     z
       .object({
         login: loginSchema.strict(),
@@ -233,9 +233,9 @@ export const requests = {
       .strict(),
     hostKeysSchema,
   ),
-  "logins:read": request(clusterId, z.array(nodeSchema)),
+  "logins:read": defineRequest(clusterId, z.array(nodeSchema)),
   /** Changes the login of the listed hosts in every cluster that uses them. Refused while a recovery is running. */
-  "logins:change": request(
+  "logins:change": defineRequest(
     z
       .object({
         clusterId: z.string().max(64),
@@ -245,18 +245,18 @@ export const requests = {
       .strict(),
     z.array(nodeSchema),
   ),
-  "logins:stopped": request(nothing, z.array(stoppedPasswordSchema)),
+  "logins:stopped": defineRequest(voidSchema, z.array(stoppedPasswordSchema)),
   /** Re-enables prompts for passwords and passphrases at the user's request. */
-  "logins:ask-again": request(nothing, nothing),
-  "secrets:read": request(nothing, keptSecretsSchema),
+  "logins:ask-again": defineRequest(voidSchema, voidSchema),
+  "secrets:read": defineRequest(voidSchema, savedSecretsSchema),
   /** Deletes a saved secret. A null name deletes all saved secrets. */
-  "secrets:forget": request(z.object({ name: secretNameSchema.nullable() }).strict(), keptSecretsSchema),
-  "question:list": request(nothing, z.array(questionSchema)),
-  "question:answer": request(z.object({ questionId: z.string().max(64), answer: answerSchema }).strict(), nothing),
+  "secrets:forget": defineRequest(z.object({ name: secretNameSchema.nullable() }).strict(), savedSecretsSchema),
+  "question:list": defineRequest(voidSchema, z.array(userPromptSchema)),
+  "question:answer": defineRequest(z.object({ questionId: z.string().max(64), answer: promptResponseSchema }).strict(), voidSchema),
 
   /** Plans every recovery, also for simulated outages, and runs none. */
-  "preflight:run": request(clusterId, preflightSchema),
-  "recovery:plan": request(
+  "preflight:run": defineRequest(clusterId, preflightSchema),
+  "recovery:plan": defineRequest(
     z
       .object({
         clusterId: z.string().max(64),
@@ -266,16 +266,16 @@ export const requests = {
         command: z.string().max(4_000).optional(),
       })
       .strict(),
-    planAnswerSchema,
+    planResponseSchema,
   ),
   /** Plans the remainder of a rolling operation that ended early, for the members not yet processed. */
-  "recovery:plan-rest": request(runId, planAnswerSchema),
-  "recovery:plan-undo": request(runId, planAnswerSchema),
+  "recovery:plan-rest": defineRequest(runId, planResponseSchema),
+  "recovery:plan-undo": defineRequest(runId, planResponseSchema),
   /**
    * The plan is identified only by ID and fingerprint, so the core runs its own plan and never commands sent by the
    * renderer.
    */
-  "recovery:approve": request(
+  "recovery:approve": defineRequest(
     z
       .object({
         planId: z.string().max(64),
@@ -286,30 +286,30 @@ export const requests = {
       .strict(),
     runRecordSchema,
   ),
-  "recovery:stop": request(runId, runRecordSchema),
-  "recovery:resolve": request(runId, runRecordSchema),
-  "recovery:acknowledge": request(
+  "recovery:stop": defineRequest(runId, runRecordSchema),
+  "recovery:resolve": defineRequest(runId, runRecordSchema),
+  "recovery:acknowledge": defineRequest(
     z.object({ runId: z.string().max(64), note: z.string().min(1).max(2000) }).strict(),
     runRecordSchema,
   ),
-  "recovery:runs": request(clusterId, z.array(runRecordSchema)),
+  "recovery:runs": defineRequest(clusterId, z.array(runRecordSchema)),
   /**
    * `barred` is why recoveries cannot be started on this computer, and `problem` is why the journal may be incomplete.
    * Each is null if it does not apply.
    */
-  "recovery:journal": request(
-    nothing,
-    z.object({ barred: sentenceSchema.nullable(), problem: sentenceSchema.nullable() }),
+  "recovery:journal": defineRequest(
+    voidSchema,
+    z.object({ barred: messageSchema.nullable(), problem: messageSchema.nullable() }),
   ),
-  "maintenance:list": request(nothing, z.array(maintenanceSchema)),
+  "maintenance:list": defineRequest(voidSchema, z.array(maintenanceSchema)),
   /** If the host is already in maintenance, updates the end time and the reason. */
-  "maintenance:begin": request(maintenanceWish, z.array(maintenanceSchema)),
-  "maintenance:end": request(z.object({ node: z.string().max(255) }).strict(), z.array(maintenanceSchema)),
+  "maintenance:begin": defineRequest(maintenanceRequestSchema, z.array(maintenanceSchema)),
+  "maintenance:end": defineRequest(z.object({ node: z.string().max(255) }).strict(), z.array(maintenanceSchema)),
   /**
    * `away` moves the leader roles off a host. `back` restores its servers to their previous roles, as far as currently
    * possible.
    */
-  "maintenance:plan": request(
+  "maintenance:plan": defineRequest(
     z.object({ node: z.string().max(255), way: z.enum(["away", "back"]) }).strict(),
     hostPlanSchema,
   ),
@@ -317,25 +317,25 @@ export const requests = {
    * Resolves when the plan has finished, with the reason for failure or null. After an `away` plan, maintenance starts
    * and lasts `forMs`.
    */
-  "maintenance:approve": request(
-    maintenanceWish.extend({ hostPlanId: z.string().max(64), typed: z.string().max(400) }),
-    sentenceSchema.nullable(),
+  "maintenance:approve": defineRequest(
+    maintenanceRequestSchema.extend({ hostPlanId: z.string().max(64), typed: z.string().max(400) }),
+    messageSchema.nullable(),
   ),
   /** Returns a cluster's automatic recovery policy, scheduled recovery and recent log entries. */
-  "automatic:read": request(clusterId, automaticSchema),
+  "automatic:read": defineRequest(clusterId, autoRecoveryStatusSchema),
   /** Returns the scheduled automatic recoveries by cluster ID. */
-  "automatic:upcoming": request(nothing, z.record(z.string(), upcomingSchema)),
+  "automatic:upcoming": defineRequest(voidSchema, z.record(z.string(), scheduledRecoverySchema)),
   /** A null `mode` disables this kind of automatic recovery. */
-  "automatic:allow": request(
+  "automatic:allow": defineRequest(
     z
-      .object({ clusterId: z.string().max(64), kind: automaticKindSchema, mode: automaticModeSchema.nullable() })
+      .object({ clusterId: z.string().max(64), kind: autoRecoveryKindSchema, mode: autoRecoveryModeSchema.nullable() })
       .strict(),
-    automaticSchema,
+    autoRecoveryStatusSchema,
   ),
   /** Cancels the scheduled recovery until the problem that triggered it clears and recurs. */
-  "automatic:stop": request(clusterId, automaticSchema),
+  "automatic:stop": defineRequest(clusterId, autoRecoveryStatusSchema),
 
-  "report:export": request(
+  "report:export": defineRequest(
     z
       .object({
         /** Null exports every cluster, with only its summary page. */
@@ -363,7 +363,7 @@ export const requests = {
     z.object({ path: z.string() }).nullable(),
   ),
   /** Saves diagnostics to attach to a bug report. Returns null if the user cancelled the save dialog. */
-  "diagnostics:save": request(nothing, z.object({ path: z.string() }).nullable()),
+  "diagnostics:save": defineRequest(voidSchema, z.object({ path: z.string() }).nullable()),
 } as const satisfies Record<RequestName, { takes: z.ZodType; gives: z.ZodType }>;
 
 /** Every event that the core pushes to the renderer. */
@@ -376,14 +376,14 @@ export const events = {
   "run:changed": runRecordSchema,
   /** Carries the current list of hosts in maintenance. */
   "maintenance:changed": z.array(maintenanceSchema),
-  "automatic:changed": z.object({ clusterId: z.string(), upcoming: upcomingSchema.nullable() }),
-  "question:raised": questionSchema,
+  "automatic:changed": z.object({ clusterId: z.string(), upcoming: scheduledRecoverySchema.nullable() }),
+  "question:raised": userPromptSchema,
   "question:settled": z.object({ questionId: z.string() }),
   /** A secret that the user chose to save was correct but could not be saved. The payload is the reason. */
-  "secret:not-kept": sentenceSchema,
+  "secret:not-kept": messageSchema,
   "discovery:progress": discoveryProgressSchema,
   "preferences:changed": preferencesSchema,
-  "damage:changed": z.array(damageSchema),
+  "damage:changed": z.array(corruptFileSchema),
   /** An alarm that the Electron main process shows as a system notification. */
   "alarm:raised": z.object({
     clusterId: z.string(),
@@ -395,7 +395,7 @@ export const events = {
   }),
   /** The number of clusters that need attention, with the labels for the tray icon. */
   "attention:changed": z.object({
-    level: levelSchema,
+    level: healthLevelSchema,
     count: z.number(),
     title: z.string(),
     open: z.string(),
@@ -408,18 +408,18 @@ export const events = {
 } as const satisfies Record<EventName, z.ZodType>;
 
 export type { EventName, RequestName };
-export type Takes<N extends RequestName> = z.input<(typeof requests)[N]["takes"]>;
-export type Gives<N extends RequestName> = z.output<(typeof requests)[N]["gives"]>;
+export type RequestInput<N extends RequestName> = z.input<(typeof requests)[N]["takes"]>;
+export type RequestOutput<N extends RequestName> = z.output<(typeof requests)[N]["gives"]>;
 export type EventPayload<N extends EventName> = z.output<(typeof events)[N]>;
 
 /**
  * Electron IPC preserves only an error's message, so failures are returned as values. `sentence` is the message for the
  * user.
  */
-export const failureSchema = z.object({
+export const requestFailureSchema = z.object({
   ok: z.literal(false),
   kind: z.enum(["argument-refused", "not-found", "refused", "unavailable", "internal"]),
-  sentence: sentenceSchema,
+  sentence: messageSchema,
 });
-export type Failure = z.infer<typeof failureSchema>;
-export type Reply<N extends RequestName> = { readonly ok: true; readonly value: Gives<N> } | Failure;
+export type RequestFailure = z.infer<typeof requestFailureSchema>;
+export type RequestReply<N extends RequestName> = { readonly ok: true; readonly value: RequestOutput<N> } | RequestFailure;

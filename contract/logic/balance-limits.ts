@@ -1,5 +1,5 @@
 import type { Balance } from "../model/balance";
-import type { Figure } from "../model/figure";
+import type { ObservedMetric } from "../model/figure";
 
 export interface BalanceLimits {
   readonly mean: number;
@@ -8,7 +8,7 @@ export interface BalanceLimits {
   readonly high: number | null;
 }
 
-export function readNumber(figure: Figure | undefined): number | null {
+export function readNumber(figure: ObservedMetric | undefined): number | null {
   return figure?.state === "known" && typeof figure.value === "number" && Number.isFinite(figure.value)
     ? figure.value
     : null;

@@ -1,7 +1,7 @@
-import type { NamedFigure } from "../model/health";
+import type { NamedMetric } from "../model/health";
 
 /** Rows that have the same metrics. The columns follow the order of the first row's metrics. */
-export interface FigureTable<Row> {
+export interface MetricTable<Row> {
   readonly names: readonly string[];
   readonly rows: readonly Row[];
 }
@@ -10,9 +10,9 @@ export interface FigureTable<Row> {
  * Builds one table per kind of row. For example, a Sentinel has different metrics from a data server, and a shared
  * table would show them as missing.
  */
-export function figureTables<Row extends { readonly figures: readonly NamedFigure[] }>(
+export function groupIntoMetricTables<Row extends { readonly figures: readonly NamedMetric[] }>(
   rows: readonly Row[],
-): readonly FigureTable<Row>[] {
+): readonly MetricTable<Row>[] {
   const byNames = new Map<string, { names: readonly string[]; rows: Row[] }>();
   for (const row of rows) {
     const names = row.figures.map(({ name }) => name);

@@ -1,22 +1,22 @@
 import type { Finding } from "../model/health";
-import { bySeverity } from "./level";
-import type { Sentence } from "../i18n/message";
+import { compareSeverity } from "./level";
+import type { Message } from "../i18n/message";
 
 /**
  * Returns the findings that no other finding explains, worst first. If findings explain each other in a cycle, the
  * first of them is returned.
  */
-export function worstFirst(findings: readonly Finding[]): readonly Finding[] {
+export function listRootFindings(findings: readonly Finding[]): readonly Finding[] {
   const shown = findings.filter((one) => one.explainedBy === null);
-  const told = new Set(shown.flatMap((one) => [one, ...explainedBy(one, findings)]));
+  const covered = new Set(shown.flatMap((one) => [one, ...listConsequences(one, findings)]));
   for (const one of findings) {
-    if (told.has(one)) continue;
+    if (covered.has(one)) continue;
     shown.push(one);
-    for (const other of [one, ...explainedBy(one, findings)]) told.add(other);
+    for (const other of [one, ...listConsequences(one, findings)]) covered.add(other);
   }
-  const feared = fearedAmong(shown);
-  const place = (one: Finding): number => (one.level === "critical" ? 0 : one === feared ? 1 : 2);
-  return shown.sort((one, other) => place(one) - place(other) || bySeverity(one.level, other.level));
+  const possibleOutage = findPossibleOutage(shown);
+  const getRank = (one: Finding): number => (one.level === "critical" ? 0 : one === possibleOutage ? 1 : 2);
+  return shown.sort((one, other) => getRank(one) - getRank(other) || compareSeverity(one.level, other.level));
 }
 
 /**
@@ -24,15 +24,15 @@ export function worstFirst(findings: readonly Finding[]): readonly Finding[] {
  * whose host lost power shows up only as standbys that receive nothing. With no confirmed finding, it is more likely
  * that this computer has lost its connection.
  */
-export function fearedAmong(findings: readonly Finding[]): Finding | undefined {
+export function findPossibleOutage(findings: readonly Finding[]): Finding | undefined {
   return findings.some(({ level }) => level === "degraded") ? findings.find((one) => one.mayBeCritical) : undefined;
 }
 
 /** Returns all findings that a finding explains, directly or indirectly. */
-export function explainedBy(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
+export function listConsequences(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
   const reached = new Set([finding]);
   // Iterating a Set also visits items added during the iteration, each only once.
-  for (const above of reached) for (const one of findings) if (standsRightUnder(one, above)) reached.add(one);
+  for (const above of reached) for (const one of findings) if (isDirectConsequence(one, above)) reached.add(one);
   return findings.filter((one) => one !== finding && reached.has(one));
 }
 
@@ -40,14 +40,14 @@ export function explainedBy(finding: Finding, findings: readonly Finding[]): rea
  * Returns the consequences of a finding in the order in which they were first seen. Within one poll, a stopped server
  * comes before its effects on other servers.
  */
-export function chainUnder(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
-  const place = ({ code, subject, explainedBy: above }: Finding): number => {
+export function listConsequenceChain(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
+  const getRank = ({ code, subject, explainedBy: above }: Finding): number => {
     if (subject.kind !== "member") return 3;
     if (!/(?:Stopped|Hung)$/.test(code)) return 2;
     return above === finding.code ? 0 : 1;
   };
-  return explainedBy(finding, findings).toSorted(
-    (one, other) => one.firstSeenAt - other.firstSeenAt || place(one) - place(other),
+  return listConsequences(finding, findings).toSorted(
+    (one, other) => one.firstSeenAt - other.firstSeenAt || getRank(one) - getRank(other),
   );
 }
 
@@ -55,7 +55,7 @@ export function chainUnder(finding: Finding, findings: readonly Finding[]): read
  * If several hosts are unreachable, a member's finding belongs under its own host. The reason names that host, even if
  * the errors differ.
  */
-function standsRightUnder(one: Finding, { code, reason, subject }: Finding): boolean {
+function isDirectConsequence(one: Finding, { code, reason, subject }: Finding): boolean {
   if (one.explainedBy !== code) return false;
   if (reason === undefined || JSON.stringify(one.reason) === JSON.stringify(reason)) return true;
   return subject.kind === "node" && one.reason?.facts["node"] === subject.node;
@@ -71,18 +71,18 @@ export function listDownMembers(findings: readonly Finding[]): readonly string[]
   return [...new Set(names)];
 }
 
-const seenOnce = "assess/seen-once";
+const seenOnceCode = "assess/seen-once";
 
 /**
  * Returns true if a finding became critical in the last poll and is not yet confirmed. A single poll can be wrong, so a
  * second one follows at once.
  */
 export function isSeenOnce({ reason }: Pick<Finding, "reason">): boolean {
-  return reason?.code === `${seenOnce}.reason`;
+  return reason?.code === `${seenOnceCode}.reason`;
 }
 
 /** Returns true if a running process has failed to respond once. The next poll may show whether it is hung. */
-function isSilentOnce({ reason }: Finding): boolean {
+function isFirstTimeout({ reason }: Finding): boolean {
   return reason?.code.endsWith("/silent.once") === true;
 }
 
@@ -90,10 +90,10 @@ function isSilentOnce({ reason }: Finding): boolean {
  * Returns true if polling again immediately could confirm or clear a finding. A timeout that two polls did not explain
  * is not retried a third time.
  */
-export function wantsAnotherLook(findings: readonly Finding[], before: readonly Finding[]): boolean {
-  const silentBefore = new Set(before.filter(isSilentOnce).map(({ subject }) => JSON.stringify(subject)));
+export function shouldPollAgain(findings: readonly Finding[], before: readonly Finding[]): boolean {
+  const timedOutBefore = new Set(before.filter(isFirstTimeout).map(({ subject }) => JSON.stringify(subject)));
   return findings.some(
-    (one) => isSeenOnce(one) || (isSilentOnce(one) && !silentBefore.has(JSON.stringify(one.subject))),
+    (one) => isSeenOnce(one) || (isFirstTimeout(one) && !timedOutBefore.has(JSON.stringify(one.subject))),
   );
 }
 
@@ -101,14 +101,14 @@ export function wantsAnotherLook(findings: readonly Finding[], before: readonly 
  * Returns the title, meaning or remedy message of a finding. An unconfirmed finding uses its `.doubt` variant if there
  * is one; that text asserts nothing, and its remedy does not change the cluster.
  */
-export function saidOf(
+export function getFindingMessage(
   finding: Finding,
   has: (code: string) => boolean,
   part: "title" | "meaning" | "remedy" = "title",
-): Sentence {
+): Message {
   const { code, facts, level } = finding;
   if (isSeenOnce(finding))
-    return { code: part === "title" ? seenOnce : `${seenOnce}.${part}`, facts: { ...facts, seenOnce: code } };
-  const said = level === "unknown" && has(`${code}.doubt`) ? `${code}.doubt` : code;
-  return { code: part === "title" ? said : `${said}.${part}`, facts };
+    return { code: part === "title" ? seenOnceCode : `${seenOnceCode}.${part}`, facts: { ...facts, seenOnce: code } };
+  const messageCode = level === "unknown" && has(`${code}.doubt`) ? `${code}.doubt` : code;
+  return { code: part === "title" ? messageCode : `${messageCode}.${part}`, facts };
 }

@@ -1,22 +1,22 @@
 import type { Assessment } from "../model/assessment";
-import type { Level, MemberView } from "../model/health";
-import { bySeverity, isStale, levelOf } from "./level";
+import type { HealthLevel, MemberView } from "../model/health";
+import { compareSeverity, isStale, getMostSevereLevel } from "./level";
 import type { Risk } from "../model/recovery";
-import { sentence, type Sentence } from "../i18n/message";
+import { createMessage, type Message } from "../i18n/message";
 
 /** The impact of stopping one host on one cluster that has servers on that host. */
-export interface HostStop {
+export interface HostShutdownImpact {
   readonly clusterId: string;
   readonly name: string;
   readonly engine: string;
   /** The cluster's servers on the host, each with the impact of stopping it, worst first. */
   readonly members: readonly {
     readonly member: string;
-    readonly level: Level;
-    readonly outcome: Sentence;
+    readonly level: HealthLevel;
+    readonly outcome: Message;
   }[];
   /** The worst level among `members`. */
-  readonly level: Level;
+  readonly level: HealthLevel;
   /** The recoveries that move leader roles off these servers before the stop, one per role. */
   readonly first: readonly { readonly action: string; readonly target: string; readonly risk: Risk }[];
 }
@@ -25,11 +25,11 @@ export interface HostStop {
  * Whether a host can be stopped. `after`: only after its leader roles have been moved. `watch`: an operator would have
  * to intervene immediately.
  */
-export type Verdict = "ok" | "after" | "watch" | "unknown" | "critical";
+export type HostStopVerdict = "ok" | "after" | "watch" | "unknown" | "critical";
 
 /** Returns the verdict for the cluster that would be affected most. */
-export function verdictOf(stops: readonly HostStop[]): Verdict {
-  const level = levelOf(stops);
+export function getHostStopVerdict(stops: readonly HostShutdownImpact[]): HostStopVerdict {
+  const level = getMostSevereLevel(stops);
   if (level === "critical" || level === "unknown") return level;
   if (stops.some((one) => one.level !== "ok" && one.first.length === 0)) return "watch";
   return stops.some(({ first }) => first.length > 0) ? "after" : "ok";
@@ -39,50 +39,50 @@ export function verdictOf(stops: readonly HostStop[]): Verdict {
  * Returns the impact of stopping a host on every cluster that has a server there, worst first. If an assessment is
  * stale, the impact is unknown.
  */
-export function ifHostStops(assessments: readonly Assessment[], node: string, nowMs: number): readonly HostStop[] {
+export function assessHostStop(assessments: readonly Assessment[], node: string, nowMs: number): readonly HostShutdownImpact[] {
   return assessments
     .filter(({ members }) => members.some((one) => one.node === node))
-    .map((one) => ofCluster(one, node, nowMs))
-    .toSorted((one, other) => bySeverity(one.level, other.level) || one.name.localeCompare(other.name));
+    .map((one) => assessClusterImpact(one, node, nowMs))
+    .toSorted((one, other) => compareSeverity(one.level, other.level) || one.name.localeCompare(other.name));
 }
 
-function ofCluster(assessment: Assessment, node: string, nowMs: number): HostStop {
+function assessClusterImpact(assessment: Assessment, node: string, nowMs: number): HostShutdownImpact {
   const { clusterId, name, engine } = assessment;
   const own = assessment.members.filter((one) => one.node === node);
   const isOld = isStale(assessment, nowMs);
   const members = own
-    .map((one) => ({ member: one.member, ...(isOld ? tooOld : ofMember(assessment, one, own.length > 1)) }))
-    .toSorted((one, other) => bySeverity(one.level, other.level));
+    .map((one) => ({ member: one.member, ...(isOld ? staleImpact : assessMemberImpact(assessment, one, own.length > 1)) }))
+    .toSorted((one, other) => compareSeverity(one.level, other.level));
   return {
     clusterId,
     name,
     engine,
     members,
     level: members[0]?.level ?? "unknown",
-    first: isOld ? [] : own.flatMap(({ member }) => handOver(assessment, member, own)),
+    first: isOld ? [] : own.flatMap(({ member }) => findHandoverAction(assessment, member, own)),
   };
 }
 
-type Ending = Omit<HostStop["members"][number], "member">;
+type MemberStopImpact = Omit<HostShutdownImpact["members"][number], "member">;
 
-const tooOld: Ending = { level: "unknown", outcome: sentence("assess/stop.stale") };
+const staleImpact: MemberStopImpact = { level: "unknown", outcome: createMessage("assess/stop.stale") };
 
-function ofMember(assessment: Assessment, { member, role }: MemberView, isShared: boolean): Ending {
-  const told = (isShared ? assessment.ifHostGone : assessment.ifGone).find((one) => one.member === member);
-  if (told !== undefined) return { level: told.level, outcome: told.outcome };
+function assessMemberImpact(assessment: Assessment, { member, role }: MemberView, isShared: boolean): MemberStopImpact {
+  const impact = (isShared ? assessment.ifHostGone : assessment.ifGone).find((one) => one.member === member);
+  if (impact !== undefined) return { level: impact.level, outcome: impact.outcome };
   const isStopped = role.state === "known" && String(role.value).endsWith("/role.stopped");
   return isStopped
-    ? { level: "ok", outcome: sentence("assess/stop.stopped") }
-    : { level: "unknown", outcome: sentence("assess/stop.unknown") };
+    ? { level: "ok", outcome: createMessage("assess/stop.stopped") }
+    : { level: "unknown", outcome: createMessage("assess/stop.unknown") };
 }
 
 /** Finds a recovery that moves the member's leader role to another host. Each engine lists its best target first. */
-function handOver(assessment: Assessment, member: string, own: readonly MemberView[]): HostStop["first"] {
-  const stays = new Set(own.map((one) => one.member));
-  stays.delete(member);
+function findHandoverAction(assessment: Assessment, member: string, own: readonly MemberView[]): HostShutdownImpact["first"] {
+  const coLocatedMembers = new Set(own.map((one) => one.member));
+  coLocatedMembers.delete(member);
   const [act] = assessment.recoveries.flatMap(({ action, risk, targets, objections }) =>
     targets
-      .filter((one) => one.relieves === member && !stays.has(one.target))
+      .filter((one) => one.relieves === member && !coLocatedMembers.has(one.target))
       .filter((one) => objections.length + one.objections.length === 0)
       .map(({ target }) => ({ action, risk, target })),
   );

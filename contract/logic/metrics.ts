@@ -1,23 +1,23 @@
 import type { Assessment } from "../model/assessment";
 import { readNumber } from "./balance-limits";
-import type { Figure, Unit } from "../model/figure";
-import type { NamedFigure } from "../model/health";
-import { seriesId } from "../model/history";
+import type { ObservedMetric, MetricUnit } from "../model/figure";
+import type { NamedMetric } from "../model/health";
+import { buildSeriesId } from "../model/history";
 
 export interface MetricLine {
   /** A member, a host or a table row; empty for a value of the whole cluster. */
   readonly subject: string;
   readonly series: string;
-  readonly figure: Figure;
+  readonly figure: ObservedMetric;
 }
 
 /** A quantity with stored history, such as replication lag, and its chart lines. */
-export interface Metric {
+export interface ChartMetric {
   readonly id: string;
   /** Message codes that make up its label. */
   readonly labels: readonly string[];
   readonly group: "cluster" | "servers" | "hosts" | "balance";
-  readonly unit: Unit;
+  readonly unit: MetricUnit;
   readonly lines: readonly MetricLine[];
   /** The lowest limit among the metric's lines, or null. */
   readonly limit: number | null;
@@ -39,9 +39,9 @@ const storedColumns = new Set([
 const maxStoredRows = 20;
 
 /** Metrics of the whole cluster: data states and selected table columns. The history store records these by their series. */
-export function listClusterMetrics({ consistency }: Pick<Assessment, "consistency">): readonly Metric[] {
+export function listClusterMetrics({ consistency }: Pick<Assessment, "consistency">): readonly ChartMetric[] {
   const states = (consistency.states ?? []).flatMap(({ of, counts }) =>
-    counts.map(({ state, count }): Metric => {
+    counts.map(({ state, count }): ChartMetric => {
       const id = `state/${of}/${state}`;
       const labels = [`report/data.${of}`, `report/state.${state}`];
       const lines = [{ subject: "", series: id, figure: count }];
@@ -49,7 +49,7 @@ export function listClusterMetrics({ consistency }: Pick<Assessment, "consistenc
     }),
   );
   const columns = consistency.tables.flatMap((table) =>
-    table.columns.flatMap(({ name, unit }, at): readonly Metric[] => {
+    table.columns.flatMap(({ name, unit }, at): readonly ChartMetric[] => {
       if (!storedColumns.has(name) && !storedColumns.has(`${table.name} ${name}`)) return [];
       const id = `row/${name}`;
       const labels = name === "postgresql/column.retainedBytes" ? ["report/metric.slot-wal"] : [table.name, name];
@@ -64,15 +64,15 @@ export function listClusterMetrics({ consistency }: Pick<Assessment, "consistenc
 }
 
 /** Every metric of a cluster that has a stored history. */
-export function listMetrics(assessment: Assessment): readonly Metric[] {
+export function listMetrics(assessment: Assessment): readonly ChartMetric[] {
   const members = assessment.members.map(({ member, figures }) => ({ subject: member, figures }));
   const hosts = assessment.nodes.map(({ node, figures }) => ({ subject: node, figures }));
   return [
     ...listClusterMetrics(assessment),
     ...collectMetrics("member", members),
     ...collectMetrics("node", hosts),
-    ...assessment.balances.map(({ measure, skew, tolerance }): Metric => {
-      const id = seriesId({ kind: "skew", measure });
+    ...assessment.balances.map(({ measure, skew, tolerance }): ChartMetric => {
+      const id = buildSeriesId({ kind: "skew", measure });
       const lines = [{ subject: "", series: id, figure: skew }];
       return { id, labels: [measure, "report/skew"], group: "balance", unit: "count", lines, limit: tolerance };
     }),
@@ -97,7 +97,7 @@ const lagLabels: Readonly<Record<string, string>> = {
 /**
  * A missing value has no unit. These metrics matter most while their server is down, so their units are listed here.
  */
-const knownUnits: Readonly<Record<string, Unit>> = {
+const knownUnits: Readonly<Record<string, MetricUnit>> = {
   "kafka/figure.messages": "per-second",
   "kafka/figure.data": "bytes",
   "cassandra/figure.requests": "per-second",
@@ -111,16 +111,16 @@ const knownUnits: Readonly<Record<string, Unit>> = {
 
 function collectMetrics(
   kind: "member" | "node",
-  rows: readonly { readonly subject: string; readonly figures: readonly NamedFigure[] }[],
-): readonly Metric[] {
-  const byName = new Map<string, (NamedFigure & { readonly subject: string })[]>();
+  rows: readonly { readonly subject: string; readonly figures: readonly NamedMetric[] }[],
+): readonly ChartMetric[] {
+  const byName = new Map<string, (NamedMetric & { readonly subject: string })[]>();
   for (const { subject, figures } of rows)
     for (const figure of figures) {
       const all = byName.get(figure.name) ?? [];
       all.push({ ...figure, subject });
       byName.set(figure.name, all);
     }
-  return [...byName].flatMap(([name, all]): readonly Metric[] => {
+  return [...byName].flatMap(([name, all]): readonly ChartMetric[] => {
     const [prefix = "", short = ""] = name.split("figure.");
     const unit = findUnit(all) ?? knownUnits[name];
     if (unit === undefined || Object.values(limitNames).includes(short)) return [];
@@ -135,7 +135,7 @@ function collectMetrics(
         unit,
         lines: all.map(({ subject, figure }) => ({
           subject,
-          series: seriesId({ kind, name: subject, figure: name }),
+          series: buildSeriesId({ kind, name: subject, figure: name }),
           figure,
         })),
         limit: limits.length > 0 ? Math.min(...limits) : all.some(({ fillsUp }) => fillsUp) ? 1 : null,
@@ -144,7 +144,7 @@ function collectMetrics(
   });
 }
 
-function findUnit(all: readonly NamedFigure[]): Unit | undefined {
+function findUnit(all: readonly NamedMetric[]): MetricUnit | undefined {
   for (const { figure, charted } of all) {
     if (charted !== undefined) return charted;
     if (figure.state === "known" && typeof figure.value === "number" && figure.unit !== "instant") return figure.unit;

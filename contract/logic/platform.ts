@@ -7,7 +7,7 @@ const dependencies: Readonly<Record<string, readonly string[]>> = {
   patroni: ["etcd", "zookeeper"],
 };
 
-type Placed = Pick<ClusterSummary, "clusterId" | "engine" | "nodes">;
+type ClusterHosts = Pick<ClusterSummary, "clusterId" | "engine" | "nodes">;
 
 export interface Neighbour<T> {
   readonly cluster: T;
@@ -17,9 +17,9 @@ export interface Neighbour<T> {
 }
 
 /** The other clusters on the hosts of a cluster, with its likely dependencies first. */
-export function findNeighbours<T extends Placed>(own: Placed, fleet: Iterable<T>): readonly Neighbour<T>[] {
+export function findNeighbours<T extends ClusterHosts>(own: ClusterHosts, fleet: Iterable<T>): readonly Neighbour<T>[] {
   const hosts = new Set(own.nodes);
-  const reliesOn = (one: Placed, other: Placed): boolean => dependencies[one.engine]?.includes(other.engine) === true;
+  const reliesOn = (one: ClusterHosts, other: ClusterHosts): boolean => dependencies[one.engine]?.includes(other.engine) === true;
   return [...fleet]
     .flatMap((cluster): readonly Neighbour<T>[] => {
       const sharedHosts = cluster.nodes.filter((node) => hosts.has(node));

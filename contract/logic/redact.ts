@@ -2,7 +2,7 @@
  * Matches names that end in a secret word, such as `PGPASSWORD`, `db_password` and `AWS_SECRET_ACCESS_KEY`, but not
  * `password_encryption`.
  */
-const named = String.raw`(?<![\w-])[\w-]{0,64}?(?:password|(?<!no)passwd|passphrase|(?<![a-z])pass|secret|token|(?:api|access|secret)[_-]?key|scram_(?:client|server)_key)`;
+const secretNamePattern = String.raw`(?<![\w-])[\w-]{0,64}?(?:password|(?<!no)passwd|passphrase|(?<![a-z])pass|secret|token|(?:api|access|secret)[_-]?key|scram_(?:client|server)_key)`;
 
 /**
  * Matches a value as written in libpq connection strings, shells, JSON, YAML and redis.conf: `'it\'s'`, `''doubled
@@ -13,11 +13,11 @@ const named = String.raw`(?<![\w-])[\w-]{0,64}?(?:password|(?<!no)passwd|passphr
 const value = String.raw`(?:''(?:\\.|''(?=\w)|'(?!')|[^'\\])*(?:''|$)|'(?:\\.|''|'(?=\w)|[^'\\])*(?:'|$)(?:\\''(?:''|'(?=\w)|[^'])*(?:'|$))*|\\"(?:(?!\\").)*(?:\\"|$)|"(?:\\.|"(?=\w)|[^"\\])*(?:"|$)|(?:\\.|[^\s'"\\])(?:\\.|[^\s"\\])*)`;
 
 /** Patterns of secrets in host output. The text after the name is removed. */
-const secretForms: readonly RegExp[] = [
+const secretPatterns: readonly RegExp[] = [
   /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
   // A plain YAML scalar may contain spaces and ends at the end of the line or at a comment.
-  new RegExp(String.raw`(^[ \t-]*${named}:[ \t]+)(?![ \t'"|>&*!{[])(?:(?! #)[^\n])+`, "gim"),
-  new RegExp(String.raw`(${named}\\?["']?\s*[=:]\s*)${value}`, "gi"),
+  new RegExp(String.raw`(^[ \t-]*${secretNamePattern}:[ \t]+)(?![ \t'"|>&*!{[])(?:(?! #)[^\n])+`, "gim"),
+  new RegExp(String.raw`(${secretNamePattern}\\?["']?\s*[=:]\s*)${value}`, "gi"),
   // `ALTER ROLE rep PASSWORD 'x'`, as a server logs it.
   new RegExp(String.raw`(\b(?:password|identified by)\s+)(?=['"])${value}`, "gi"),
   // `requirepass foobared` in redis.conf, and the name/value pair that CONFIG GET returns.
@@ -31,21 +31,21 @@ const secretForms: readonly RegExp[] = [
 ];
 
 /** A cheap pre-check: text that does not match this pattern is not searched for secrets. */
-const hint = /pass|redis-cli|secret|token|key|auth|cookie|:\/\/|\s>\S/i;
+const secretHintPattern = /pass|redis-cli|secret|token|key|auth|cookie|:\/\/|\s>\S/i;
 
 /** Replaces every secret in a text with a marker, so that the reader can see that something was removed. */
 export function redact(text: string): string {
-  return hint.test(text) ? redactWithin(text, deepestLiteral) : text;
+  return secretHintPattern.test(text) ? redactWithin(text, maxLiteralDepth) : text;
 }
 
 /**
  * Literals can be nested: a connection string inside a setting, inside a configuration file, inside a JSON response.
  */
-const deepestLiteral = 4;
+const maxLiteralDepth = 4;
 
 function redactWithin(text: string, depth: number): string {
   const opened = depth === 0 ? text : redactLiterals(text, depth - 1);
-  return secretForms.reduce(
+  return secretPatterns.reduce(
     (rest, form) => rest.replace(form, (_whole, name: unknown) => `${typeof name === "string" ? name : ""}[removed]`),
     opened,
   );
@@ -59,7 +59,7 @@ function redactWithin(text: string, depth: number): string {
 function redactLiterals(text: string, depth: number): string {
   return text
     .replace(/"(?:\\.|[^"\\])*(?:"|$)/gs, (literal) => {
-      const inner = unquoted(literal);
+      const inner = parseQuotedLiteral(literal);
       if (inner === null || !/[\s:='"]/.test(inner)) return literal;
       const clean = redactWithin(inner, depth);
       return clean === inner ? literal : JSON.stringify(clean);
@@ -72,7 +72,7 @@ function redactLiterals(text: string, depth: number): string {
     });
 }
 
-function unquoted(literal: string): string | null {
+function parseQuotedLiteral(literal: string): string | null {
   const closed = literal.length > 1 && literal.endsWith('"') ? literal : `${literal}"`;
   try {
     return String(JSON.parse(closed));

@@ -1,15 +1,15 @@
-import { worstFirst } from "./findings";
-import type { Finding, Level } from "../model/health";
-import { bySeverity } from "./level";
-import type { Episode, Past, Stretch, Told } from "../model/past";
+import { listRootFindings } from "./findings";
+import type { Finding, HealthLevel } from "../model/health";
+import { compareSeverity } from "./level";
+import type { EventEpisode, EventHistory, TimeInterval, HistoryEvent } from "../model/past";
 import type { RunRecord } from "../model/recovery";
-import { isLeading } from "./topology-of";
+import { isLeaderRole } from "./topology-of";
 
 /** A finding from its first occurrence to its last. If it clears briefly and returns, it still counts as one span. */
-export interface Course extends Stretch {
+export interface FindingSpan extends TimeInterval {
   /** The finding at its most severe level. */
   readonly finding: Finding;
-  readonly end: Episode["end"];
+  readonly end: EventEpisode["end"];
   /** How many times the finding was raised during the span. */
   readonly times: number;
 }
@@ -32,38 +32,38 @@ export interface Takeover {
 }
 
 /** A log line that matches a known pattern. */
-export type Logged = Extract<Told, { kind: "log" }> & { readonly fromMs: number };
+export type LoggedEvent = Extract<HistoryEvent, { kind: "log" }> & { readonly fromMs: number };
 
 /** An event on a cluster's timeline. */
-export type Happening =
-  | ({ readonly kind: "finding" } & Course)
+export type TimelineEvent =
+  | ({ readonly kind: "finding" } & FindingSpan)
   /** A member took over the leader role. */
   | Takeover
-  | Logged
+  | LoggedEvent
   | { readonly kind: "run"; readonly fromMs: number; readonly run: RunRecord };
 
-const joinMs = 60_000;
+const spanMergeGapMs = 60_000;
 /** Unconfirmed findings shorter than this are left off the timeline, because a single slow response can cause one. */
-const doubtMs = 60_000;
+const minUnconfirmedMs = 60_000;
 
 /** Merges the episodes of each finding into spans, sorted by start time. */
-export function coursesOf({ episodes }: Pick<Past, "episodes">): readonly Course[] {
-  const courses = new Map<string, Course[]>();
+export function listFindingSpans({ episodes }: Pick<EventHistory, "episodes">): readonly FindingSpan[] {
+  const spans = new Map<string, FindingSpan[]>();
   for (const { told, ...episode } of episodes) {
     if (told.kind !== "finding") continue;
     const { finding } = told;
     const key = `${finding.code} ${JSON.stringify(finding.subject)}`;
-    const own = courses.get(key) ?? [];
-    courses.set(key, own);
+    const own = spans.get(key) ?? [];
+    spans.set(key, own);
     const last = own.at(-1);
-    if (last === undefined || episode.fromMs - last.untilMs > joinMs) own.push({ ...episode, finding, times: 1 });
-    else own[own.length - 1] = joined(last, { ...episode, finding, times: episode.fromMs > last.untilMs ? 1 : 0 });
+    if (last === undefined || episode.fromMs - last.untilMs > spanMergeGapMs) own.push({ ...episode, finding, times: 1 });
+    else own[own.length - 1] = mergeSpans(last, { ...episode, finding, times: episode.fromMs > last.untilMs ? 1 : 0 });
   }
-  return [...courses.values()].flat().sort((one, other) => one.fromMs - other.fromMs);
+  return [...spans.values()].flat().sort((one, other) => one.fromMs - other.fromMs);
 }
 
-function joined(one: Course, next: Course): Course {
-  const isWorse = bySeverity(next.finding.level, one.finding.level) < 0;
+function mergeSpans(one: FindingSpan, next: FindingSpan): FindingSpan {
+  const isWorse = compareSeverity(next.finding.level, one.finding.level) < 0;
   return {
     fromMs: one.fromMs,
     untilMs: Math.max(one.untilMs, next.untilMs),
@@ -77,33 +77,33 @@ function joined(one: Course, next: Course): Course {
  * Builds the chronological timeline of findings, takeovers, recovery runs and logged problems. Findings that another
  * finding explains are omitted.
  */
-export function happeningsOf(past: Pick<Past, "episodes">, runs: readonly RunRecord[]): readonly Happening[] {
-  const courses = coursesOf(past);
-  const toldApart = toldOfThemselves(courses);
-  const found = courses
-    .filter(({ finding }) => finding.explainedBy === null || toldApart.has(finding.code))
-    .filter(({ finding, fromMs, untilMs }) => finding.level !== "unknown" || untilMs - fromMs >= doubtMs)
-    .map((course): Happening => ({ kind: "finding", ...course }));
-  const done = runs.map((run): Happening => ({ kind: "run", fromMs: run.approvedAt, run }));
-  return [...found, ...takeovers(past), ...done, ...troublesLogged(past)].sort(
+export function buildEventTimeline(past: Pick<EventHistory, "episodes">, runs: readonly RunRecord[]): readonly TimelineEvent[] {
+  const spans = listFindingSpans(past);
+  const cyclicRootCodes = findCyclicRootCodes(spans);
+  const found = spans
+    .filter(({ finding }) => finding.explainedBy === null || cyclicRootCodes.has(finding.code))
+    .filter(({ finding, fromMs, untilMs }) => finding.level !== "unknown" || untilMs - fromMs >= minUnconfirmedMs)
+    .map((span): TimelineEvent => ({ kind: "finding", ...span }));
+  const done = runs.map((run): TimelineEvent => ({ kind: "run", fromMs: run.approvedAt, run }));
+  return [...found, ...listTakeovers(past), ...done, ...listLoggedProblems(past)].sort(
     (one, other) => one.fromMs - other.fromMs,
   );
 }
 
 /** Returns the stored log lines in the order in which they were written. */
-export function loggedIn({ episodes }: Pick<Past, "episodes">): readonly Logged[] {
+export function listLoggedEvents({ episodes }: Pick<EventHistory, "episodes">): readonly LoggedEvent[] {
   return episodes
     .flatMap(({ told }) => (told.kind === "log" ? [{ ...told, fromMs: told.atMs }] : []))
     .sort((one, other) => one.fromMs - other.fromMs);
 }
 
-const repeatedMs = 10 * 60_000;
+const logRepeatWindowMs = 10 * 60_000;
 
 /** Returns logged problems. A line that keeps repeating, on any member, is reported only at its first occurrence. */
-function troublesLogged(past: Pick<Past, "episodes">): readonly Logged[] {
+function listLoggedProblems(past: Pick<EventHistory, "episodes">): readonly LoggedEvent[] {
   const lastAt = new Map<string, number>();
-  return loggedIn(past).filter(({ code, level, fromMs }) => {
-    const isNew = fromMs - (lastAt.get(code) ?? -Infinity) > repeatedMs;
+  return listLoggedEvents(past).filter(({ code, level, fromMs }) => {
+    const isNew = fromMs - (lastAt.get(code) ?? -Infinity) > logRepeatWindowMs;
     lastAt.set(code, fromMs);
     return isNew && level !== "ok";
   });
@@ -113,26 +113,26 @@ function troublesLogged(past: Pick<Past, "episodes">): readonly Logged[] {
  * Returns the codes of findings that must be shown although another finding explains them, as in a cycle. Only one
  * finding per code is examined, because there may be thousands.
  */
-function toldOfThemselves(courses: readonly Course[]): ReadonlySet<string> {
+function findCyclicRootCodes(spans: readonly FindingSpan[]): ReadonlySet<string> {
   const kinds = new Map<string, Finding>();
-  for (const { finding } of courses)
+  for (const { finding } of spans)
     if (finding.explainedBy === null || !kinds.has(finding.code)) kinds.set(finding.code, finding);
-  return new Set(worstFirst([...kinds.values()]).flatMap((one) => (one.explainedBy === null ? [] : [one.code])));
+  return new Set(listRootFindings([...kinds.values()]).flatMap((one) => (one.explainedBy === null ? [] : [one.code])));
 }
 
 /** A leader that lost its role longer ago than this is not considered the direct predecessor. */
-const longestGapMs = 60 * 60_000;
+const maxLeaderGapMs = 60 * 60_000;
 /** Allows for two members being read at slightly different times. */
-const playMs = 15_000;
+const pollSkewMs = 15_000;
 
 /** Finds the member whose leadership ended shortly before `atMs`. Returns null if there is none or more than one. */
-function ledBefore(
-  leads: ReadonlyMap<string, Episode>,
+function findPreviousLeader(
+  leads: ReadonlyMap<string, EventEpisode>,
   atMs: number,
-  resumed: ReadonlySet<Episode>,
+  resumed: ReadonlySet<EventEpisode>,
 ): Takeover["before"] {
   const ended = [...leads].filter(
-    ([, { end, untilMs }]) => end === "over" && untilMs <= atMs + playMs && untilMs > atMs - longestGapMs,
+    ([, { end, untilMs }]) => end === "over" && untilMs <= atMs + pollSkewMs && untilMs > atMs - maxLeaderGapMs,
   );
   const [only, ...others] = ended.length > 1 ? ended.filter(([, one]) => !resumed.has(one)) : ended;
   if (only === undefined || others.length > 0) return null;
@@ -143,9 +143,9 @@ function ledBefore(
  * Finds role episodes that ended only because the member could not be read for a while: its next observed role is the
  * same.
  */
-function resumedIn(episodes: readonly Episode[]): ReadonlySet<Episode> {
-  const last = new Map<string, { readonly episode: Episode; readonly role: string }>();
-  const resumed = new Set<Episode>();
+function findResumedRoles(episodes: readonly EventEpisode[]): ReadonlySet<EventEpisode> {
+  const last = new Map<string, { readonly episode: EventEpisode; readonly role: string }>();
+  const resumed = new Set<EventEpisode>();
   for (const episode of episodes) {
     if (episode.told.kind !== "role") continue;
     const { member, role } = episode.told;
@@ -157,22 +157,22 @@ function resumedIn(episodes: readonly Episode[]): ReadonlySet<Episode> {
 }
 
 /** Lists the times at which a member changed from another role to a leader role. */
-export function takeovers({ episodes }: Pick<Past, "episodes">): readonly Takeover[] {
-  const roles = new Map<string, Episode & { readonly role: string }>();
+export function listTakeovers({ episodes }: Pick<EventHistory, "episodes">): readonly Takeover[] {
+  const roles = new Map<string, EventEpisode & { readonly role: string }>();
   /** The last leadership episode of each member that has no successor yet. */
-  const leads = new Map<string, Episode>();
-  const resumed = resumedIn(episodes);
+  const leads = new Map<string, EventEpisode>();
+  const resumed = findResumedRoles(episodes);
   return episodes.flatMap((episode): readonly Takeover[] => {
     const { fromMs, told } = episode;
     if (told.kind !== "role") return [];
     const { member, role } = told;
     const earlier = roles.get(member);
     roles.set(member, { ...episode, role });
-    if (!isLeading(role)) return [];
+    if (!isLeaderRole(role)) return [];
     leads.delete(member);
-    const before = ledBefore(leads, fromMs, resumed);
+    const before = findPreviousLeader(leads, fromMs, resumed);
     leads.set(member, episode);
-    if (earlier === undefined || isLeading(earlier.role)) return [];
+    if (earlier === undefined || isLeaderRole(earlier.role)) return [];
     if (before !== null) leads.delete(before.member);
     return [
       {
@@ -188,8 +188,8 @@ export function takeovers({ episodes }: Pick<Past, "episodes">): readonly Takeov
 }
 
 /** Returns the level used to prioritize an event when not all events can be shown. */
-export function levelOfHappening(happening: Happening): Level {
-  if (happening.kind === "finding") return happening.finding.level;
-  if (happening.kind === "log") return happening.level;
-  return happening.kind === "run" && happening.run.state !== "done" ? "unknown" : "ok";
+export function getTimelineEventLevel(event: TimelineEvent): HealthLevel {
+  if (event.kind === "finding") return event.finding.level;
+  if (event.kind === "log") return event.level;
+  return event.kind === "run" && event.run.state !== "done" ? "unknown" : "ok";
 }

@@ -1,7 +1,7 @@
 import type { RunRecord } from "../model/recovery";
 
 /** The progress of a rolling operation, including the earlier runs that it resumed. */
-export interface Turns {
+export interface RollingProgress {
   /** The members for which every step succeeded. */
   readonly done: readonly string[];
   readonly left: readonly string[];
@@ -11,12 +11,12 @@ export interface Turns {
  * Returns the progress of a rolling run that ended after some but not all members were processed; null for any other
  * run.
  */
-export function turnsLeftBy({ rolling, steps, endedAt }: RunRecord): Turns | null {
+export function getRollingProgress({ rolling, steps, endedAt }: RunRecord): RollingProgress | null {
   if (rolling === undefined || endedAt === null) return null;
-  const membersOf = (some: typeof steps): readonly string[] => [
+  const listStepMembers = (some: typeof steps): readonly string[] => [
     ...new Set(some.flatMap(({ step }) => step.turnOf ?? [])),
   ];
-  const left = membersOf(steps.filter(({ state }) => state !== "kept"));
-  const done = [...rolling.leftOut, ...membersOf(steps).filter((member) => !left.includes(member))];
+  const left = listStepMembers(steps.filter(({ state }) => state !== "kept"));
+  const done = [...rolling.leftOut, ...listStepMembers(steps).filter((member) => !left.includes(member))];
   return done.length === 0 || left.length === 0 ? null : { done, left };
 }

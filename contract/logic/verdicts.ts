@@ -1,44 +1,44 @@
-import { actsFor } from "./acts";
+import { listSuggestedActions } from "./acts";
 import type { Assessment } from "../model/assessment";
 import type { Balance } from "../model/balance";
 import { findOutliers } from "./balance-limits";
-import type { FactTable } from "../model/consistency";
-import { listDownMembers, saidOf } from "./findings";
-import type { Finding, Level } from "../model/health";
-import { bySeverity, levelOf } from "./level";
-import { sentence, type Sentence } from "../i18n/message";
-import { ageStatus, type Status } from "../model/status";
+import type { DetailTableData } from "../model/consistency";
+import { listDownMembers, getFindingMessage } from "./findings";
+import type { Finding, HealthLevel } from "../model/health";
+import { compareSeverity, getMostSevereLevel } from "./level";
+import { createMessage, type Message } from "../i18n/message";
+import { applyStaleness, type ClusterStatus } from "../model/status";
 
 /** The summary shown at the top of the Balance or Consistency view. */
-export interface Verdict {
-  readonly level: Level;
-  /** If this is a finding, `wordVerdict` turns it into a message, because the text depends on the catalogue. */
-  readonly headline: Sentence | Finding;
-  readonly details: readonly Sentence[];
+export interface AspectVerdict {
+  readonly level: HealthLevel;
+  /** If this is a finding, `getVerdictHeadline` turns it into a message, because the text depends on the catalogue. */
+  readonly headline: Message | Finding;
+  readonly details: readonly Message[];
   /** The findings of this aspect, worst first. */
   readonly findings: readonly Finding[];
   /** A suggested recovery that can run now. */
   readonly action: { readonly action: string; readonly target: string } | null;
 }
 
-type Assessed = Pick<Assessment, "level" | "members" | "findings" | "balances" | "consistency" | "recoveries">;
+type VerdictInput = Pick<Assessment, "level" | "members" | "findings" | "balances" | "consistency" | "recoveries">;
 
 /** Returns the status of a cluster at the time of its last poll. */
-export function assessStatus(assessment: Assessed): Status {
+export function assessStatus(assessment: VerdictInput): ClusterStatus {
   return {
     health: assessment.level,
-    balance: judgeBalance(assessment).level,
-    consistency: judgeConsistency(assessment).level,
+    balance: evaluateBalance(assessment).level,
+    consistency: evaluateConsistency(assessment).level,
   };
 }
 
 /** The status of a cluster at `nowMs`. Stale readings are never "ok". */
-export function assessStatusNow(assessment: Assessment, nowMs: number): Status {
-  return ageStatus(assessStatus(assessment), assessment, nowMs);
+export function assessStatusNow(assessment: Assessment, nowMs: number): ClusterStatus {
+  return applyStaleness(assessStatus(assessment), assessment, nowMs);
 }
 
-export function wordVerdict({ headline }: Verdict, has: (code: string) => boolean): Sentence {
-  return "level" in headline ? saidOf(headline, has) : headline;
+export function getVerdictHeadline({ headline }: AspectVerdict, has: (code: string) => boolean): Message {
+  return "level" in headline ? getFindingMessage(headline, has) : headline;
 }
 
 /** Findings about where data and roles are placed, by their name within any engine. */
@@ -62,20 +62,20 @@ const dataFindings = new RegExp(
 );
 
 /** Whether a table describes replicas of the data. The others list work in progress, such as slow calls or consumer groups. */
-export function describesReplicas({ name }: Pick<FactTable, "name">): boolean {
+export function describesReplicas({ name }: Pick<DetailTableData, "name">): boolean {
   return /\/table\.(?:replicas|roles|raft|partitions|lostFiles|shards|openSlots|hints|repairs)$|^(?:hdfs|zookeeper)\/table\.transactions$/.test(
     name,
   );
 }
 
 interface Concern {
-  readonly level: Level;
-  readonly headline: Sentence | Finding;
-  readonly details?: readonly Sentence[];
-  readonly action?: Verdict["action"];
+  readonly level: HealthLevel;
+  readonly headline: Message | Finding;
+  readonly details?: readonly Message[];
+  readonly action?: AspectVerdict["action"];
 }
 
-export function judgeBalance(assessment: Assessed): Verdict {
+export function evaluateBalance(assessment: VerdictInput): AspectVerdict {
   const { balances } = assessment;
   const findings = selectFindings(assessment, placementFindings);
   const concerns = [
@@ -83,27 +83,27 @@ export function judgeBalance(assessment: Assessed): Verdict {
     ...findings.map((finding) => describeFinding(finding, assessment)),
     ...balances.flatMap(findUnreadShares),
     ...(balances.length === 0
-      ? [{ level: "unknown", headline: sentence("report/verdict.balance-none") } as const]
+      ? [{ level: "unknown", headline: createMessage("report/verdict.balance-none") } as const]
       : []),
   ];
   const limited = balances.filter(({ verdict }) => verdict === "balanced").length;
-  return conclude(
+  return combineConcerns(
     concerns,
     findings,
     limited > 0
-      ? [sentence("report/verdict.balanced"), sentence("report/verdict.balanced.detail", { count: limited })]
-      : [sentence("report/verdict.no-limit"), sentence("report/verdict.no-limit.detail")],
+      ? [createMessage("report/verdict.balanced"), createMessage("report/verdict.balanced.detail", { count: limited })]
+      : [createMessage("report/verdict.no-limit"), createMessage("report/verdict.no-limit.detail")],
   );
 }
 
 /** The level of one measure; null if it has no limit and was read completely. */
-export function rateBalance(balance: Balance): Level | null {
+export function rateBalance(balance: Balance): HealthLevel | null {
   if (balance.verdict === "skewed") return balance.goal === "must" || balance.plan !== null ? "degraded" : "watch";
   if (findUnreadShares(balance).length > 0) return "unknown";
   return balance.verdict === "balanced" ? "ok" : null;
 }
 
-function findImbalance(balance: Balance, { recoveries }: Assessed): readonly Concern[] {
+function findImbalance(balance: Balance, { recoveries }: VerdictInput): readonly Concern[] {
   if (balance.verdict !== "skewed") return [];
   const { measure, plan, shares } = balance;
   const { above, below } = findOutliers(balance);
@@ -116,11 +116,11 @@ function findImbalance(balance: Balance, { recoveries }: Assessed): readonly Con
       level: rateBalance(balance) ?? "watch",
       headline:
         count === 0
-          ? sentence("report/verdict.uneven", { measure })
-          : sentence("report/verdict.skewed", { measure, count, all: shares.length }),
+          ? createMessage("report/verdict.uneven", { measure })
+          : createMessage("report/verdict.skewed", { measure, count, all: shares.length }),
       details: [
-        ...(above.length > 0 ? [sentence("report/verdict.above", { members: listNames(above) })] : []),
-        ...(below.length > 0 ? [sentence("report/verdict.below", { members: listNames(below) })] : []),
+        ...(above.length > 0 ? [createMessage("report/verdict.above", { members: formatNameList(above) })] : []),
+        ...(below.length > 0 ? [createMessage("report/verdict.below", { members: formatNameList(below) })] : []),
         ...blockers.slice(0, 1),
       ],
       action:
@@ -140,30 +140,30 @@ function findUnreadShares({ measure, shares, verdict }: Balance): readonly Conce
   );
   const [first] = unread;
   if (first === undefined && verdict !== "unknown") return [];
-  const members = listNames(unread.map(({ member }) => member));
+  const members = formatNameList(unread.map(({ member }) => member));
   return [
     {
       level: "unknown",
-      headline: sentence("report/verdict.balance-unknown"),
+      headline: createMessage("report/verdict.balance-unknown"),
       details:
         first === undefined
-          ? [sentence("report/verdict.partly-read", { what: measure })]
-          : [sentence("report/verdict.no-value", { what: measure, members })],
+          ? [createMessage("report/verdict.partly-read", { what: measure })]
+          : [createMessage("report/verdict.no-value", { what: measure, members })],
     },
   ];
 }
 
-export function judgeConsistency(assessment: Assessed): Verdict {
+export function evaluateConsistency(assessment: VerdictInput): AspectVerdict {
   const { witnesses, tables, maps, states = [] } = assessment.consistency;
   // Include the findings of servers that are known to be down, because they explain missing values and have a recovery.
-  const silent = new Set(
+  const unresponsive = new Set(
     witnesses.flatMap((table) => table.witnesses.flatMap(({ member, agrees }) => (agrees === null ? [member] : []))),
   );
-  const down = assessment.findings.filter((one) => listDownMembers([one]).some((member) => silent.has(member)));
+  const down = assessment.findings.filter((one) => listDownMembers([one]).some((member) => unresponsive.has(member)));
   const findings = [...selectFindings(assessment, dataFindings), ...down];
-  const unknown = (detail: Sentence): Concern => ({
+  const unknown = (detail: Message): Concern => ({
     level: "unknown",
-    headline: sentence("report/verdict.consistency-unknown"),
+    headline: createMessage("report/verdict.consistency-unknown"),
     details: [detail],
   });
   const unread = assessment.members.filter(({ role }) => role.state === "missing").map(({ member }) => member);
@@ -173,39 +173,39 @@ export function judgeConsistency(assessment: Assessed): Verdict {
     // The counts also cover problems that no rule reports, such as the replicas on a host in maintenance.
     ...counts.flatMap(({ of, state, level, count }): readonly Concern[] => {
       const what = `report/data.${of}`;
-      if (count.state === "missing") return [unknown(sentence("report/verdict.partly-read", { what }))];
+      if (count.state === "missing") return [unknown(createMessage("report/verdict.partly-read", { what }))];
       if (count.state !== "known" || count.value === 0 || level === "ok") return [];
       const facts = { what, count: count.value, state: `report/state.${state}` };
-      return [{ level, headline: sentence("report/verdict.in-state", facts) }];
+      return [{ level, headline: createMessage("report/verdict.in-state", facts) }];
     }),
     ...witnesses.flatMap(({ claim, verdict, witnesses: members }): readonly Concern[] => {
       const name = (agrees: boolean | null): string =>
-        listNames(members.filter((one) => one.agrees === agrees).map(({ member }) => member));
+        formatNameList(members.filter((one) => one.agrees === agrees).map(({ member }) => member));
       if (verdict === "holds") return [];
       if (verdict === "unknown")
-        return [unknown(sentence("report/verdict.no-response", { claim, members: name(null) }))];
-      const details = [sentence("report/verdict.differs", { claim, members: name(false) })];
-      return [{ level: "degraded", headline: sentence("report/verdict.disagree"), details }];
+        return [unknown(createMessage("report/verdict.no-response", { claim, members: name(null) }))];
+      const details = [createMessage("report/verdict.differs", { claim, members: name(false) })];
+      return [{ level: "degraded", headline: createMessage("report/verdict.disagree"), details }];
     }),
     ...[...tables.filter(describesReplicas), ...maps]
       .filter(({ complete }) => !complete)
-      .map(({ name }) => unknown(sentence("report/verdict.partly-read", { what: name }))),
+      .map(({ name }) => unknown(createMessage("report/verdict.partly-read", { what: name }))),
     // A server whose role was not read may be a second leader.
-    ...(unread.length > 0 ? [unknown(sentence("report/verdict.unread", { members: listNames(unread) }))] : []),
-    ...(witnesses.length === 0 ? [unknown(sentence("report/verdict.nothing-compared"))] : []),
+    ...(unread.length > 0 ? [unknown(createMessage("report/verdict.unread", { members: formatNameList(unread) }))] : []),
+    ...(witnesses.length === 0 ? [unknown(createMessage("report/verdict.nothing-compared"))] : []),
   ];
-  return conclude(concerns, findings, [
-    sentence("report/verdict.consistent"),
-    sentence("report/verdict.consistent.detail", { count: witnesses.length }),
+  return combineConcerns(concerns, findings, [
+    createMessage("report/verdict.consistent"),
+    createMessage("report/verdict.consistent.detail", { count: witnesses.length }),
   ]);
 }
 
-function selectFindings({ findings }: Assessed, names: RegExp): readonly Finding[] {
-  return findings.filter(({ code }) => names.test(code)).toSorted((one, other) => bySeverity(one.level, other.level));
+function selectFindings({ findings }: VerdictInput, names: RegExp): readonly Finding[] {
+  return findings.filter(({ code }) => names.test(code)).toSorted((one, other) => compareSeverity(one.level, other.level));
 }
 
 /** If a finding has no recovery of its own, the recovery for its cause is suggested. */
-function describeFinding(finding: Finding, { findings, recoveries }: Assessed): Concern {
+function describeFinding(finding: Finding, { findings, recoveries }: VerdictInput): Concern {
   return {
     level: finding.level,
     headline: finding,
@@ -215,7 +215,7 @@ function describeFinding(finding: Finding, { findings, recoveries }: Assessed): 
       if (finding.level === "unknown") return null;
       const causes = findings.filter(({ code }) => code === finding.explainedBy);
       const act = [finding, ...causes]
-        .flatMap((one) => actsFor(one, findings, recoveries))
+        .flatMap((one) => listSuggestedActions(one, findings, recoveries))
         .find(({ objections, target }) => objections.length === 0 && target !== null);
       return act?.target == null ? null : { action: act.action, target: act.target };
     },
@@ -226,17 +226,17 @@ function describeFinding(finding: Finding, { findings, recoveries }: Assessed): 
  * The level is the worst of all concerns. A confirmed problem is the headline even if an unconfirmed one ranks higher;
  * the latter then goes into the details.
  */
-function conclude(
+function combineConcerns(
   concerns: readonly Concern[],
   findings: readonly Finding[],
-  [headline, detail]: readonly [Sentence, Sentence],
-): Verdict {
-  const sorted = concerns.toSorted((one, other) => bySeverity(one.level, other.level));
+  [headline, detail]: readonly [Message, Message],
+): AspectVerdict {
+  const sorted = concerns.toSorted((one, other) => compareSeverity(one.level, other.level));
   const [worst] = sorted;
   if (worst === undefined) return { level: "ok", headline, details: [detail], findings, action: null };
   const leading = sorted.find(({ level }) => level !== "unknown") ?? worst;
   return {
-    level: levelOf(concerns),
+    level: getMostSevereLevel(concerns),
     headline: leading.headline,
     details: [...(leading.details ?? []), ...(leading === worst ? [] : (worst.details ?? []))],
     findings,
@@ -246,7 +246,7 @@ function conclude(
 
 const maxNames = 5;
 
-export function listNames(names: readonly string[]): string {
+export function formatNameList(names: readonly string[]): string {
   const rest = names.length - maxNames;
   return names.slice(0, maxNames).join(", ") + (rest > 0 ? ` (+${rest})` : "");
 }

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { environmentSchema } from "./inventory";
-import { sentenceSchema } from "../i18n/message";
+import { messageSchema } from "../i18n/message";
 
 export const channelKinds = [
   "webhook",
@@ -26,10 +26,10 @@ export const secretFieldSchema = z.enum(secretFields);
 export type SecretField = z.infer<typeof secretFieldSchema>;
 
 /** Placeholder for a secret that is saved in the operating system's key storage. */
-export const inKeyStorage = "key-storage";
+export const keyStorageMarker = "key-storage";
 
 /** The secrets that each kind of channel needs. A proxy is always optional. */
-export const channelNeeds: Readonly<Record<ChannelKind, Record<"url" | "key", "required" | "optional" | "unused">>> = {
+export const channelSecretRequirements: Readonly<Record<ChannelKind, Record<"url" | "key", "required" | "optional" | "unused">>> = {
   webhook: { url: "required", key: "optional" },
   email: { url: "required", key: "unused" },
   slack: { url: "required", key: "unused" },
@@ -82,7 +82,7 @@ export const channelDefaults = {
   heartbeatMinutes: 0,
 } as const satisfies Omit<Channel, "name" | "kind">;
 
-export const deliveryFailureSchema = z.object({ at: z.number(), reason: sentenceSchema });
+export const deliveryFailureSchema = z.object({ at: z.number(), reason: messageSchema });
 
 export const channelStatusSchema = z.object({
   channel: channelSchema,

@@ -1,15 +1,15 @@
 import { z } from "zod";
-import { allowedSchema } from "./automatic";
+import { autoRecoveryPolicySchema } from "./automatic";
 import { balanceSchema } from "./balance";
 import { consistencySchema } from "./consistency";
 import { evidenceSchema } from "./figure";
-import { findingSchema, levelSchema, memberViewSchema, nodeViewSchema } from "./health";
+import { findingSchema, healthLevelSchema, memberViewSchema, nodeViewSchema } from "./health";
 import { environmentSchema } from "./inventory";
 import { muteSchema } from "./mutes";
 import { recoveryOfferSchema } from "./recovery";
-import { statusSchema } from "./status";
-import { ifGoneSchema, toleranceSchema } from "./tolerance";
-import { drawingSchema } from "./topology";
+import { clusterStatusSchema } from "./status";
+import { failureImpactSchema, faultToleranceSchema } from "./tolerance";
+import { topologyLayoutSchema } from "./topology";
 
 /**
  * Everything known about one cluster after a polling cycle. It is the only input of the views, reports and CLI output.
@@ -24,7 +24,7 @@ export const assessmentSchema = z.object({
   tookMs: z.number(),
   /** Once the assessment is older than this, the UI must mark it as stale and offer no recovery. */
   staleAfterMs: z.number(),
-  level: levelSchema,
+  level: healthLevelSchema,
   /** The number of findings with level unknown. It is shown next to the level so that neither hides the other. */
   unknowns: z.number(),
   nodes: z.array(nodeViewSchema),
@@ -34,14 +34,14 @@ export const assessmentSchema = z.object({
   setAside: z.array(findingSchema).default([]),
   balances: z.array(balanceSchema),
   consistency: consistencySchema,
-  tolerances: z.array(toleranceSchema),
+  tolerances: z.array(faultToleranceSchema),
   /** The predicted impact of losing each running server, if it can be predicted. */
-  ifGone: z.array(ifGoneSchema),
+  ifGone: z.array(failureImpactSchema),
   /** The predicted impact of losing the whole host, for servers that share a host with other members of the cluster. */
-  ifHostGone: z.array(ifGoneSchema),
+  ifHostGone: z.array(failureImpactSchema),
   recoveries: z.array(recoveryOfferSchema),
   /** Extra data for the topology diagram; omitted if the engine's tables already contain everything that is drawn. */
-  drawing: drawingSchema.optional(),
+  drawing: topologyLayoutSchema.optional(),
   evidence: z.array(evidenceSchema),
 });
 export type Assessment = z.infer<typeof assessmentSchema>;
@@ -67,7 +67,7 @@ export const clusterSummarySchema = z.object({
       z.object({
         node: z.string(),
         /** The worst level of the host and its servers. */
-        level: levelSchema,
+        level: healthLevelSchema,
         roles: z.array(z.string()),
         cpu: z.number().nullable(),
         memory: z.number().nullable(),
@@ -76,9 +76,9 @@ export const clusterSummarySchema = z.object({
       }),
     )
     .optional(),
-  level: levelSchema,
+  level: healthLevelSchema,
   /** The health, balance and consistency status at the last poll; absent before the first poll. */
-  status: statusSchema.optional(),
+  status: clusterStatusSchema.optional(),
   unknowns: z.number(),
   worstFinding: findingSchema.nullable(),
   /** The first few findings that are caused by the worst finding. */
@@ -94,7 +94,7 @@ export const clusterSummarySchema = z.object({
   takenAt: z.number().nullable(),
   staleAfterMs: z.number(),
   /** The recoveries that may start automatically; absent if none was ever allowed. */
-  automatic: allowedSchema.optional(),
+  automatic: autoRecoveryPolicySchema.optional(),
   openRunId: z.string().nullable(),
   /** The active mute, which expires automatically; null if alerts are enabled. */
   mute: muteSchema.nullable(),

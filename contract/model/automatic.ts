@@ -1,37 +1,37 @@
 import { z } from "zod";
 import { findingCodeSchema } from "./health";
-import { sentenceSchema } from "../i18n/message";
+import { messageSchema } from "../i18n/message";
 
 /** The kinds of automatic recovery. Kinds that cannot lose data come first. */
-export const automaticKinds = ["fence", "start", "rejoin", "fail-over"] as const;
-export const automaticKindSchema = z.enum(automaticKinds);
-export type AutomaticKind = z.infer<typeof automaticKindSchema>;
+export const autoRecoveryKinds = ["fence", "start", "rejoin", "fail-over"] as const;
+export const autoRecoveryKindSchema = z.enum(autoRecoveryKinds);
+export type AutoRecoveryKind = z.infer<typeof autoRecoveryKindSchema>;
 
 /** `dry-run` only logs what would have been done. */
-export const automaticModes = ["dry-run", "on"] as const;
-export const automaticModeSchema = z.enum(automaticModes);
+export const autoRecoveryModes = ["dry-run", "on"] as const;
+export const autoRecoveryModeSchema = z.enum(autoRecoveryModes);
 
 /** The automatic recoveries that the operator enabled for one cluster. Kinds that are not listed run only manually. */
-export const allowedSchema = z.partialRecord(automaticKindSchema, automaticModeSchema);
-export type Allowed = z.infer<typeof allowedSchema>;
+export const autoRecoveryPolicySchema = z.partialRecord(autoRecoveryKindSchema, autoRecoveryModeSchema);
+export type AutoRecoveryPolicy = z.infer<typeof autoRecoveryPolicySchema>;
 
 /** The kind of a recovery that can start automatically, and the findings that trigger it. */
-export const startsByItselfSchema = z.object({ kind: automaticKindSchema, answers: z.array(findingCodeSchema) });
+export const autoRecoveryTriggerSchema = z.object({ kind: autoRecoveryKindSchema, answers: z.array(findingCodeSchema) });
 
 /** An automatic recovery that will start unless the operator cancels it or the problem clears first. */
-export const upcomingSchema = z.object({
+export const scheduledRecoverySchema = z.object({
   action: z.string(),
   target: z.string(),
-  mode: automaticModeSchema,
+  mode: autoRecoveryModeSchema,
   /** The start time, by this computer's clock. */
   startsAt: z.number(),
   /** Why the recovery is being held back, even past its start time; null if nothing blocks it. */
-  heldBy: sentenceSchema.nullable(),
+  heldBy: messageSchema.nullable(),
 });
-export type Upcoming = z.infer<typeof upcomingSchema>;
+export type ScheduledRecovery = z.infer<typeof scheduledRecoverySchema>;
 
 /** One entry of the automatic recovery log, which records what ran, what did not, and why. */
-export const automaticRecordSchema = z.object({
+export const autoRecoveryRecordSchema = z.object({
   at: z.number(),
   clusterId: z.string(),
   cluster: z.string(),
@@ -42,14 +42,14 @@ export const automaticRecordSchema = z.object({
    * yet. `over`: it was no longer needed. `stopped`: the operator cancelled it.
    */
   what: z.enum(["announced", "began", "would", "held", "refused", "over", "stopped"]),
-  reason: sentenceSchema.nullable(),
+  reason: messageSchema.nullable(),
 });
-export type AutomaticRecord = z.infer<typeof automaticRecordSchema>;
+export type AutoRecoveryRecord = z.infer<typeof autoRecoveryRecordSchema>;
 
-export const automaticSchema = z.object({
-  allowed: allowedSchema,
-  upcoming: upcomingSchema.nullable(),
+export const autoRecoveryStatusSchema = z.object({
+  allowed: autoRecoveryPolicySchema,
+  upcoming: scheduledRecoverySchema.nullable(),
   /** The most recent log entries, newest first. */
-  records: z.array(automaticRecordSchema),
+  records: z.array(autoRecoveryRecordSchema),
 });
-export type Automatic = z.infer<typeof automaticSchema>;
+export type AutoRecoveryStatus = z.infer<typeof autoRecoveryStatusSchema>;

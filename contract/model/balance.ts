@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { figureSchema, unitSchema } from "./figure";
+import { observedMetricSchema, metricUnitSchema } from "./figure";
 
 /**
  * A preview of the moves that would rebalance a measure. The moves are carried out only by the recovery named in
@@ -13,7 +13,7 @@ export const balancePlanSchema = z.object({
       /** Message code of what is moved, for example slots. */
       what: z.string(),
       count: z.number(),
-      bytes: figureSchema,
+      bytes: observedMetricSchema,
     }),
   ),
   /** The ratio of the largest share to the mean, before and after all moves. */
@@ -28,7 +28,7 @@ export type BalancePlan = z.infer<typeof balancePlanSchema>;
 export const balanceSchema = z.object({
   /** Message code of the resource that is distributed across members, for example `postgresql/balance.connections`. */
   measure: z.string(),
-  unit: unitSchema,
+  unit: metricUnitSchema,
   /**
    * `must`: exceeding the tolerance raises a finding. `better`: it only produces advice. `shown`: the measure is
    * informational.
@@ -39,7 +39,7 @@ export const balanceSchema = z.object({
   shares: z.array(
     z.object({
       member: z.string(),
-      amount: figureSchema,
+      amount: observedMetricSchema,
       /** The rack or other failure domain of the member. */
       group: z.string().optional(),
       /** The share after the plan has run; set only if it cannot be computed from the moves. */
@@ -58,7 +58,7 @@ export const balanceSchema = z.object({
     )
     .optional(),
   /** The ratio of the largest share to the mean; missing if a share is missing or there is nothing to distribute. */
-  skew: figureSchema,
+  skew: observedMetricSchema,
   verdict: z.enum(["balanced", "skewed", "unknown", "no-goal"]),
   /** The rebalancing plan; null if nothing needs to move or no plan can be computed. */
   plan: balancePlanSchema.nullable(),

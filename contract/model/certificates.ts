@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { sentenceSchema } from "../i18n/message";
+import { messageSchema } from "../i18n/message";
 
 /** The certificate that a service presents in the TLS handshake. */
 export const certificateSchema = z.object({
@@ -17,10 +17,10 @@ export type Certificate = z.infer<typeof certificateSchema>;
  * The key under which a service's certificate is stored. `target` is the address as seen from the node, such as
  * `127.0.0.1:6379`.
  */
-export const servicePlaceSchema = z.object({ node: z.string(), service: z.string(), target: z.string() });
-export type ServicePlace = z.infer<typeof servicePlaceSchema>;
+export const serviceEndpointSchema = z.object({ node: z.string(), service: z.string(), target: z.string() });
+export type ServiceEndpoint = z.infer<typeof serviceEndpointSchema>;
 
-export const knownCertificateSchema = servicePlaceSchema.extend({
+export const knownCertificateSchema = serviceEndpointSchema.extend({
   certificate: certificateSchema,
   /** When the certificate was pinned, by this computer's clock. */
   knownSince: z.number(),
@@ -31,17 +31,17 @@ export type KnownCertificate = z.infer<typeof knownCertificateSchema>;
  * The pinned certificate of a TLS service and the certificate that it presents now. A presented certificate is not
  * automatically trusted.
  */
-export const serviceCertificateSchema = servicePlaceSchema.extend({
+export const serviceCertificateSchema = serviceEndpointSchema.extend({
   member: z.string(),
   known: certificateSchema.nullable(),
   presented: certificateSchema.nullable(),
   /** Why no certificate could be fetched from the service. */
-  problem: sentenceSchema.nullable(),
+  problem: messageSchema.nullable(),
 });
 export type ServiceCertificate = z.infer<typeof serviceCertificateSchema>;
 
 /** One entry of the certificate log: a service's first certificate, or a replacement that an operator accepted. */
-export const certificateRecordSchema = servicePlaceSchema.extend({
+export const certificateRecordSchema = serviceEndpointSchema.extend({
   at: z.number(),
   operator: z.string(),
   /** Null if this is the first certificate seen for the service. */

@@ -1,31 +1,31 @@
 import { z } from "zod";
-import { evidenceIdSchema, figureSchema, unitSchema } from "./figure";
-import { levelSchema } from "./health";
-import { sentenceSchema } from "../i18n/message";
+import { evidenceIdSchema, observedMetricSchema, metricUnitSchema } from "./figure";
+import { healthLevelSchema } from "./health";
+import { messageSchema } from "../i18n/message";
 
 /** One value as reported by each member. The verdict is `broken` if members contradict each other. */
-export const witnessTableSchema = z.object({
+export const memberAgreementSchema = z.object({
   /** Message code of the compared value, for example `postgresql/claim.primary`. */
   claim: z.string(),
   verdict: z.enum(["holds", "broken", "unknown"]),
-  witnesses: z.array(z.object({ member: z.string(), says: figureSchema, agrees: z.boolean().nullable() })),
+  witnesses: z.array(z.object({ member: z.string(), says: observedMetricSchema, agrees: z.boolean().nullable() })),
 });
-export type WitnessTable = z.infer<typeof witnessTableSchema>;
+export type MemberAgreement = z.infer<typeof memberAgreementSchema>;
 
 /**
  * A table of similar items, such as replicas with their lag, slots or in-doubt transactions. An empty table means that
  * none exist.
  */
-export const factTableSchema = z.object({
+export const detailTableSchema = z.object({
   /** Message code of the heading. The message `<name>.empty` explains an empty table. */
   name: z.string(),
-  columns: z.array(z.object({ name: z.string(), unit: unitSchema })),
-  rows: z.array(z.object({ subject: z.string(), cells: z.array(figureSchema) })),
+  columns: z.array(z.object({ name: z.string(), unit: metricUnitSchema })),
+  rows: z.array(z.object({ subject: z.string(), cells: z.array(observedMetricSchema) })),
   /** False if a required reading is missing, in which case the table may lack rows. */
   complete: z.boolean(),
   evidence: z.array(evidenceIdSchema),
 });
-export type FactTable = z.infer<typeof factTableSchema>;
+export type DetailTableData = z.infer<typeof detailTableSchema>;
 
 /** A fixed number of slots distributed among owners, as in a token ring or hash slot map. */
 export const slotMapSchema = z.object({
@@ -41,11 +41,11 @@ export const slotMapSchema = z.object({
       from: z.number(),
       to: z.number(),
       state: z.enum(["unowned", "contested", "migrating", "importing"]),
-      says: sentenceSchema,
+      says: messageSchema,
     }),
   ),
   /** The number of slots that would move if an owner joined or left. */
-  whatIf: z.array(z.object({ change: sentenceSchema, slotCount: z.number() })),
+  whatIf: z.array(z.object({ change: messageSchema, slotCount: z.number() })),
   /** False if a reading needed to build the map is missing. */
   complete: z.boolean(),
   evidence: z.array(evidenceIdSchema),
@@ -55,7 +55,7 @@ export type SlotMap = z.infer<typeof slotMapSchema>;
 /** How many units of data are in each state. A level applies when its count is not zero. */
 export const dataStatesSchema = z.object({
   of: z.enum(["partitions", "blocks"]),
-  counts: z.array(z.object({ state: z.string(), level: levelSchema, count: figureSchema })),
+  counts: z.array(z.object({ state: z.string(), level: healthLevelSchema, count: observedMetricSchema })),
 });
 export type DataStates = z.infer<typeof dataStatesSchema>;
 
@@ -81,8 +81,8 @@ export const partitionMapSchema = z.object({
 export type PartitionMap = z.infer<typeof partitionMapSchema>;
 
 export const consistencySchema = z.object({
-  witnesses: z.array(witnessTableSchema),
-  tables: z.array(factTableSchema),
+  witnesses: z.array(memberAgreementSchema),
+  tables: z.array(detailTableSchema),
   maps: z.array(slotMapSchema),
   /** Absent for engines that replicate whole servers, and in assessments stored by earlier versions. */
   states: z.array(dataStatesSchema).optional(),

@@ -1,37 +1,37 @@
 import { z } from "zod";
 
 const argvSchema = z.tuple([z.string()], z.string()).readonly();
-const wordsSchema = z.array(z.string()).readonly();
-const variableSchema = z.string().regex(/^[A-Za-z_]\w*$/);
+const stringListSchema = z.array(z.string()).readonly();
+const envVariableNameSchema = z.string().regex(/^[A-Za-z_]\w*$/);
 
-export const unitSchema = z.object({
+export const systemdUnitSchema = z.object({
   unit: z.string(),
   /** The account whose systemd user manager runs the unit. Absent for a system unit. */
   user: z.object({ account: z.string(), uid: z.number().int() }).optional(),
   /** The unit stays active after its process exits (`RemainAfterExit`), so `systemctl start` would do nothing. */
   remainsActive: z.literal(true).optional(),
 });
-export type Unit = z.infer<typeof unitSchema>;
+export type SystemdUnit = z.infer<typeof systemdUnitSchema>;
 
 /** The context in which a process was started, recorded so that it can be restarted the same way. */
 const launchShape = {
   /** Empty if the working directory could not be read. */
   workingDirectory: z.string(),
   /** Server-related environment variables that contain no secret. Absent in settings stored by earlier releases. */
-  environment: z.record(variableSchema, z.string()).optional(),
+  environment: z.record(envVariableNameSchema, z.string()).optional(),
   /**
    * Names of environment variables whose values are not stored. The stop command leaves their values on the host for
    * the next start.
    */
-  withheld: z.array(variableSchema).readonly().optional(),
+  withheld: z.array(envVariableNameSchema).readonly().optional(),
   /** The variables in `withheld` that the server needs in order to start. */
-  required: z.array(variableSchema).readonly().optional(),
+  required: z.array(envVariableNameSchema).readonly().optional(),
   /** Set if a secret was removed from the arguments, so they cannot be used to start the process. */
   isRedacted: z.literal(true).optional(),
   /** Files that the account must be able to read before the process is stopped. */
-  files: wordsSchema.optional(),
+  files: stringListSchema.optional(),
   /** Fragments of the command line that identify the process. */
-  match: wordsSchema.optional(),
+  match: stringListSchema.optional(),
   /** The process name, as in /proc/PID/comm. */
   processName: z.string().optional(),
   /** Set if another process of the same program was running on the host. */
@@ -40,8 +40,8 @@ const launchShape = {
   umask: z.string().optional(),
   maxOpenFiles: z.number().int().optional(),
 };
-export const launchSchema = z.object(launchShape);
-export type Launch = z.infer<typeof launchSchema>;
+export const launchContextSchema = z.object(launchShape);
+export type LaunchContext = z.infer<typeof launchContextSchema>;
 
 export const containerSchema = z.object({
   /** `other`: the runtime is neither Docker nor Podman, or it could not be queried. */
@@ -56,7 +56,7 @@ export const containerSchema = z.object({
   /** `uid:gid` of the server inside the container. */
   user: z.string(),
   /** The systemd unit that runs the container. */
-  unit: unitSchema.optional(),
+  unit: systemdUnitSchema.optional(),
   restartPolicy: z.string(),
   /** Podman before 5.1 cannot change the restart policy of an existing container. */
   canUpdatePolicy: z.boolean(),
@@ -64,7 +64,7 @@ export const containerSchema = z.object({
   composeProject: z.string(),
   mounts: z.array(z.object({ source: z.string(), destination: z.string(), isWritable: z.boolean() })).readonly(),
   /** Fragments of /proc/PID/mountinfo that identify the container after it was recreated under another ID. */
-  mountMarks: wordsSchema,
+  mountMarks: stringListSchema,
   networkMode: z.string(),
   /** The container's IP address; empty if it uses the host network. */
   address: z.string(),
@@ -72,11 +72,11 @@ export const containerSchema = z.object({
 });
 export type Container = z.infer<typeof containerSchema>;
 
-export const managerSchema = z.enum(["Kubernetes", "Pacemaker", "Ambari", "Cloudera Manager", "Docker Swarm"]);
-export type Manager = z.infer<typeof managerSchema>;
+export const externalManagerSchema = z.enum(["Kubernetes", "Pacemaker", "Ambari", "Cloudera Manager", "Docker Swarm"]);
+export type ExternalManager = z.infer<typeof externalManagerSchema>;
 
-const directSchema = z.discriminatedUnion("kind", [
-  unitSchema.extend({ kind: z.literal("systemd") }),
+const directControlSchema = z.discriminatedUnion("kind", [
+  systemdUnitSchema.extend({ kind: z.literal("systemd") }),
   z.object({ kind: z.literal("supervisor"), program: z.string() }),
   z.object({ kind: z.literal("runit"), directory: z.string() }),
   // No service manager: the process is started with its own arguments and stopped by a signal.
@@ -92,13 +92,13 @@ const directSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("container"), container: containerSchema }),
 ]);
 /** A way to control a process that discovery can find and Evenkeel can use. */
-export type DirectControl = z.infer<typeof directSchema>;
+export type DirectControl = z.infer<typeof directControlSchema>;
 
-const managedSchema = z.object({ kind: z.literal("managed"), manager: managerSchema, found: directSchema });
+const managedControlSchema = z.object({ kind: z.literal("managed"), manager: externalManagerSchema, found: directControlSchema });
 
 export const serviceControlSchema = z.union([
-  directSchema,
-  managedSchema,
+  directControlSchema,
+  managedControlSchema,
   // Stop and start commands entered by the operator. `found` still identifies the process, its container and its logs.
   z.object({
     kind: z.literal("commands"),
@@ -106,7 +106,7 @@ export const serviceControlSchema = z.union([
     start: z.string(),
     /** The account that runs the commands; empty for the default account. */
     runAs: z.string(),
-    found: z.union([directSchema, managedSchema]).nullable(),
+    found: z.union([directControlSchema, managedControlSchema]).nullable(),
   }),
 ]);
 /** How a member's process is stopped and started on its host. */

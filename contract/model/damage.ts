@@ -1,17 +1,17 @@
 import { z } from "zod";
-import { sentenceSchema } from "../i18n/message";
+import { messageSchema } from "../i18n/message";
 
 /** One of Evenkeel's data files was corrupt and has been moved aside, and the user has not yet acknowledged this. */
-export const damageSchema = z.object({
+export const corruptFileSchema = z.object({
   damageId: z.string(),
   /** The name of the file, such as `inventory.json`. */
   file: z.string(),
   /** Explains what is used instead of the file and where the corrupt copy was saved. */
-  sentence: sentenceSchema,
+  sentence: messageSchema,
   /**
    * Set if the file is intact but a newer Evenkeel version wrote it while this version was running. This cannot be
    * acknowledged.
    */
   isNewer: z.literal(true).optional(),
 });
-export type Damage = z.infer<typeof damageSchema>;
+export type CorruptFile = z.infer<typeof corruptFileSchema>;

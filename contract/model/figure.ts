@@ -1,11 +1,11 @@
 import { z } from "zod";
-import { sentenceSchema } from "../i18n/message";
+import { messageSchema } from "../i18n/message";
 
 /**
  * The unit of a metric. `ratio` is 0 to 1, `duration` is milliseconds, and `instant` is milliseconds since the Unix
  * epoch.
  */
-export const unitSchema = z.enum([
+export const metricUnitSchema = z.enum([
   "text",
   "flag",
   "count",
@@ -16,7 +16,7 @@ export const unitSchema = z.enum([
   "duration",
   "instant",
 ]);
-export type Unit = z.infer<typeof unitSchema>;
+export type MetricUnit = z.infer<typeof metricUnitSchema>;
 
 /** Identifies one reading within a polling cycle: `<node>/<member>/<probe>`. */
 export const evidenceIdSchema = z.string();
@@ -26,17 +26,17 @@ export type EvidenceId = z.infer<typeof evidenceIdSchema>;
  * A displayed value and its source. An unknown value is `missing` with a reason; it is never shown as zero, empty text
  * or healthy. `none` means that the value does not apply, such as the replication lag of a primary.
  */
-export const figureSchema = z.discriminatedUnion("state", [
+export const observedMetricSchema = z.discriminatedUnion("state", [
   z.object({
     state: z.literal("known"),
     value: z.union([z.string(), z.number(), z.boolean()]),
-    unit: unitSchema,
+    unit: metricUnitSchema,
     evidence: evidenceIdSchema,
   }),
-  z.object({ state: z.literal("missing"), reason: sentenceSchema, evidence: evidenceIdSchema.nullable() }),
-  z.object({ state: z.literal("none"), reason: sentenceSchema, evidence: evidenceIdSchema }),
+  z.object({ state: z.literal("missing"), reason: messageSchema, evidence: evidenceIdSchema.nullable() }),
+  z.object({ state: z.literal("none"), reason: messageSchema, evidence: evidenceIdSchema }),
 ]);
-export type Figure = z.infer<typeof figureSchema>;
+export type ObservedMetric = z.infer<typeof observedMetricSchema>;
 
 /**
  * The query behind a metric or finding. The raw response is not included; it is fetched by ID when the user opens it.
@@ -55,5 +55,5 @@ export const evidenceSchema = z.object({
 export type Evidence = z.infer<typeof evidenceSchema>;
 
 /** Evidence with its raw response. A long response is truncated; `rawBytes` is its size. */
-export const evidenceDetailSchema = evidenceSchema.extend({ raw: z.string(), problem: sentenceSchema.nullable() });
+export const evidenceDetailSchema = evidenceSchema.extend({ raw: z.string(), problem: messageSchema.nullable() });
 export type EvidenceDetail = z.infer<typeof evidenceDetailSchema>;

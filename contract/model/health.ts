@@ -1,13 +1,13 @@
 import { z } from "zod";
-import { evidenceIdSchema, figureSchema, unitSchema } from "./figure";
-import { factSchema, sentenceSchema } from "../i18n/message";
+import { evidenceIdSchema, observedMetricSchema, metricUnitSchema } from "./figure";
+import { messageParamSchema, messageSchema } from "../i18n/message";
 
 /**
  * `unknown` is not a level between good and bad; it means that required data could not be read. It is never shown in
  * green.
  */
-export const levelSchema = z.enum(["ok", "watch", "degraded", "critical", "unknown"]);
-export type Level = z.infer<typeof levelSchema>;
+export const healthLevelSchema = z.enum(["ok", "watch", "degraded", "critical", "unknown"]);
+export type HealthLevel = z.infer<typeof healthLevelSchema>;
 
 /** A finding code has the form `<engine>/<Problem>`, for example `postgresql/NoPrimary`. */
 export const findingCodeSchema = z.custom<`${string}/${string}`>(
@@ -15,22 +15,22 @@ export const findingCodeSchema = z.custom<`${string}/${string}`>(
 );
 export type FindingCode = z.infer<typeof findingCodeSchema>;
 
-export const subjectSchema = z.discriminatedUnion("kind", [
+export const findingSubjectSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("cluster") }),
   z.object({ kind: z.literal("node"), node: z.string() }),
   z.object({ kind: z.literal("member"), member: z.string() }),
   /** An object inside the cluster, such as a slot, a transaction or a partition. */
   z.object({ kind: z.literal("object"), object: z.string(), member: z.string() }),
 ]);
-export type Subject = z.infer<typeof subjectSchema>;
+export type FindingSubject = z.infer<typeof findingSubjectSchema>;
 
 export const findingSchema = z.object({
   code: findingCodeSchema,
-  level: levelSchema.exclude(["ok"]),
-  subject: subjectSchema,
-  facts: z.record(z.string(), factSchema),
+  level: healthLevelSchema.exclude(["ok"]),
+  subject: findingSubjectSchema,
+  facts: z.record(z.string(), messageParamSchema),
   /** Why the finding cannot be confirmed; present if its level is unknown. */
-  reason: sentenceSchema.optional(),
+  reason: messageSchema.optional(),
   /** Set on an unconfirmed finding that would be critical if confirmed, such as no server accepting writes. */
   mayBeCritical: z.literal(true).optional(),
   evidence: z.array(evidenceIdSchema),
@@ -42,7 +42,7 @@ export const findingSchema = z.object({
 export type Finding = z.infer<typeof findingSchema>;
 
 /** The maximum number of responses that are shown for a finding and stored in the event history. */
-export const mostEvidence = 6;
+export const maxEvidencePerFinding = 6;
 
 /** Whether a node can be reached from this computer. An unreachable node is not necessarily down. */
 export const reachabilitySchema = z.discriminatedUnion("state", [
@@ -56,7 +56,7 @@ export const reachabilitySchema = z.discriminatedUnion("state", [
     certifiedUntil: z.number().nullable().default(null),
   }),
   z.object({ state: z.literal("connecting") }),
-  z.object({ state: z.literal("unreachable"), reason: sentenceSchema, since: z.number() }),
+  z.object({ state: z.literal("unreachable"), reason: messageSchema, since: z.number() }),
 ]);
 export type Reachability = z.infer<typeof reachabilitySchema>;
 
@@ -64,11 +64,11 @@ export type Reachability = z.infer<typeof reachabilitySchema>;
  * A named metric of a member or node. `name` is the message code of its label. Metrics are shown in the order in which
  * the engine lists them.
  */
-export const namedFigureSchema = z.object({
+export const namedMetricSchema = z.object({
   name: z.string(),
-  figure: figureSchema,
+  figure: observedMetricSchema,
   /** The metric's unit, set if the engine wants the metric charted over time. */
-  charted: unitSchema.optional(),
+  charted: metricUnitSchema.optional(),
   /**
    * The smallest rise above the baseline that counts as an anomaly, in the metric's unit. Set only if higher values are
    * worse.
@@ -77,28 +77,28 @@ export const namedFigureSchema = z.object({
   /** Set if the metric is the used fraction of a capacity, where 1 means full. */
   fillsUp: z.literal(true).optional(),
 });
-export type NamedFigure = z.infer<typeof namedFigureSchema>;
+export type NamedMetric = z.infer<typeof namedMetricSchema>;
 
 export const nodeViewSchema = z.object({
   node: z.string(),
   address: z.string(),
-  level: levelSchema,
+  level: healthLevelSchema,
   reachability: reachabilitySchema,
   /**
    * The SSH client used for the open connection, or for the last attempt, and why it was chosen. Null before the first
    * attempt.
    */
-  transport: z.object({ how: sentenceSchema, isOpen: z.boolean() }).nullable(),
-  figures: z.array(namedFigureSchema),
+  transport: z.object({ how: messageSchema, isOpen: z.boolean() }).nullable(),
+  figures: z.array(namedMetricSchema),
 });
 export type NodeView = z.infer<typeof nodeViewSchema>;
 
 export const memberViewSchema = z.object({
   member: z.string(),
   node: z.string(),
-  level: levelSchema,
+  level: healthLevelSchema,
   /** The member's current role as a message code, such as `postgresql/role.primary`, or missing. */
-  role: figureSchema,
-  figures: z.array(namedFigureSchema),
+  role: observedMetricSchema,
+  figures: z.array(namedMetricSchema),
 });
 export type MemberView = z.infer<typeof memberViewSchema>;

@@ -1,17 +1,17 @@
 import { z } from "zod";
-import type { Level } from "./health";
-import { sentenceSchema } from "../i18n/message";
+import type { HealthLevel } from "./health";
+import { messageSchema } from "../i18n/message";
 
 /**
  * The source of a time series: a metric of a member or node, the skew of a balance measure, the cluster's level, or a
  * flag that is 1 while some member has no failover candidate.
  */
-export type SeriesOf =
+export type SeriesSource =
   | { readonly kind: "member" | "node"; readonly name: string; readonly figure: string }
   | { readonly kind: "skew"; readonly measure: string }
   | { readonly kind: "level" | "no-successor" };
 
-export function seriesId(of: SeriesOf): string {
+export function buildSeriesId(of: SeriesSource): string {
   switch (of.kind) {
     case "member":
     case "node":
@@ -28,7 +28,7 @@ export function seriesId(of: SeriesOf): string {
  * Levels are stored as their index in this list. If a time step contains several levels, the one with the highest index
  * is shown.
  */
-export const levelPlaces: readonly Level[] = ["ok", "watch", "unknown", "degraded", "critical"];
+export const levelsByRank: readonly HealthLevel[] = ["ok", "watch", "unknown", "degraded", "critical"];
 
 /**
  * The values read during the time step that starts at `atMs`. A step without readings has no point, so it appears as a
@@ -55,16 +55,16 @@ export interface HourRange {
   readonly high: number;
 }
 
-export const historySchema = z.object({
+export const metricHistorySchema = z.object({
   /** The length of a time step. Points more than `gapMs` apart are drawn with a gap between them. */
   stepMs: z.number(),
   gapMs: z.number(),
   untilMs: z.number(),
   series: z.array(z.object({ series: z.string(), points: z.array(historyPointSchema) })),
   /** Why metrics are not being stored; null if they are. */
-  problem: sentenceSchema.nullable(),
+  problem: messageSchema.nullable(),
 });
-export type History = z.infer<typeof historySchema>;
+export type MetricHistory = z.infer<typeof metricHistorySchema>;
 
 export const historyRequestSchema = z
   .object({ clusterId: z.string().max(64), series: z.array(z.string().max(600)).max(200), fromMs: z.number() })

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { loginSchema } from "./inventory";
-import { sentenceSchema } from "../i18n/message";
+import { messageSchema } from "../i18n/message";
 
 /** A host imported from a file. Its name is used like an ssh_config alias. */
 export const importedHostSchema = z.object({
@@ -48,7 +48,7 @@ export const importProblemSchema = z.object({
   file: z.string(),
   /** The line number; null if the problem concerns the whole file. */
   line: z.number().nullable(),
-  what: sentenceSchema,
+  what: messageSchema,
 });
 export type ImportProblem = z.infer<typeof importProblemSchema>;
 
@@ -60,12 +60,12 @@ export const hostChangeSchema = z.object({
 });
 export type HostChange = z.infer<typeof hostChangeSchema>;
 
-export const goneHostSchema = z.object({
+export const removedHostSchema = z.object({
   host: importedHostSchema,
   /** Why the host is kept although the file no longer lists it; null if it will be removed. */
-  kept: sentenceSchema.nullable(),
+  kept: messageSchema.nullable(),
 });
-export type GoneHost = z.infer<typeof goneHostSchema>;
+export type RemovedHost = z.infer<typeof removedHostSchema>;
 
 /** The changes that importing a file would make. Creating the preview changes nothing. */
 export const importPreviewSchema = z.object({
@@ -78,7 +78,7 @@ export const importPreviewSchema = z.object({
   columns: z.array(importColumnSchema),
   added: z.array(importedHostSchema),
   changed: z.array(z.object({ host: importedHostSchema, changes: z.array(hostChangeSchema) })),
-  gone: z.array(goneHostSchema),
+  gone: z.array(removedHostSchema),
   unchangedCount: z.number(),
   /** Entries that could not be parsed. Their hosts are not added, changed or removed. */
   unreadable: z.array(importProblemSchema),

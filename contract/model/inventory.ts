@@ -1,14 +1,14 @@
 import { z } from "zod";
-import { allowedSchema } from "./automatic";
+import { autoRecoveryPolicySchema } from "./automatic";
 import { findingCodeSchema } from "./health";
-import { visible } from "../logic/visible";
-import { sentenceSchema } from "../i18n/message";
+import { escapeInvisibleChars } from "../logic/visible";
+import { messageSchema } from "../i18n/message";
 
 /**
  * Names are displayed in many places and may come from a remote host, so invisible characters are replaced with their
  * code points during parsing.
  */
-const nameSchema = z.string().overwrite(visible);
+const nameSchema = z.string().overwrite(escapeInvisibleChars);
 export const clusterNameSchema = nameSchema.min(1).max(80);
 
 export const transports = ["auto", "built-in", "system"] as const;
@@ -89,7 +89,7 @@ export const clusterSchema = z.object({
   /** Absent until the user sets an environment. */
   environment: environmentSchema.optional(),
   /** The recoveries that may start automatically; absent means none. */
-  automatic: allowedSchema.optional(),
+  automatic: autoRecoveryPolicySchema.optional(),
 });
 export type Cluster = z.infer<typeof clusterSchema>;
 
@@ -100,11 +100,11 @@ export const knownHostSchema = z.object({
   user: z.string().nullable(),
   port: z.number(),
   /** Why the login could not be resolved from ssh_config. The other fields then contain the values as written. */
-  problem: sentenceSchema.optional(),
+  problem: messageSchema.optional(),
 });
 export type KnownHost = z.infer<typeof knownHostSchema>;
 
-export const discoveryProgressSchema = z.object({ discoveryId: z.string(), line: sentenceSchema });
+export const discoveryProgressSchema = z.object({ discoveryId: z.string(), line: messageSchema });
 export type DiscoveryProgress = z.infer<typeof discoveryProgressSchema>;
 
 /**
@@ -116,7 +116,7 @@ export const discoveredClusterSchema = z.object({
   suggestedName: nameSchema,
   nodes: z.array(nodeSchema),
   members: z.array(memberSchema),
-  problems: z.array(sentenceSchema),
+  problems: z.array(messageSchema),
 });
 export type DiscoveredCluster = z.infer<typeof discoveredClusterSchema>;
 
@@ -131,14 +131,14 @@ export type AddressHosts = z.infer<typeof addressHostsSchema>;
 export const discoverySchema = z.object({
   discoveryId: z.string(),
   clusters: z.array(discoveredClusterSchema),
-  problems: z.array(sentenceSchema),
+  problems: z.array(messageSchema),
   /** Informational notes for the user, such as certificates that were seen for the first time. */
-  notes: z.array(sentenceSchema),
+  notes: z.array(messageSchema),
   /** Every host that discovery tried to log in to. */
   tried: z.array(z.object({ node: z.string(), isReached: z.boolean() })),
   unresolved: z.array(unresolvedAddressSchema),
   /** If no cluster was found, lists what discovery searched for and what is running on the host. */
-  survey: z.array(sentenceSchema),
+  survey: z.array(messageSchema),
 });
 export type Discovery = z.infer<typeof discoverySchema>;
 
@@ -156,7 +156,7 @@ export const rediscoverySchema = discoverySchema
 export type Rediscovery = z.infer<typeof rediscoverySchema>;
 
 /** A prompt that the user must answer while a connection is being established. */
-export const questionSchema = z.discriminatedUnion("kind", [
+export const userPromptSchema = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("host-key-unknown"),
     questionId: z.string(),
@@ -208,9 +208,9 @@ export const questionSchema = z.discriminatedUnion("kind", [
     attempt: z.number(),
   }),
 ]);
-export type Question = z.infer<typeof questionSchema>;
+export type UserPrompt = z.infer<typeof userPromptSchema>;
 
-export const answerSchema = z.discriminatedUnion("kind", [
+export const promptResponseSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("accept") }),
   z.object({ kind: z.literal("refuse") }),
   z.object({
@@ -223,7 +223,7 @@ export const answerSchema = z.discriminatedUnion("kind", [
   }),
   z.object({ kind: z.literal("replies"), replies: z.array(z.string().max(4096)) }),
 ]);
-export type Answer = z.infer<typeof answerSchema>;
+export type PromptResponse = z.infer<typeof promptResponseSchema>;
 
 /** The static information that the UI needs about an engine. Everything else comes with the assessment. */
 export const engineDescriptionSchema = z.object({

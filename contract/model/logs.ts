@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { levelSchema } from "./health";
-import { sentenceSchema } from "../i18n/message";
+import { healthLevelSchema } from "./health";
+import { messageSchema } from "../i18n/message";
 
-export const explanationSchema = z.object({
+export const logExplanationSchema = z.object({
   code: z.string(),
-  level: levelSchema,
+  level: healthLevelSchema,
   /** Set if the line shows that the member has detected the loss of the leader. */
   noticesLoss: z.literal(true).optional(),
 });
@@ -17,17 +17,17 @@ export const logLineSchema = z.object({
   at: z.number().nullable(),
   text: z.string(),
   /** The known pattern that the line matches, whose message gives the meaning and the remedy; null if none matches. */
-  explanation: explanationSchema.nullable(),
+  explanation: logExplanationSchema.nullable(),
 });
 export type LogLine = z.infer<typeof logLineSchema>;
 
 /**
  * The UTC offsets of a host's time zone and when each took effect, newest first. Empty if the time zone was not read.
  */
-export const hostZoneSchema = z
+export const hostTimeZoneSchema = z
   .array(z.object({ fromMs: z.number(), offsetMs: z.number(), name: z.string().max(40) }).strict())
   .max(50);
-export type HostZone = z.infer<typeof hostZoneSchema>;
+export type HostTimeZone = z.infer<typeof hostTimeZoneSchema>;
 
 /** The position at which reading a member's log continues. The caller passes it back unchanged. */
 export const logCursorSchema = z
@@ -46,7 +46,7 @@ export const logCursorSchema = z
       .nullable(),
     /** The time of the last line, which is also used for following lines that have no timestamp. */
     lastAt: z.number().nullable(),
-    zone: hostZoneSchema,
+    zone: hostTimeZoneSchema,
     readAt: z.number(),
     /**
      * The start time of the connection on which the read timed out. The log is not requested again on that connection.
@@ -57,7 +57,7 @@ export const logCursorSchema = z
 export type LogCursor = z.infer<typeof logCursorSchema>;
 
 /** The maximum number of lines kept while following logs. The oldest lines are dropped. */
-export const mostFollowedLines = 10_000;
+export const maxFollowedLines = 10_000;
 
 /** The last lines of the members' logs, merged by time, with the result of reading each source. */
 export const logsSchema = z.object({
@@ -70,7 +70,7 @@ export const logsSchema = z.object({
       /** The exact command that was run. */
       ask: z.string(),
       /** Why the log could not be read; null if it was read. */
-      reason: sentenceSchema.nullable(),
+      reason: messageSchema.nullable(),
       /** Null if the log cannot be followed. */
       cursor: logCursorSchema.nullable(),
     }),

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Assessment } from "./assessment";
 import { planSchema } from "./recovery";
-import { sentenceSchema } from "../i18n/message";
+import { messageSchema } from "../i18n/message";
 
 /** A host in maintenance. Findings about the host and its servers trigger no alerts until `untilMs`. */
 export const maintenanceSchema = z.object({
@@ -20,12 +20,12 @@ export const hostPlanSchema = z.object({
   hostPlanId: z.string(),
   parts: z.array(z.object({ name: z.string(), plan: planSchema })),
   /** Blockers. If there are any, none of the plans can be approved. */
-  objections: z.array(z.object({ name: z.string(), reason: sentenceSchema })),
+  objections: z.array(z.object({ name: z.string(), reason: messageSchema })),
 });
 export type HostPlan = z.infer<typeof hostPlanSchema>;
 
 /** A server whose role differs from its role before maintenance, and the action that would restore it. */
-export interface Changed {
+export interface ChangedMember {
   readonly clusterId: string;
   readonly name: string;
   readonly member: string;
@@ -39,27 +39,27 @@ export interface Changed {
  * Lists the servers whose roles have changed since maintenance started. Returns null if no roles were recorded or a
  * cluster has not been polled.
  */
-export function changedSince({ roles }: Maintenance, assessments: readonly Assessment[]): readonly Changed[] | null {
+export function listChangedMembers({ roles }: Maintenance, assessments: readonly Assessment[]): readonly ChangedMember[] | null {
   const isRead = roles.every(({ clusterId }) => assessments.some((one) => one.clusterId === clusterId));
   if (roles.length === 0 || !isRead) return null;
-  return roles.flatMap(({ clusterId, member, role: before }): readonly Changed[] => {
+  return roles.flatMap(({ clusterId, member, role: before }): readonly ChangedMember[] => {
     const assessment = assessments.find((one) => one.clusterId === clusterId);
     const own = assessment?.members.find((one) => one.member === member);
     if (assessment === undefined || own === undefined) return [];
     const now = own.role.state === "known" ? String(own.role.value) : null;
     return now === before
       ? []
-      : [{ clusterId, name: assessment.name, member, before, now, act: actBack(assessment, member, isDown(now)) }];
+      : [{ clusterId, name: assessment.name, member, before, now, act: findRestoreAction(assessment, member, isStoppedRole(now)) }];
   });
 }
 
 /** Returns true if the role's message code means that the server is stopped. */
-export function isDown(role: string | null): boolean {
+export function isStoppedRole(role: string | null): boolean {
   return role?.endsWith("/role.stopped") === true;
 }
 
 /** Finds the recovery that starts or rejoins a stopped server, or that gives a running server its leader role back. */
-function actBack({ recoveries }: Assessment, member: string, isToStart: boolean): Changed["act"] {
+function findRestoreAction({ recoveries }: Assessment, member: string, needsStart: boolean): ChangedMember["act"] {
   const possible = recoveries
     .filter(({ objections }) => objections.length === 0)
     .flatMap(({ action, byItself, targets }) =>
@@ -68,7 +68,7 @@ function actBack({ recoveries }: Assessment, member: string, isToStart: boolean)
         .map(({ target, relieves }) => ({ act: { action, target }, relieves, byItself })),
     );
   // Use a start action only for a stopped server, because it would restart a running one.
-  const found = isToStart
+  const found = needsStart
     ? possible.find(({ byItself }) => byItself?.kind === "start" || byItself?.kind === "rejoin")
     : possible.find(({ relieves }) => relieves !== undefined && relieves !== member);
   return found?.act ?? null;

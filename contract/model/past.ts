@@ -1,11 +1,11 @@
 import { z } from "zod";
-import { findingSchema, levelSchema } from "./health";
-import { explanationSchema } from "./logs";
-import { sentenceSchema } from "../i18n/message";
+import { findingSchema, healthLevelSchema } from "./health";
+import { logExplanationSchema } from "./logs";
+import { messageSchema } from "../i18n/message";
 
 /** One recorded fact about a cluster: its level, a finding, a member's role or a log line. */
-export const toldSchema = z.discriminatedUnion("kind", [
-  z.object({ kind: z.literal("level"), level: levelSchema }),
+export const historyEventSchema = z.discriminatedUnion("kind", [
+  z.object({ kind: z.literal("level"), level: healthLevelSchema }),
   /**
    * A finding with its initial parameters and evidence IDs. The raw responses are fetched separately, using a time at
    * which the finding was active.
@@ -16,44 +16,44 @@ export const toldSchema = z.discriminatedUnion("kind", [
    * A recognized log line, stored when the logs were read. Only the first line of each kind per minute is stored, or
    * per second for the loss of a leader.
    */
-  explanationSchema.extend({
+  logExplanationSchema.extend({
     kind: z.literal("log"),
     member: z.string(),
     atMs: z.number(),
     text: z.string(),
   }),
 ]);
-export type Told = z.infer<typeof toldSchema>;
+export type HistoryEvent = z.infer<typeof historyEventSchema>;
 
 /** The interval during which an event was active, by this computer's clock. */
-export const episodeSchema = z.object({
+export const eventEpisodeSchema = z.object({
   fromMs: z.number(),
   /** The time of the first poll without the event or, if its end was not observed, of the last poll with it. */
   untilMs: z.number(),
   /** `unwatched`: the event was still active when monitoring stopped. `lasts`: it was active in the latest poll. */
   end: z.enum(["over", "unwatched", "lasts"]),
-  told: toldSchema,
+  told: historyEventSchema,
 });
-export type Episode = z.infer<typeof episodeSchema>;
+export type EventEpisode = z.infer<typeof eventEpisodeSchema>;
 
-export const stretchSchema = z.object({ fromMs: z.number(), untilMs: z.number() });
+export const timeIntervalSchema = z.object({ fromMs: z.number(), untilMs: z.number() });
 /** A time interval, by this computer's clock. */
-export type Stretch = z.infer<typeof stretchSchema>;
+export type TimeInterval = z.infer<typeof timeIntervalSchema>;
 
 /** The stored event history of a cluster. Nothing is known about times outside the `watched` intervals. */
-export const pastSchema = z.object({
+export const eventHistorySchema = z.object({
   fromMs: z.number(),
   untilMs: z.number(),
-  watched: z.array(stretchSchema),
+  watched: z.array(timeIntervalSchema),
   /** Sorted by start time. */
-  episodes: z.array(episodeSchema),
+  episodes: z.array(eventEpisodeSchema),
   /** If the result was truncated, events before this time are missing. Null if the result is complete. */
   missingBeforeMs: z.number().nullable(),
   /** Why the event history is not being stored; null if it is. */
-  problem: sentenceSchema.nullable(),
+  problem: messageSchema.nullable(),
 });
-export type Past = z.infer<typeof pastSchema>;
+export type EventHistory = z.infer<typeof eventHistorySchema>;
 
-export const pastRequestSchema = z
+export const eventHistoryRequestSchema = z
   .object({ clusterId: z.string().max(64), fromMs: z.number(), untilMs: z.number() })
   .strict();

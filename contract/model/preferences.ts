@@ -21,4 +21,4 @@ export const preferencesSchema = z.object({
     .optional(),
 });
 export type Preferences = z.infer<typeof preferencesSchema>;
-export const standardPreferences: Preferences = { language: "en", colours: "system", readOnly: false, cycleSeconds: 5 };
+export const defaultPreferences: Preferences = { language: "en", colours: "system", readOnly: false, cycleSeconds: 5 };

@@ -1,14 +1,14 @@
 import { z } from "zod";
-import { sentenceSchema } from "../i18n/message";
+import { messageSchema } from "../i18n/message";
 
 /** The result of planning one recovery during the preflight check. The recovery would work if there are no blockers. */
 export const preflightCheckSchema = z.object({
   target: z.string(),
   /** The simulated outage; null if the plan was made for the cluster as it is. */
-  scenario: sentenceSchema.nullable(),
-  blockers: z.array(sentenceSchema),
+  scenario: messageSchema.nullable(),
+  blockers: z.array(messageSchema),
   /** The plan's warnings, which may mention conditions that cannot be checked during planning. */
-  warnings: z.array(sentenceSchema),
+  warnings: z.array(messageSchema),
 });
 export type PreflightCheck = z.infer<typeof preflightCheckSchema>;
 
@@ -20,7 +20,7 @@ export const preflightRecoverySchema = z.object({
   status: preflightStatusSchema,
   checks: z.array(preflightCheckSchema),
   /** Blockers that apply to every target, or the reasons why the recovery or some of its targets were not checked. */
-  reasons: z.array(sentenceSchema),
+  reasons: z.array(messageSchema),
 });
 export type PreflightRecovery = z.infer<typeof preflightRecoverySchema>;
 
@@ -29,7 +29,7 @@ export const preflightSchema = z.object({
   name: z.string(),
   takenAt: z.number(),
   /** Problems that affect all recoveries, such as read-only mode or a member that is not monitored. */
-  problems: z.array(sentenceSchema),
+  problems: z.array(messageSchema),
   /** Sorted by status, worst first. */
   recoveries: z.array(preflightRecoverySchema),
 });

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { startsByItselfSchema } from "./automatic";
+import { autoRecoveryTriggerSchema } from "./automatic";
 import { findingCodeSchema } from "./health";
-import { sentenceSchema } from "../i18n/message";
+import { messageSchema } from "../i18n/message";
 
 /**
  * Risk levels: R0 is read-only, R1 makes a change without interrupting service, R2 briefly interrupts service, and R3
@@ -20,20 +20,20 @@ export const recoveryOfferSchema = z.object({
   targets: z.array(
     z.object({
       target: z.string(),
-      objections: z.array(sentenceSchema),
+      objections: z.array(messageSchema),
       /** The member that gives up its leader role through this recovery and can then be stopped. */
       relieves: z.string().optional(),
     }),
   ),
   /** Blockers that apply to every target. */
-  objections: z.array(sentenceSchema),
+  objections: z.array(messageSchema),
   /** Absent if the recovery can only be started manually. */
-  byItself: startsByItselfSchema.optional(),
+  byItself: autoRecoveryTriggerSchema.optional(),
 });
 export type RecoveryOffer = z.infer<typeof recoveryOfferSchema>;
 
 const operationShape = {
-  title: sentenceSchema,
+  title: messageSchema,
   node: z.string(),
   /** The SSH route to the node: `user@address:port`, or `ops@bastion:22 > user@address:port` with a jump host. */
   reachedAs: z.string(),
@@ -53,11 +53,11 @@ const operationShape = {
   isRemembered: z.boolean().default(false),
   deadlineMs: z.number(),
   /** Conditions that fresh readings must satisfy just before the operation is sent. */
-  preconditions: z.array(sentenceSchema),
+  preconditions: z.array(messageSchema),
   /** Preconditions that the run waits for instead of failing immediately. */
-  awaited: z.array(sentenceSchema).default([]),
+  awaited: z.array(messageSchema).default([]),
   /** Conditions that fresh readings must satisfy before the operation counts as successful. */
-  postconditions: z.array(sentenceSchema),
+  postconditions: z.array(messageSchema),
 };
 
 export const undoSchema = z.discriminatedUnion("kind", [
@@ -73,16 +73,16 @@ export const undoSchema = z.discriminatedUnion("kind", [
      * Conditions that replace the preconditions in an immediate rollback, or when the operator takes responsibility for
      * what cannot be read. Null if only the preconditions apply.
      */
-    atOnce: z.array(sentenceSchema).nullable().default(null),
+    atOnce: z.array(messageSchema).nullable().default(null),
     /** Conditions that permanently rule out a rollback once any of them is observed. */
-    endedBy: z.array(sentenceSchema).default([]),
+    endedBy: z.array(messageSchema).default([]),
   }),
   /** The step needs no rollback. */
-  z.object({ kind: z.literal("needless"), reason: sentenceSchema }),
+  z.object({ kind: z.literal("needless"), reason: messageSchema }),
   /** The step cannot be rolled back, which also prevents rolling back earlier steps. */
   z.object({
     kind: z.literal("none"),
-    reason: sentenceSchema,
+    reason: messageSchema,
     /** A response that contains this text proves that the step changed nothing. */
     unlessSaid: z.string().nullable().default(null),
   }),
@@ -117,7 +117,7 @@ export const confirmationSchema = z.discriminatedUnion("kind", [
 export type Confirmation = z.infer<typeof confirmationSchema>;
 
 /** The state that a later run needs in order to resume a rolling operation. */
-const rollingSchema = z.object({
+const rollingStateSchema = z.object({
   /** The members that were already processed by the earlier runs that this run resumes. */
   leftOut: z.array(z.string()),
   /** The operator-supplied command; empty if there is none. */
@@ -137,16 +137,16 @@ export const planSchema = z.object({
    * does not support one.
    */
   command: z.string().nullable().default(null),
-  rolling: rollingSchema.optional(),
+  rolling: rollingStateSchema.optional(),
   steps: z.array(planStepSchema),
   /** Conditions that the plan depends on. The plan is refused if any of them no longer holds. */
-  assumptions: z.array(sentenceSchema),
+  assumptions: z.array(messageSchema),
   /** Conditions that fresh readings must satisfy when the plan has finished. */
-  goal: z.array(sentenceSchema),
+  goal: z.array(messageSchema),
   /** How long the goal must hold before the run is done. 0 means two consecutive polls. */
   watchMs: z.number().default(0),
   /** What the operator should know before approving, such as possible data loss and expected downtime. */
-  warnings: z.array(sentenceSchema),
+  warnings: z.array(messageSchema),
   confirmation: confirmationSchema,
   /**
    * SHA-256 of the steps and their assumptions. An approval must include it, which ensures that the reviewed plan is
@@ -158,11 +158,11 @@ export const planSchema = z.object({
 });
 export type Plan = z.infer<typeof planSchema>;
 
-export const planAnswerSchema = z.discriminatedUnion("state", [
+export const planResponseSchema = z.discriminatedUnion("state", [
   z.object({ state: z.literal("planned"), plan: planSchema }),
-  z.object({ state: z.literal("refused"), objections: z.array(sentenceSchema) }),
+  z.object({ state: z.literal("refused"), objections: z.array(messageSchema) }),
 ]);
-export type PlanAnswer = z.infer<typeof planAnswerSchema>;
+export type PlanResponse = z.infer<typeof planResponseSchema>;
 
 /**
  * A run normally goes planned -> approved -> running -> verifying -> done. It is `refused` if nothing was sent,
@@ -201,12 +201,12 @@ export const runStepSchema = z.object({
   /** The node's output, truncated and with secrets redacted; null until the node has responded. */
   output: z.string().nullable(),
   /** Why the step is broken, unknown or skipped. For a step in state `sent`, the condition that is still awaited. */
-  reason: sentenceSchema.nullable(),
+  reason: messageSchema.nullable(),
 });
 export type RunStep = z.infer<typeof runStepSchema>;
 
 /** An action that an operator performed on a run. */
-export const actSchema = z.object({
+export const operatorEventSchema = z.object({
   kind: z.enum(["approved", "stop-asked", "undo-approved", "settle-asked", "acknowledged"]),
   /** The operator's account name on this computer. */
   operator: z.string(),
@@ -216,7 +216,7 @@ export const actSchema = z.object({
   fingerprint: z.string().nullable(),
   note: z.string(),
 });
-export type Act = z.infer<typeof actSchema>;
+export type OperatorEvent = z.infer<typeof operatorEventSchema>;
 
 export const runRecordSchema = z.object({
   runId: z.string(),
@@ -238,27 +238,27 @@ export const runRecordSchema = z.object({
    * Describes the hosts that were locked against other Evenkeel instances during the run. Null if the run had no lease,
    * as in older runs.
    */
-  lease: sentenceSchema.nullable().default(null),
+  lease: messageSchema.nullable().default(null),
   /** The ID of the run's lease on the hosts. Null if the run had no lease, as in older runs. */
   leaseId: z.string().nullable().default(null),
   /**
    * The conditions before the run and those expected after it. They are enough to determine the outcome from fresh
    * readings at any later time.
    */
-  origin: z.array(sentenceSchema),
-  goal: z.array(sentenceSchema),
-  rolling: rollingSchema.optional(),
+  origin: z.array(messageSchema),
+  goal: z.array(messageSchema),
+  rolling: rollingStateSchema.optional(),
   steps: z.array(runStepSchema),
-  acts: z.array(actSchema),
+  acts: z.array(operatorEventSchema),
   /** The result of verifying the run with fresh readings after the last step. */
-  verdict: sentenceSchema.nullable(),
+  verdict: messageSchema.nullable(),
   /**
    * The observation that rules out an immediate rollback, such as another server having replaced the stopped one. Null
    * if there is none.
    */
-  wayBackEndedBy: sentenceSchema.nullable().default(null),
+  wayBackEndedBy: messageSchema.nullable().default(null),
   /** Why the run cannot be rolled back now; null if a rollback can be requested. */
-  undoObstacle: sentenceSchema.nullable(),
+  undoObstacle: messageSchema.nullable(),
   /**
    * If the run ended after stopping a server but before replacing it, the commands that restart the old server, in
    * order.

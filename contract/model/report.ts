@@ -4,10 +4,10 @@ import { clusterSchema } from "./inventory";
 import { muteSchema } from "./mutes";
 import { runRecordSchema } from "./recovery";
 import { evidenceDetailSchema } from "./figure";
-import { periodSchema } from "./period";
-import { levelSchema } from "./health";
-import { languageSchema, sentenceSchema } from "../i18n/message";
-import { statusSchema } from "./status";
+import { periodSummarySchema } from "./period";
+import { healthLevelSchema } from "./health";
+import { languageSchema, messageSchema } from "../i18n/message";
+import { clusterStatusSchema } from "./status";
 
 export const reportFormatSchema = z.enum(["html", "pdf", "md", "csv", "figures.csv", "json"]);
 export type ReportFormat = z.infer<typeof reportFormatSchema>;
@@ -25,14 +25,14 @@ export const reportSchema = z.object({
    * The cluster's level when the report was generated. The level in `assessment` dates from the last poll and may be
    * stale.
    */
-  levelNow: levelSchema,
+  levelNow: healthLevelSchema,
   /** Health, balance and consistency when the report was made. */
-  status: statusSchema.optional(),
+  status: clusterStatusSchema.optional(),
   isStale: z.boolean(),
   /** The cluster's health over the period that the report covers. */
-  period: periodSchema,
+  period: periodSummarySchema,
   /** Why the event history of the period is incomplete; null if it is complete. */
-  pastProblem: sentenceSchema.nullable(),
+  pastProblem: messageSchema.nullable(),
   /** Changes since the previous report; null if there is no previous report. */
   changes: z
     .object({
@@ -40,7 +40,7 @@ export const reportSchema = z.object({
       /** Members that were added and members that were removed. */
       joined: z.array(z.string()),
       left: z.array(z.string()),
-      others: z.array(sentenceSchema),
+      others: z.array(messageSchema),
     })
     .nullable(),
   /** The periods in which alerts were muted, newest first. */
@@ -52,7 +52,7 @@ export const reportSchema = z.object({
    */
   journalHead: z.string(),
   /** Why the journal may be missing runs; null if it is complete. */
-  journalProblem: sentenceSchema.nullable(),
+  journalProblem: messageSchema.nullable(),
   evidence: z.array(evidenceDetailSchema),
   /** How many nodes were expected, how many responded, and which did not. */
   coverage: z.object({ expected: z.number(), observed: z.number(), notObserved: z.array(z.string()) }),
@@ -60,13 +60,13 @@ export const reportSchema = z.object({
 export type Report = z.infer<typeof reportSchema>;
 
 /** The data saved from a report so that the next report can be compared with it. */
-export const reportedSchema = z.object({
+export const reportBaselineSchema = z.object({
   clusterId: z.string(),
   untilMs: z.number(),
   /** The text-valued metrics of each member, such as its role, version and state. */
   members: z.array(
     z.object({ member: z.string(), figures: z.array(z.object({ name: z.string(), value: z.string() })) }),
   ),
-  tolerances: z.array(z.object({ object: sentenceSchema, tolerates: z.number() })),
+  tolerances: z.array(z.object({ object: messageSchema, tolerates: z.number() })),
 });
-export type Reported = z.infer<typeof reportedSchema>;
+export type ReportBaseline = z.infer<typeof reportBaselineSchema>;

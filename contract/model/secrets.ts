@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { secretFieldSchema } from "./alerts";
-import { sentenceSchema } from "../i18n/message";
+import { messageSchema } from "../i18n/message";
 
 /** Identifies a saved secret, using the same fields as the prompt that asks for it. */
 export const secretNameSchema = z.discriminatedUnion("kind", [
@@ -29,10 +29,10 @@ export const keyStorageStateSchema = z.discriminatedUnion("kind", [
 export type KeyStorageState = z.infer<typeof keyStorageStateSchema>;
 
 /** The names of the saved secrets. The secrets themselves are never sent to the renderer. */
-export const keptSecretsSchema = z.object({
+export const savedSecretsSchema = z.object({
   storage: keyStorageStateSchema,
   kept: z.array(z.object({ name: secretNameSchema, keptAt: z.number() })),
   /** Why the saved secrets cannot be used now; null if they can. */
-  problem: sentenceSchema.nullable(),
+  problem: messageSchema.nullable(),
 });
-export type KeptSecrets = z.infer<typeof keptSecretsSchema>;
+export type SavedSecrets = z.infer<typeof savedSecretsSchema>;

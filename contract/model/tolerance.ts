@@ -1,15 +1,15 @@
 import { z } from "zod";
 import { evidenceIdSchema } from "./figure";
-import { levelSchema } from "./health";
-import { sentenceSchema } from "../i18n/message";
+import { healthLevelSchema } from "./health";
+import { messageSchema } from "../i18n/message";
 
 /**
  * How many more failures the cluster can tolerate. This is the minimum over all objects, based on observed state and
  * not on configuration.
  */
-export const toleranceSchema = z.object({
+export const faultToleranceSchema = z.object({
   /** What would be lost, for example `postgresql/tolerance.failover-candidates`. */
-  object: sentenceSchema,
+  object: messageSchema,
   needs: z.number(),
   /** Null if the required readings are missing. */
   has: z.number().nullable(),
@@ -23,19 +23,19 @@ export const toleranceSchema = z.object({
    */
   isAside: z.literal(true).optional(),
 });
-export type Tolerance = z.infer<typeof toleranceSchema>;
+export type FaultTolerance = z.infer<typeof faultToleranceSchema>;
 
 /** The predicted impact of one server stopping, given the cluster's current state. */
-export const ifGoneSchema = z.object({
+export const failureImpactSchema = z.object({
   member: z.string(),
   /**
    * `ok`: clients continue without intervention. `watch`: an operator must act first. `critical`: service resumes only
    * when this server returns.
    */
-  level: levelSchema,
-  outcome: sentenceSchema,
+  level: healthLevelSchema,
+  outcome: messageSchema,
   /** For a leader: the expected failover time, the data that would be lost, and any blockers. */
-  notes: z.array(sentenceSchema).optional(),
+  notes: z.array(messageSchema).optional(),
   /** The recovery that would then be needed. */
   action: z.string().optional(),
   /**
@@ -43,9 +43,9 @@ export const ifGoneSchema = z.object({
    */
   lossBytes: z.number().optional(),
 });
-export type IfGone = z.infer<typeof ifGoneSchema>;
+export type FailureImpact = z.infer<typeof failureImpactSchema>;
 
 /** Lists the members that no other member could replace if they failed. */
-export function irreplaceable(all: readonly IfGone[]): readonly string[] {
+export function listIrreplaceableMembers(all: readonly FailureImpact[]): readonly string[] {
   return all.filter(({ level }) => level === "critical").map(({ member }) => member);
 }

@@ -1,40 +1,40 @@
 import { z } from "zod";
-import { figureSchema } from "./figure";
-import type { NamedFigure } from "./health";
+import { observedMetricSchema } from "./figure";
+import type { NamedMetric } from "./health";
 
 /** A replication link from the source to the replica. */
-const linkSchema = z.object({
+const replicationLinkSchema = z.object({
   from: z.string(),
   to: z.string(),
   /** `cut` means that replication is known to be interrupted. */
   state: z.enum(["flows", "cut", "unknown"]),
   /** The replication lag. */
-  lag: figureSchema.nullable(),
+  lag: observedMetricSchema.nullable(),
 });
-export type Link = z.infer<typeof linkSchema>;
+export type ReplicationLink = z.infer<typeof replicationLinkSchema>;
 
 /** An engine's layout hints for the topology diagram. */
-export const drawingSchema = z.object({
+export const topologyLayoutSchema = z.object({
   /** The names of the metrics shown under each member's name. */
   figures: z.array(z.string()),
   /**
    * Groups of members, each titled with a name or a message code. Members outside any group are linked using the
    * engine's tables.
    */
-  parts: z.array(z.object({ title: z.string(), members: z.array(z.string()), links: z.array(linkSchema) })),
+  parts: z.array(z.object({ title: z.string(), members: z.array(z.string()), links: z.array(replicationLinkSchema) })),
 });
-export type Drawing = z.infer<typeof drawingSchema>;
+export type TopologyLayout = z.infer<typeof topologyLayoutSchema>;
 
 export interface TopologyGroup {
   readonly title: string | null;
   readonly members: readonly {
     readonly member: string;
-    readonly figures: readonly NamedFigure[];
+    readonly figures: readonly NamedMetric[];
     /** True if this member is a candidate to take over from the leader. */
     readonly isSuccessor: boolean;
   }[];
   /** The links between members of this group. */
-  readonly links: readonly Link[];
+  readonly links: readonly ReplicationLink[];
 }
 
 /** The replication topology as it is displayed. */

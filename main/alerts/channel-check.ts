@@ -1,7 +1,7 @@
 // Validates a channel, and decides which of its values may be written to the channel file.
 import { z } from "zod";
-import { channelNeeds, inKeyStorage, secretFields, type Channel, type SecretField } from "../../contract/model/alerts";
-import { sentence, type Sentence } from "../../contract/i18n/message";
+import { channelSecretRequirements, keyStorageMarker, secretFields, type Channel, type SecretField } from "../../contract/model/alerts";
+import { createMessage, type Message } from "../../contract/i18n/message";
 
 export type SecretSource =
   | { readonly from: "env" | "file" | "credential"; readonly name: string }
@@ -9,7 +9,7 @@ export type SecretSource =
   | { readonly from: "literal"; readonly value: string };
 
 export function parseSource(text: string): SecretSource {
-  if (text === inKeyStorage) return { from: "key-storage" };
+  if (text === keyStorageMarker) return { from: "key-storage" };
   const [, from, name = ""] = /^(env|file|credential):(.*)$/s.exec(text) ?? [];
   return from === "env" || from === "file" || from === "credential" ? { from, name } : { from: "literal", value: text };
 }
@@ -31,43 +31,43 @@ export function isLiteralSecret(channel: Channel, field: SecretField): boolean {
  * Validates the value of a secret. Returns an error message that does not quote the value, or null if the value is
  * valid.
  */
-export function checkSecretValue({ kind }: Channel, field: SecretField, value: string): Sentence | null {
+export function checkSecretValue({ kind }: Channel, field: SecretField, value: string): Message | null {
   if (field === "key" || value === "") return null;
   const schemes = field === "url" && kind === "email" ? ["smtp", "smtps"] : ["http", "https"];
   const url = URL.canParse(value) ? new URL(value) : null;
   if (url !== null && /%(?![\da-f]{2})/i.test(url.username + url.password))
-    return sentence("alerts/url-not-encoded", { field });
+    return createMessage("alerts/url-not-encoded", { field });
   if (url !== null && url.hostname !== "" && schemes.includes(url.protocol.slice(0, -1))) return null;
-  return sentence("alerts/url-invalid", { field, schemes: schemes.map((scheme) => `${scheme}://`).join(", ") });
+  return createMessage("alerts/url-invalid", { field, schemes: schemes.map((scheme) => `${scheme}://`).join(", ") });
 }
 
 const addressSchema = z.string().regex(/^[^\s<>,;"@]+@[^\s<>,;"@]+$/);
 
 /** Returns why the channel cannot be saved, or null. */
-export function checkChannel(channel: Channel): Sentence | null {
+export function checkChannel(channel: Channel): Message | null {
   const { kind } = channel;
   for (const field of secretFields) {
-    const need = field === "proxy" ? "optional" : channelNeeds[kind][field];
-    if (channel[field] === "" && need === "required") return sentence("alerts/field-required", { field, kind });
-    if (channel[field] !== "" && need === "unused") return sentence("alerts/field-unused", { field, kind });
+    const need = field === "proxy" ? "optional" : channelSecretRequirements[kind][field];
+    if (channel[field] === "" && need === "required") return createMessage("alerts/field-required", { field, kind });
+    if (channel[field] !== "" && need === "unused") return createMessage("alerts/field-unused", { field, kind });
     const problem = checkSource(channel, field);
     if (problem !== null) return problem;
   }
   if (kind !== "email") {
     const field = channel.from === "" ? "to" : "from";
-    return channel[field].length === 0 ? null : sentence("alerts/field-unused", { field, kind });
+    return channel[field].length === 0 ? null : createMessage("alerts/field-unused", { field, kind });
   }
   if (channel.from === "" || channel.to.length === 0)
-    return sentence("alerts/field-required", { field: channel.from === "" ? "from" : "to", kind });
+    return createMessage("alerts/field-required", { field: channel.from === "" ? "from" : "to", kind });
   const address = [channel.from, ...channel.to].find((one) => !addressSchema.safeParse(one).success);
-  return address === undefined ? null : sentence("alerts/address-invalid", { address });
+  return address === undefined ? null : createMessage("alerts/address-invalid", { address });
 }
 
 const namePatterns = { env: /^[A-Za-z_]\w*$/, credential: /^[\w][\w.-]*$/, file: /^(?:\/|[A-Za-z]:[\\/]|\\\\)/ };
 
-function checkSource(channel: Channel, field: SecretField): Sentence | null {
+function checkSource(channel: Channel, field: SecretField): Message | null {
   const source = parseSource(channel[field]);
   if (source.from === "literal") return checkSecretValue(channel, field, source.value);
   if (source.from === "key-storage" || namePatterns[source.from].test(source.name)) return null;
-  return sentence("alerts/source-invalid", { field });
+  return createMessage("alerts/source-invalid", { field });
 }

@@ -1,20 +1,20 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Channel, ChannelStatus } from "../../contract/model/alerts";
 import type { Cluster } from "../../contract/model/inventory";
-import { sentence } from "../../contract/i18n/message";
+import { createMessage } from "../../contract/i18n/message";
 import { enqueue, recordDelivery, selectBatch } from "./queue";
 import { resolveSecrets, type SecretReaders } from "./secrets";
-import { services } from "./services/registry";
-import type { Delivery } from "./services/service";
+import { alertServices } from "./services/registry";
+import type { DeliveryResult } from "./services/service";
 import { createEvent, findQueue, updateQueue, type AlertEvent, type AlertState } from "./state";
-import { coversCluster, forgetRemoved, trackPoll, type Poll } from "./track";
-import type { Wording } from "./text";
+import { coversCluster, pruneAlertState, trackPoll, type ClusterPoll } from "./track";
+import type { AlertTranslator } from "./text";
 
 export interface DispatcherDeps extends SecretReaders {
   readonly stored: { read(): AlertState; write(state: AlertState): Promise<void> };
   readChannels(): readonly Channel[];
   readClusters(): readonly Cluster[];
-  readWording(): Wording;
+  readWording(): AlertTranslator;
   nowMs(): number;
   /** The name of this computer, shown in heartbeats and test messages. */
   readonly hostName: string;
@@ -29,7 +29,7 @@ export interface DispatcherDeps extends SecretReaders {
 }
 
 export interface Dispatcher {
-  notePoll(poll: Omit<Poll, "channels" | "wording">): void;
+  notePoll(poll: Omit<ClusterPoll, "channels" | "wording">): void;
   /**
    * Queues a notification about an automatic recovery. Mutes, quiet hours and minimum levels do not suppress it,
    * because the cluster is being changed.
@@ -40,7 +40,7 @@ export interface Dispatcher {
   ): void;
   /** Sends the messages that are due, and resolves when the receivers have responded. Call it about once a second. */
   tick(): Promise<void>;
-  sendTest(channel: Channel): Promise<Delivery>;
+  sendTest(channel: Channel): Promise<DeliveryResult>;
   readStatus(channel: Channel): ChannelStatus;
   /**
    * Resolves when the state has been written to disk. A message that is still in flight stays queued and is sent again
@@ -61,7 +61,7 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
   const repeatedAt = new Map<string, number>();
   const readState = (): AlertState => state ?? deps.stored.read();
 
-  function change(update: (before: AlertState) => AlertState): void {
+  function updateState(update: (before: AlertState) => AlertState): void {
     const hasWork = deps.readChannels().length > 0 || readState().queues.length > 0;
     if (isClosed || !hasWork || !deps.claimSending()) return;
     const before = readState();
@@ -72,9 +72,9 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
     saving = saving.then(() => (state === next ? deps.stored.write(next) : undefined)).catch(deps.storeFailed);
   }
 
-  function createOwnEvent(type: "heartbeat" | "test"): AlertEvent {
+  function createSystemEvent(type: "heartbeat" | "test"): AlertEvent {
     const facts = { host: deps.hostName, count: deps.readClusters().length };
-    const title = deps.readWording().format(sentence(`alerts/${type}`, facts));
+    const title = deps.readWording().format(createMessage(`alerts/${type}`, facts));
     const nowMs = deps.nowMs();
     const blank = { clusterId: "", cluster: "", engine: "", environment: null, code: "", remedy: "" };
     return createEvent(
@@ -84,12 +84,12 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
     );
   }
 
-  async function send(channel: Channel, events: readonly AlertEvent[]): Promise<Delivery> {
+  async function send(channel: Channel, events: readonly AlertEvent[]): Promise<DeliveryResult> {
     const resolved = await resolveSecrets(channel, deps);
     if ("problem" in resolved) return { outcome: "failed", reason: resolved.problem };
     const active = readState().active.filter(({ channels }) => channels.includes(channel.name));
     const message = { channel, events, active, ...resolved, wording: deps.readWording(), nowMs: deps.nowMs() };
-    return services[channel.kind].send(message);
+    return alertServices[channel.kind].send(message);
   }
 
   function readStatus(channel: Channel): ChannelStatus {
@@ -99,7 +99,7 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
 
   /** Returns the firing alerts if the service's repeat interval has elapsed. */
   function listRepeats(channel: Channel, nowMs: number): readonly AlertEvent[] {
-    const { repeatEveryMs = Infinity } = services[channel.kind];
+    const { repeatEveryMs = Infinity } = alertServices[channel.kind];
     const isDue = Math.abs(nowMs - (repeatedAt.get(channel.name) ?? 0)) >= repeatEveryMs;
     if (!isDue || findQueue(readState(), channel.name).events.length > 0) return [];
     repeatedAt.set(channel.name, nowMs);
@@ -107,14 +107,14 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
     return active.map((alert) => createEvent(alert, "firing", nowMs));
   }
 
-  async function serve(channel: Channel): Promise<void> {
-    const service = services[channel.kind];
+  async function sendNextBatch(channel: Channel): Promise<void> {
+    const service = alertServices[channel.kind];
     const batch = selectBatch(findQueue(readState(), channel.name), service, deps.nowMs());
     const events = batch.length > 0 ? batch : listRepeats(channel, deps.nowMs());
     if (events.length === 0) return;
     const before = readStatus(channel);
     const delivery = await send(channel, events);
-    change((now) =>
+    updateState((now) =>
       updateQueue(now, channel.name, (queue) => recordDelivery(queue, batch, delivery, service, deps.nowMs())),
     );
     const after = readStatus(channel);
@@ -126,13 +126,13 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
     const { lastHeartbeatAt, events } = findQueue(before, name);
     const isDue = heartbeatMinutes > 0 && Math.abs(deps.nowMs() - (lastHeartbeatAt ?? 0)) >= heartbeatMinutes * 60_000;
     if (!isDue || events.some(({ type }) => type === "heartbeat")) return before;
-    const queued = enqueue(before, name, createOwnEvent("heartbeat"));
+    const queued = enqueue(before, name, createSystemEvent("heartbeat"));
     return updateQueue(queued, name, (queue) => ({ ...queue, lastHeartbeatAt: deps.nowMs() }));
   }
 
   return {
     notePoll: (poll) =>
-      change((before) => trackPoll(before, { ...poll, channels: deps.readChannels(), wording: deps.readWording() })),
+      updateState((before) => trackPoll(before, { ...poll, channels: deps.readChannels(), wording: deps.readWording() })),
     noteRecovery: (cluster, { code, text, hasFailed }) => {
       const { clusterId, name, engine, environment = null } = cluster;
       const about = { clusterId, cluster: name, engine, environment, code, subject: "", title: text, remedy: "" };
@@ -143,22 +143,22 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
         deps.nowMs(),
       );
       const channels = deps.readChannels().filter((channel) => coversCluster(channel, cluster));
-      change((before) => channels.reduce((next, channel) => enqueue(next, channel.name, event), before));
+      updateState((before) => channels.reduce((next, channel) => enqueue(next, channel.name, event), before));
     },
     tick: async () => {
       const channels = deps.readChannels();
-      change((before) => {
+      updateState((before) => {
         const clusterIds = new Set(deps.readClusters().map(({ clusterId }) => clusterId));
-        const current = forgetRemoved(before, clusterIds, new Set(channels.map(({ name }) => name)), deps.nowMs());
+        const current = pruneAlertState(before, clusterIds, new Set(channels.map(({ name }) => name)), deps.nowMs());
         return channels.reduce(addHeartbeat, current);
       });
       if (state === null) return;
       // Channels are processed independently, so a receiver that hangs delays only its own channel.
       const idle = channels.filter(({ name }) => !sending.has(name));
       for (const { name } of idle) sending.add(name);
-      await Promise.all(idle.map((channel) => serve(channel).finally(() => sending.delete(channel.name))));
+      await Promise.all(idle.map((channel) => sendNextBatch(channel).finally(() => sending.delete(channel.name))));
     },
-    sendTest: (channel) => send(channel, [createOwnEvent("test")]),
+    sendTest: (channel) => send(channel, [createSystemEvent("test")]),
     readStatus,
     close: () => {
       isClosed = true;

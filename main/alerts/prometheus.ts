@@ -1,9 +1,9 @@
 // Exports the state of all clusters in the Prometheus text format, version 0.0.4.
 import type { ChannelStatus } from "../../contract/model/alerts";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
-import type { Unit } from "../../contract/model/figure";
-import { levelSchema, type MemberView } from "../../contract/model/health";
-import { isStale, levelNow } from "../../contract/logic/level";
+import type { MetricUnit } from "../../contract/model/figure";
+import { healthLevelSchema, type MemberView } from "../../contract/model/health";
+import { isStale, getCurrentLevel } from "../../contract/logic/level";
 import { assessStatusNow } from "../../contract/logic/verdicts";
 
 export interface ClusterSample {
@@ -29,8 +29,8 @@ const helpTexts = {
   alert_channel_failing: "1 if the last delivery to the channel failed.",
 } as const;
 
-type Name = keyof typeof helpTexts;
-type Sample = readonly [name: Name, labels: Readonly<Record<string, string>>, value: number | boolean];
+type MetricName = keyof typeof helpTexts;
+type Sample = readonly [name: MetricName, labels: Readonly<Record<string, string>>, value: number | boolean];
 
 export function formatMetrics(
   clusters: readonly ClusterSample[],
@@ -73,9 +73,9 @@ function formatLabels(labels: Sample[1]): string {
 
 /** Returns the samples of one cluster. A missing or stale value is omitted, never reported as zero. */
 function sampleCluster({ summary, assessment }: ClusterSample, nowMs: number): readonly Sample[] {
-  const current = levelNow(summary, nowMs);
+  const current = getCurrentLevel(summary, nowMs);
   const always: readonly Sample[] = [
-    ...levelSchema.options.map((level): Sample => ["cluster_level", { level }, level === current]),
+    ...healthLevelSchema.options.map((level): Sample => ["cluster_level", { level }, level === current]),
     ["cluster_muted", {}, summary.mute !== null],
   ];
   if (assessment === null) return always;
@@ -109,7 +109,7 @@ function sampleCluster({ summary, assessment }: ClusterSample, nowMs: number): r
   ];
 }
 
-const lagMetrics: Partial<Record<Unit, readonly [Name, number]>> = {
+const lagMetrics: Partial<Record<MetricUnit, readonly [MetricName, number]>> = {
   bytes: ["member_lag_bytes", 1],
   duration: ["member_lag_seconds", 1_000],
   count: ["member_lag_entries", 1],

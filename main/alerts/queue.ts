@@ -1,7 +1,7 @@
 // Decides what each channel sends next, and updates the channel's queue after each delivery attempt.
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import type { Delivery, Service } from "./services/service";
-import { updateQueue, type AlertEvent, type AlertState, type Queue } from "./state";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import type { DeliveryResult, AlertService } from "./services/service";
+import { updateQueue, type AlertEvent, type AlertState, type ChannelQueue } from "./state";
 
 /**
  * Events within this window are sent as one message, because a single failure appears in several clusters within about
@@ -18,14 +18,14 @@ const maxDroppedRecords = 20;
 
 export function enqueue(state: AlertState, channel: string, event: AlertEvent): AlertState {
   return updateQueue(state, channel, (queue) => {
-    const hasRoom = queue.events.length < maxQueuedEvents;
-    const kept = hasRoom ? queue : drop(queue, maxQueuedEvents / 10, sentence("alerts/queue-full"), event.at);
-    return { ...kept, events: [...kept.events, event] };
+    const hasCapacity = queue.events.length < maxQueuedEvents;
+    const trimmedQueue = hasCapacity ? queue : dropOldestEvents(queue, maxQueuedEvents / 10, createMessage("alerts/queue-full"), event.at);
+    return { ...trimmedQueue, events: [...trimmedQueue.events, event] };
   });
 }
 
 /** Returns the events for the next message, or an empty list if no message is due yet. */
-export function selectBatch(queue: Queue, service: Service, nowMs: number): readonly AlertEvent[] {
+export function selectBatch(queue: ChannelQueue, service: AlertService, nowMs: number): readonly AlertEvent[] {
   const [first] = queue.events;
   // A remaining wait longer than `maxWaitMs` means that the clock was set back, so the wait is ignored.
   const isWaiting = (untilMs: number): boolean => nowMs < untilMs && untilMs - nowMs <= maxWaitMs;
@@ -39,23 +39,23 @@ export function selectBatch(queue: Queue, service: Service, nowMs: number): read
 }
 
 export function recordDelivery(
-  queue: Queue,
+  queue: ChannelQueue,
   batch: readonly AlertEvent[],
-  delivery: Delivery,
-  { minIntervalMs }: Service,
+  delivery: DeliveryResult,
+  { minIntervalMs }: AlertService,
   nowMs: number,
-): Queue {
+): ChannelQueue {
   // Count again, because the queue may have overflowed while the message was in flight.
   const count = queue.events.filter((event) => batch.some(({ id }) => id === event.id)).length;
-  const rested = { ...queue, notBefore: nowMs + minIntervalMs };
+  const throttledQueue = { ...queue, notBefore: nowMs + minIntervalMs };
   if (delivery.outcome === "delivered") {
     const events = queue.events.slice(count);
     const failure = delivery.warning === undefined ? null : { at: nowMs, reason: delivery.warning };
-    return { ...rested, events, retriedCount: 0, failedAttempts: 0, failure, lastDeliveredAt: nowMs };
+    return { ...throttledQueue, events, retriedCount: 0, failedAttempts: 0, failure, lastDeliveredAt: nowMs };
   }
   const failure = { at: nowMs, reason: delivery.reason };
   const isExpired = batch.every(({ at }) => nowMs - at > maxAgeMs);
-  if (delivery.outcome === "rejected" || isExpired) return { ...drop(rested, count, delivery.reason, nowMs), failure };
+  if (delivery.outcome === "rejected" || isExpired) return { ...dropOldestEvents(throttledQueue, count, delivery.reason, nowMs), failure };
   const backoffMs = Math.min(firstRetryMs * 2 ** queue.failedAttempts, maxRetryMs);
   const waitMs = Math.min(Math.max(backoffMs, delivery.retryAfterMs ?? 0), maxWaitMs);
   return {
@@ -67,7 +67,7 @@ export function recordDelivery(
   };
 }
 
-function drop(queue: Queue, count: number, reason: Sentence, nowMs: number): Queue {
+function dropOldestEvents(queue: ChannelQueue, count: number, reason: Message, nowMs: number): ChannelQueue {
   const [first] = queue.events;
   if (first === undefined || count === 0) return queue;
   const record = { at: nowMs, reason, count, title: first.title };

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { secretFields, type Channel, type SecretField } from "../../contract/model/alerts";
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import { bytesOf } from "../files/plain-file";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { readFileBytes } from "../files/plain-file";
 import { checkSecretValue, parseSource, type SecretSource } from "./channel-check";
 import { readErrorCode } from "./services/http";
 
@@ -11,19 +11,19 @@ export interface SecretReaders {
   readStored(channel: string, field: SecretField): Promise<string | null>;
 }
 
-type Resolved = { readonly secrets: Readonly<Record<SecretField, string>> } | { readonly problem: Sentence };
+type SecretResolution = { readonly secrets: Readonly<Record<SecretField, string>> } | { readonly problem: Message };
 
 /** Reads the secrets at every attempt, so that a corrected file takes effect without a restart. */
-export async function resolveSecrets(channel: Channel, readers: SecretReaders): Promise<Resolved> {
+export async function resolveSecrets(channel: Channel, readers: SecretReaders): Promise<SecretResolution> {
   const secrets = { url: "", key: "", proxy: "" };
   for (const field of secretFields.filter((one) => channel[one] !== "")) {
     const source = channel[field];
     try {
       secrets[field] = (await readSource(parseSource(source), channel.name, field, readers))?.trim() ?? "";
     } catch (error) {
-      return { problem: sentence("alerts/secret-unreadable", { field, source, code: readErrorCode(error) }) };
+      return { problem: createMessage("alerts/secret-unreadable", { field, source, code: readErrorCode(error) }) };
     }
-    if (secrets[field] === "") return { problem: sentence("alerts/secret-missing", { field, source }) };
+    if (secrets[field] === "") return { problem: createMessage("alerts/secret-missing", { field, source }) };
     const problem = checkSecretValue(channel, field, secrets[field]);
     if (problem !== null) return { problem };
   }
@@ -36,7 +36,7 @@ async function readSource(
   field: SecretField,
   readers: SecretReaders,
 ): Promise<string | null> {
-  const readFile = async (path: string): Promise<string> => (await bytesOf(path, 64 << 10)).toString("utf8");
+  const readFile = async (path: string): Promise<string> => (await readFileBytes(path, 64 << 10)).toString("utf8");
   switch (source.from) {
     case "literal":
       return source.value;

@@ -54,14 +54,14 @@ const queueSchema = channelStatusSchema.pick({ lastDeliveredAt: true, failure: t
   notBefore: z.number(),
   lastHeartbeatAt: z.number().nullable(),
 });
-export type Queue = z.infer<typeof queueSchema>;
+export type ChannelQueue = z.infer<typeof queueSchema>;
 
 export const alertStateSchema = z.object({ active: z.array(activeAlertSchema), queues: z.array(queueSchema) });
 export type AlertState = z.infer<typeof alertStateSchema>;
 
 export const emptyAlertState: AlertState = { active: [], queues: [] };
 
-export function findQueue({ queues }: AlertState, channel: string): Queue {
+export function findQueue({ queues }: AlertState, channel: string): ChannelQueue {
   const empty = { events: [], retriedCount: 0, failedAttempts: 0, notBefore: 0, dropped: [] };
   return (
     queues.find((queue) => queue.channel === channel) ?? {
@@ -74,7 +74,7 @@ export function findQueue({ queues }: AlertState, channel: string): Queue {
   );
 }
 
-export function updateQueue(state: AlertState, channel: string, change: (queue: Queue) => Queue): AlertState {
+export function updateQueue(state: AlertState, channel: string, change: (queue: ChannelQueue) => ChannelQueue): AlertState {
   const others = state.queues.filter((queue) => queue.channel !== channel);
   return { ...state, queues: [...others, change(findQueue(state, channel))] };
 }

@@ -1,12 +1,12 @@
 // Formats alerts as plain text for chat and e-mail.
 import { alertLevels } from "../../contract/model/alerts";
-import { sentence, type Sentence } from "../../contract/i18n/message";
+import { createMessage, type Message } from "../../contract/i18n/message";
 import type { AlertEvent } from "./state";
 
 /** Formats messages in the operator's language. */
-export interface Wording {
+export interface AlertTranslator {
   has(this: void, code: string): boolean;
-  format(message: Sentence): string;
+  format(message: Message): string;
 }
 
 const maxLineBytes = 900;
@@ -14,15 +14,15 @@ const maxLineBytes = 900;
 const omissionBytes = 120;
 
 /** Formats an event as a single line, so that text from a host cannot inject extra lines or mail headers. */
-export function formatHeadline(event: AlertEvent, wording: Wording): string {
+export function formatHeadline(event: AlertEvent, wording: AlertTranslator): string {
   const { type, level, cluster, title } = event;
-  const label = wording.format(sentence(`alerts/label.${type === "firing" ? level : type}`));
+  const label = wording.format(createMessage(`alerts/label.${type === "firing" ? level : type}`));
   const line = cluster === "" ? `[${label}] ${title}` : `[${label}] ${cluster}: ${title}`;
   return truncateBytes(line.replace(/[\s\p{Cc}]+/gu, " "), maxLineBytes);
 }
 
 /** Returns the events to notify about, in order. */
-export function listAnnounced(events: readonly AlertEvent[]): readonly AlertEvent[] {
+export function listNotifiableEvents(events: readonly AlertEvent[]): readonly AlertEvent[] {
   return events.filter(({ type }) => type !== "withdrawn");
 }
 
@@ -36,9 +36,9 @@ export function rankEvents(events: readonly AlertEvent[]): readonly AlertEvent[]
 }
 
 /** Returns a message of at most `maxBytes` after `escape`. If not all events fit, the most severe are kept. */
-export function formatText(
+export function formatAlertText(
   events: readonly AlertEvent[],
-  wording: Wording,
+  wording: AlertTranslator,
   maxBytes: number,
   escape: (text: string) => string = (text) => text,
 ): string {
@@ -53,13 +53,13 @@ export function formatText(
     lines.set(event, line);
   }
   const count = events.length - lines.size;
-  const omission = count === 0 ? [] : [wording.format(sentence("alerts/more", { count }))];
+  const omission = count === 0 ? [] : [wording.format(createMessage("alerts/more", { count }))];
   return [...events.flatMap((event) => lines.get(event) ?? []), ...omission].join("\n");
 }
 
 export function truncateBytes(text: string, maxBytes: number): string {
   const bytes = Buffer.from(text);
   if (bytes.length <= maxBytes) return text;
-  const whole = bytes.toString("utf8", 0, maxBytes - Buffer.byteLength("…")).replace(/\uFFFD$/, "");
-  return `${whole}…`;
+  const prefix = bytes.toString("utf8", 0, maxBytes - Buffer.byteLength("…")).replace(/\uFFFD$/, "");
+  return `${prefix}…`;
 }

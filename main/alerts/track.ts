@@ -1,20 +1,20 @@
 // Compares successive assessments to decide when alerts fire and resolve.
 import { alertLevels, type Channel } from "../../contract/model/alerts";
 import type { Assessment } from "../../contract/model/assessment";
-import { isSeenOnce, saidOf, worstFirst } from "../../contract/logic/findings";
-import type { Finding, Subject } from "../../contract/model/health";
+import { isSeenOnce, getFindingMessage, listRootFindings } from "../../contract/logic/findings";
+import type { Finding, FindingSubject } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import { enqueue } from "./queue";
-import type { Wording } from "./text";
+import type { AlertTranslator } from "./text";
 import { createEvent, type ActiveAlert, type Alert, type AlertEvent, type AlertState } from "./state";
 
-export interface Poll {
+export interface ClusterPoll {
   readonly cluster: Cluster;
   readonly assessment: Assessment;
   readonly channels: readonly Channel[];
   readonly isMuted: boolean;
   readonly isQuiet: boolean;
-  readonly wording: Wording;
+  readonly wording: AlertTranslator;
 }
 
 /**
@@ -30,17 +30,17 @@ export function coversCluster({ clusterIds, environments }: Channel, { clusterId
 }
 
 /** Returns the alert state updated with one poll of a cluster. */
-export function trackPoll(state: AlertState, poll: Poll): AlertState {
+export function trackPoll(state: AlertState, poll: ClusterPoll): AlertState {
   const { cluster, assessment } = poll;
   // Skip the poll if a finding has been seen only once: the next poll will confirm or dismiss it, and it may be masking
   // other findings.
   if (assessment.staleAfterMs <= 0 || assessment.findings.some(isSeenOnce)) return state;
-  const confirmed = listConfirmed(poll);
+  const confirmed = listConfirmedAlerts(poll);
   const known = state.active.filter(({ clusterId }) => clusterId === cluster.clusterId);
   const events: (readonly [channel: string, event: AlertEvent])[] = [];
   const emit = (channels: readonly string[], alert: Alert, type: AlertEvent["type"]): void =>
     void events.push(...channels.map((channel) => [channel, createEvent(alert, type, assessment.takenAt)] as const));
-  const unreachableNodes = listUnreachable(assessment);
+  const unreachableNodes = listUnreachableHosts(assessment);
 
   const lasting = known.flatMap((alert): readonly ActiveAlert[] => {
     if (confirmed.some(({ key }) => key === alert.key)) return [];
@@ -51,7 +51,7 @@ export function trackPoll(state: AlertState, poll: Poll): AlertState {
       emit(alert.channels, alert, "withdrawn");
       return [];
     }
-    const clearPolls = isGone(alert, assessment) ? alert.clearPolls + 1 : 0;
+    const clearPolls = hasCleared(alert, assessment) ? alert.clearPolls + 1 : 0;
     if (clearPolls < clearPollsToResolve) return [{ ...alert, clearPolls }];
     emit(alert.channels, alert, "resolved");
     return [];
@@ -74,7 +74,7 @@ export function trackPoll(state: AlertState, poll: Poll): AlertState {
 }
 
 /** Withdraws the alerts of removed clusters, and discards the state of removed channels. */
-export function forgetRemoved(
+export function pruneAlertState(
   state: AlertState,
   clusterIds: ReadonlySet<string>,
   channels: ReadonlySet<string>,
@@ -96,23 +96,23 @@ export function forgetRemoved(
  * Returns true if the alert should be sent on this channel. An alert suppressed by a mute or by quiet hours is sent
  * when they end, if it is still firing.
  */
-function isDue(channel: Channel, { level }: Alert, { cluster, isMuted, isQuiet }: Poll): boolean {
+function isDue(channel: Channel, { level }: Alert, { cluster, isMuted, isQuiet }: ClusterPoll): boolean {
   if (isMuted || (isQuiet && !channel.ignoresQuietHours)) return false;
   return coversCluster(channel, cluster) && alertLevels.indexOf(level) <= alertLevels.indexOf(channel.minLevel);
 }
 
-function listConfirmed({ cluster, assessment, wording }: Poll): readonly Alert[] {
-  const roots = worstFirst(assessment.findings);
+function listConfirmedAlerts({ cluster, assessment, wording }: ClusterPoll): readonly Alert[] {
+  const roots = listRootFindings(assessment.findings);
   // A critical finding with a less severe root cause must still reach channels that accept only critical alerts.
   const hasCriticalRoot = roots.some(({ level }) => level === "critical");
   const critical = hasCriticalRoot ? [] : assessment.findings.filter(({ level }) => level === "critical");
   const alerts = [...critical, ...roots].flatMap((finding): readonly Alert[] => {
     if (assessment.takenAt - finding.firstSeenAt < confirmAfterMs[finding.level]) return [];
-    const subject = nameSubject(finding.subject);
+    const subject = formatAlertSubject(finding.subject);
     // If a primary's host loses power, the only sign is an unconfirmed finding. It must page as critical, because it is
     // probably an outage.
     const level = finding.mayBeCritical === true ? "critical" : finding.level;
-    const remedy = saidOf(finding, wording.has, "remedy");
+    const remedy = getFindingMessage(finding, wording.has, "remedy");
     return [
       {
         key: JSON.stringify([cluster.clusterId, finding.code, subject, level]),
@@ -123,7 +123,7 @@ function listConfirmed({ cluster, assessment, wording }: Poll): readonly Alert[]
         code: finding.code,
         subject,
         level,
-        title: wording.format(saidOf(finding, wording.has)),
+        title: wording.format(getFindingMessage(finding, wording.has)),
         remedy: wording.has(remedy.code) ? wording.format(remedy) : "",
         startedAt: finding.firstSeenAt,
       },
@@ -136,10 +136,10 @@ function listConfirmed({ cluster, assessment, wording }: Poll): readonly Alert[]
  * Returns true if the alert's finding has cleared. A finding has not cleared merely because the hosts that reported it
  * became unreachable or entered maintenance.
  */
-function isGone(alert: ActiveAlert, assessment: Assessment): boolean {
-  const isSame = ({ code, subject }: Finding): boolean => code === alert.code && nameSubject(subject) === alert.subject;
+function hasCleared(alert: ActiveAlert, assessment: Assessment): boolean {
+  const isSame = ({ code, subject }: Finding): boolean => code === alert.code && formatAlertSubject(subject) === alert.subject;
   if (assessment.findings.some(isSame) || assessment.setAside.some(isSame)) return false;
-  const unreachable = listUnreachable(assessment);
+  const unreachable = listUnreachableHosts(assessment);
   if (unreachable.length === assessment.nodes.length) return false;
   const member = assessment.members.find((one) => one.member === alert.subject);
   if (member !== undefined) return !unreachable.includes(member.node) && member.role.state !== "missing";
@@ -147,11 +147,11 @@ function isGone(alert: ActiveAlert, assessment: Assessment): boolean {
   return unreachable.every((node) => alert.unreachableNodes.includes(node));
 }
 
-function listUnreachable({ nodes }: Assessment): string[] {
+function listUnreachableHosts({ nodes }: Assessment): string[] {
   return nodes.filter(({ reachability }) => reachability.state !== "reachable").map(({ node }) => node);
 }
 
-function nameSubject(subject: Subject): string {
+function formatAlertSubject(subject: FindingSubject): string {
   switch (subject.kind) {
     case "cluster":
       return "";

@@ -7,8 +7,8 @@ const dayMs = 86_400_000;
  * The warning starts 30 days before expiry, or in the last quarter of a shorter lifetime, because automatic renewal
  * normally happens when a third is left. In the last week or last tenth, renewal is assumed to have failed.
  */
-function isNear(leftMs: number, lifeMs: number, mostMs: number, share: number): boolean {
-  return leftMs < Math.min(mostMs, lifeMs * share);
+function isNearExpiry(leftMs: number, lifeMs: number, maxMs: number, share: number): boolean {
+  return leftMs < Math.min(maxMs, lifeMs * share);
 }
 
 /** Expiry rules for the TLS certificates of all engines' services. */
@@ -17,21 +17,21 @@ export const certificateRules: readonly HealthRule<readonly MemberReadings<Setti
     code: "assess/CertificateEnds",
     level: "watch",
     find: (members) =>
-      seen(members)
-        .filter(({ leftMs, lifeMs }) => leftMs > 0 && isNear(leftMs, lifeMs, 30 * dayMs, 1 / 4))
+      listCertificateLifetimes(members)
+        .filter(({ leftMs, lifeMs }) => leftMs > 0 && isNearExpiry(leftMs, lifeMs, 30 * dayMs, 1 / 4))
         .map(({ leftMs, lifeMs, detection }) => ({
           ...detection,
-          level: isNear(leftMs, lifeMs, 7 * dayMs, 1 / 10) ? "degraded" : "watch",
+          level: isNearExpiry(leftMs, lifeMs, 7 * dayMs, 1 / 10) ? "degraded" : "watch",
         })),
   },
   {
     code: "assess/CertificateEnded",
     level: "critical",
-    find: (members) => seen(members).flatMap(({ leftMs, detection }) => (leftMs > 0 ? [] : [detection])),
+    find: (members) => listCertificateLifetimes(members).flatMap(({ leftMs, detection }) => (leftMs > 0 ? [] : [detection])),
   },
 ];
 
-function seen(members: readonly MemberReadings<SettingFields, Probes>[]) {
+function listCertificateLifetimes(members: readonly MemberReadings<SettingFields, Probes>[]) {
   return members.flatMap(({ site: { member }, certificates = [] }) =>
     certificates.flatMap((reading) => {
       if (reading.kind !== "value") return [];

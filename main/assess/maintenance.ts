@@ -1,15 +1,15 @@
-import type { Finding, Subject } from "../../contract/model/health";
+import type { Finding, FindingSubject } from "../../contract/model/health";
 import type { Maintenance } from "../../contract/model/maintenance";
 
 /** The active maintenance windows by host. */
-export type InMaintenance = ReadonlyMap<string, Maintenance>;
+export type MaintenanceByHost = ReadonlyMap<string, Maintenance>;
 
 /** Returns the maintenance windows that have not ended at `nowMs`. */
-export function maintainedAt(all: readonly Maintenance[], nowMs: number): InMaintenance {
+export function getActiveMaintenance(all: readonly Maintenance[], nowMs: number): MaintenanceByHost {
   return new Map(all.filter(({ untilMs }) => untilMs > nowMs).map((one) => [one.node, one]));
 }
 
-export interface PutAside {
+export interface SuppressionResult {
   readonly findings: readonly Finding[];
   readonly setAside: readonly Finding[];
 }
@@ -19,26 +19,26 @@ export interface PutAside {
  * findings and confirmed findings about shards, slots or files are not suppressed, because they affect clients
  * regardless of maintenance.
  */
-export function putAside(
+export function suppressMaintenanceFindings(
   findings: readonly Finding[],
-  maintained: InMaintenance,
-  nodeOf: (member: string) => string | undefined,
-): PutAside {
+  maintained: MaintenanceByHost,
+  getMemberNode: (member: string) => string | undefined,
+): SuppressionResult {
   if (maintained.size === 0) return { findings, setAside: [] };
-  const hostOf = (subject: Subject): string | undefined =>
-    subject.kind === "cluster" ? undefined : subject.kind === "node" ? subject.node : nodeOf(subject.member);
-  const isAside = ({ subject, level }: Finding): boolean =>
-    maintained.has(hostOf(subject) ?? "") &&
+  const getSubjectHost = (subject: FindingSubject): string | undefined =>
+    subject.kind === "cluster" ? undefined : subject.kind === "node" ? subject.node : getMemberNode(subject.member);
+  const isSuppressed = ({ subject, level }: Finding): boolean =>
+    maintained.has(getSubjectHost(subject) ?? "") &&
     (level === "unknown" || (level !== "critical" && subject.kind !== "object"));
-  const setAside = findings.filter(isAside);
-  const told = [...maintained.values()].map(({ node, untilMs, sinceMs, reason }): Finding => ({
+  const setAside = findings.filter(isSuppressed);
+  const maintenanceFindings = [...maintained.values()].map(({ node, untilMs, sinceMs, reason }): Finding => ({
     code: "assess/InMaintenance",
     level: "watch",
     subject: { kind: "node", node },
-    facts: { node, untilMs, reason, count: setAside.filter(({ subject }) => hostOf(subject) === node).length },
+    facts: { node, untilMs, reason, count: setAside.filter(({ subject }) => getSubjectHost(subject) === node).length },
     evidence: [],
     firstSeenAt: sinceMs,
     explainedBy: null,
   }));
-  return { findings: [...findings.filter((one) => !isAside(one)), ...told], setAside };
+  return { findings: [...findings.filter((one) => !isSuppressed(one)), ...maintenanceFindings], setAside };
 }

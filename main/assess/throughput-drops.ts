@@ -1,29 +1,29 @@
 import type { Detection, HealthRule } from "../engine/engine";
-import type { Before } from "./odd-figures";
-import { listThroughput, minutesCompared, withReadings, type Figures } from "./watched-figures";
+import type { AnomalyHistory } from "./odd-figures";
+import { listThroughput, throughputWindowMinutes, appendMetricSamples, type PolledMetrics } from "./watched-figures";
 
 /** Below this rate, monitoring and housekeeping make up much of the traffic. */
-const minUsualPerSecond = 20;
-const maxShareOfUsual = 0.25;
+const minBaselinePerSecond = 20;
+const maxBaselineFraction = 0.25;
 
 /**
  * Detects cluster throughput that stays far below the lowest baseline minute for this time of day. The servers' rates
  * are summed, because a failover only moves traffic between them. Nothing is reported unless every server has both a
  * recent rate and a baseline.
  */
-export function findThroughputDrops(now: Figures, { usual, last }: Before): readonly Detection[] {
+export function findThroughputDrops(now: PolledMetrics, { usual, last }: AnomalyHistory): readonly Detection[] {
   const all = listThroughput(now).filter(({ figure }) => figure.state !== "none");
   const [first] = all;
   if (first === undefined || all.some(({ series }) => usual.get(series) == null)) return [];
-  const usualRate = all.reduce((sum, { series }) => sum + (usual.get(series)?.low ?? 0), 0);
-  if (usualRate < minUsualPerSecond) return [];
-  const seen = withReadings(last, now);
+  const baselineRate = all.reduce((sum, { series }) => sum + (usual.get(series)?.low ?? 0), 0);
+  if (baselineRate < minBaselinePerSecond) return [];
+  const seen = appendMetricSamples(last, now);
   const recent = all.map(({ series }) => seen.get(series) ?? []);
-  if (recent.some(({ length }) => length < minutesCompared)) return [];
+  if (recent.some(({ length }) => length < throughputWindowMinutes)) return [];
   const rate = recent.reduce((sum, minutes) => sum + Math.max(...minutes.map(({ value }) => value)), 0);
-  if (rate > usualRate * maxShareOfUsual) return [];
+  if (rate > baselineRate * maxBaselineFraction) return [];
   const evidence = all.flatMap(({ figure }) => figure.evidence ?? []);
-  return [{ subject: { kind: "cluster" }, facts: { figure: first.name, rate, usual: usualRate }, evidence }];
+  return [{ subject: { kind: "cluster" }, facts: { figure: first.name, rate, usual: baselineRate }, evidence }];
 }
 
 export const throughputRules: readonly HealthRule<readonly Detection[]>[] = [

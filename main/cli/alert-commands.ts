@@ -7,11 +7,11 @@ import {
   type ChannelStatus,
 } from "../../contract/model/alerts";
 import { environments } from "../../contract/model/inventory";
-import { sentence } from "../../contract/i18n/message";
-import { ask, chooseValue, clusterNamed, fail, refuseValue, type Context } from "./context";
+import { createMessage } from "../../contract/i18n/message";
+import { requestCore, parseChoice, resolveClusterId, failCommand, rejectInvalidValue, type CommandContext } from "./context";
 import type { CoreCommand, OptionName, Options } from "./definition";
 import { parseDurationMs } from "./duration";
-import { toMessage } from "./output";
+import { toJsonMessage } from "./output";
 
 const channelOptions: readonly OptionName[] = [
   ...(["url", "key", "proxy", "from", "to"] as const),
@@ -22,7 +22,7 @@ const channelOptions: readonly OptionName[] = [
  * Returns the channel fields set by the command-line options. The value `all` clears a filter, and an empty string
  * clears a secret.
  */
-async function readChannelOptions(context: Context, options: Options): Promise<Partial<Channel>> {
+async function readChannelOptions(context: CommandContext, options: Options): Promise<Partial<Channel>> {
   const { url, key, proxy, from, to, level, cluster, environment, heartbeat, "quiet-hours": quietHours } = options;
   const withoutAll = (values: readonly string[]): readonly string[] => (values.join() === "all" ? [] : values);
   return {
@@ -31,15 +31,15 @@ async function readChannelOptions(context: Context, options: Options): Promise<P
     ...(proxy !== undefined && { proxy }),
     ...(from !== undefined && { from }),
     ...(to !== undefined && { to: to.flatMap((list) => list.split(",")).map((address) => address.trim()) }),
-    ...(level !== undefined && { minLevel: chooseValue("--level", level, alertLevels) }),
+    ...(level !== undefined && { minLevel: parseChoice("--level", level, alertLevels) }),
     ...(cluster !== undefined && {
-      clusterIds: await Promise.all(withoutAll(cluster).map((name) => clusterNamed(context, name))),
+      clusterIds: await Promise.all(withoutAll(cluster).map((name) => resolveClusterId(context, name))),
     }),
     ...(environment !== undefined && {
-      environments: withoutAll(environment).map((name) => chooseValue("--environment", name, environments)),
+      environments: withoutAll(environment).map((name) => parseChoice("--environment", name, environments)),
     }),
     ...(quietHours !== undefined && {
-      ignoresQuietHours: chooseValue("--quiet-hours", quietHours, ["hold", "send"]) === "send",
+      ignoresQuietHours: parseChoice("--quiet-hours", quietHours, ["hold", "send"]) === "send",
     }),
     ...(heartbeat !== undefined && {
       heartbeatMinutes:
@@ -48,24 +48,24 @@ async function readChannelOptions(context: Context, options: Options): Promise<P
   };
 }
 
-async function saveChannel(context: Context, channel: Channel, replace: boolean): Promise<number> {
-  await ask(context, "alerts:save", { channel, replace });
-  context.parts.out(context.tell(sentence("alerts/saved", { name: channel.name })));
+async function saveChannel(context: CommandContext, channel: Channel, replace: boolean): Promise<number> {
+  await requestCore(context, "alerts:save", { channel, replace });
+  context.parts.out(context.tell(createMessage("alerts/saved", { name: channel.name })));
   return 0;
 }
 
-function printStatus({ parts, tell }: Context, status: ChannelStatus): void {
+function printStatus({ parts, tell }: CommandContext, status: ChannelStatus): void {
   const { channel, failure, queuedCount, lastDeliveredAt: at, dropped } = status;
-  const delivery = at === null ? sentence("alerts/status.unused") : sentence("alerts/status.delivered", { at });
+  const delivery = at === null ? createMessage("alerts/status.unused") : createMessage("alerts/status.delivered", { at });
   parts.out([channel.name, channel.kind, channel.minLevel, tell(delivery)].join("\t"));
   if (failure !== null) parts.out(`  ${describeFailure(tell, status, queuedCount)}`);
   for (const { reason, ...facts } of dropped)
-    parts.out(`  ${tell(sentence("alerts/status.dropped", facts))} ${tell(reason)}`);
+    parts.out(`  ${tell(createMessage("alerts/status.dropped", facts))} ${tell(reason)}`);
 }
 
-export function describeFailure(tell: Context["tell"], { channel, failure }: ChannelStatus, count: number): string {
-  if (failure === null) return tell(sentence("alerts/status.working", { name: channel.name }));
-  return `${tell(sentence("alerts/status.failing", { name: channel.name, count }))}: ${tell(failure.reason)}`;
+export function describeFailure(tell: CommandContext["tell"], { channel, failure }: ChannelStatus, count: number): string {
+  if (failure === null) return tell(createMessage("alerts/status.working", { name: channel.name }));
+  return `${tell(createMessage("alerts/status.failing", { name: channel.name, count }))}: ${tell(failure.reason)}`;
 }
 
 export const alertCommands: readonly CoreCommand[] = [
@@ -76,17 +76,17 @@ export const alertCommands: readonly CoreCommand[] = [
     examples: ["alerts"],
     access: "read",
     run: async (context) => {
-      const statuses = await ask(context, "alerts:list", undefined);
+      const statuses = await requestCore(context, "alerts:list", undefined);
       const channels = statuses.map(({ channel, queuedCount, lastDeliveredAt, failure, dropped }) => ({
         ...channel,
         queuedCount,
         lastDeliveredAt,
-        failure: failure && { at: failure.at, reason: toMessage(context, failure.reason) },
-        dropped: dropped.map((one) => ({ ...one, reason: toMessage(context, one.reason) })),
+        failure: failure && { at: failure.at, reason: toJsonMessage(context, failure.reason) },
+        dropped: dropped.map((one) => ({ ...one, reason: toJsonMessage(context, one.reason) })),
       }));
       context.data({ channels });
       for (const status of statuses) printStatus(context, status);
-      if (statuses.length === 0) context.parts.out(context.tell(sentence("alerts/none")));
+      if (statuses.length === 0) context.parts.out(context.tell(createMessage("alerts/none")));
       return statuses.some(({ failure }) => failure !== null) ? 1 : 0;
     },
   },
@@ -102,8 +102,8 @@ export const alertCommands: readonly CoreCommand[] = [
     access: "read",
     createsDirectory: true,
     run: async (context, [name = "", kind = ""], options) => {
-      if (!channelNameSchema.safeParse(name).success) refuseValue("<name>", name, "cli/expected.channel-name");
-      const channel = { ...channelDefaults, name, kind: chooseValue("<kind>", kind, channelKinds) };
+      if (!channelNameSchema.safeParse(name).success) rejectInvalidValue("<name>", name, "cli/expected.channel-name");
+      const channel = { ...channelDefaults, name, kind: parseChoice("<kind>", kind, channelKinds) };
       return saveChannel(context, { ...channel, ...(await readChannelOptions(context, options)) }, false);
     },
   },
@@ -114,8 +114,8 @@ export const alertCommands: readonly CoreCommand[] = [
     examples: ["alerts change ops --environment production --heartbeat 1d"],
     access: "read",
     run: async (context, [name = ""], options) => {
-      const found = (await ask(context, "alerts:list", undefined)).find(({ channel }) => channel.name === name);
-      const { channel } = found ?? fail(context, sentence("alerts/channel-unknown", { name }));
+      const found = (await requestCore(context, "alerts:list", undefined)).find(({ channel }) => channel.name === name);
+      const { channel } = found ?? failCommand(context, createMessage("alerts/channel-unknown", { name }));
       return saveChannel(context, { ...channel, ...(await readChannelOptions(context, options)) }, true);
     },
   },
@@ -126,9 +126,9 @@ export const alertCommands: readonly CoreCommand[] = [
     examples: ["alerts test ops"],
     access: "read",
     run: async (context, [name = ""]) => {
-      const { problem } = await ask(context, "alerts:test", { name });
-      context.data({ isDelivered: problem === null, problem: problem && toMessage(context, problem) });
-      context.parts.out(context.tell(problem ?? sentence("alerts/test-delivered", { name })));
+      const { problem } = await requestCore(context, "alerts:test", { name });
+      context.data({ isDelivered: problem === null, problem: problem && toJsonMessage(context, problem) });
+      context.parts.out(context.tell(problem ?? createMessage("alerts/test-delivered", { name })));
       return problem === null ? 0 : 2;
     },
   },
@@ -139,8 +139,8 @@ export const alertCommands: readonly CoreCommand[] = [
     examples: ["alerts remove ops"],
     access: "read",
     run: async (context, [name = ""]) => {
-      await ask(context, "alerts:remove", { name });
-      context.parts.out(context.tell(sentence("alerts/removed", { name })));
+      await requestCore(context, "alerts:remove", { name });
+      context.parts.out(context.tell(createMessage("alerts/removed", { name })));
       return 0;
     },
   },

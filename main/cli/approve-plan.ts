@@ -1,11 +1,11 @@
-import type { Reply } from "../../contract/ipc/channels";
+import type { RequestReply } from "../../contract/ipc/channels";
 import type { Plan, RunRecord } from "../../contract/model/recovery";
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import { ask, fail, UsageError, type Context } from "./context";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { requestCore, failCommand, UsageError, type CommandContext } from "./context";
 import type { OptionName, Options } from "./definition";
-import { toMessage, toOneLine } from "./output";
+import { toJsonMessage, toOneLine } from "./output";
 import { findClusterBlockers } from "./read-runs";
-import { formatHeadline, formatNextSteps, formatPlan, formatStep, shortenId, toPlanData, toRunData } from "./run-text";
+import { formatRunHeadline, formatNextSteps, formatPlan, formatStep, shortenId, toPlanData, toRunData } from "./run-text";
 
 export const approvalOptions: readonly OptionName[] = ["dry-run", "fingerprint", "confirm", "yes", "reason"];
 
@@ -18,60 +18,60 @@ const exitCodes = { verified: 0, nothingSent: 1, notAchieved: 2, unknown: 3 } as
 export function checkApprovalOptions(options: Options): void {
   const approval = (["fingerprint", "confirm", "yes"] as const).find((name) => options[name] !== undefined);
   if (options["dry-run"] && approval !== undefined)
-    throw new UsageError([sentence("cli/options-conflict", { one: "--dry-run", other: `--${approval}` })]);
+    throw new UsageError([createMessage("cli/options-conflict", { one: "--dry-run", other: `--${approval}` })]);
 }
 
 /** Prints why the plan was refused and returns the exit code for "no command was sent". */
-export function refuse(context: Context, reasons: readonly Sentence[], plan: Plan | null = null): number {
+export function reportRefusal(context: CommandContext, reasons: readonly Message[], plan: Plan | null = null): number {
   const { parts, tell } = context;
-  const blockers = reasons.map((one) => toMessage(context, one));
+  const blockers = reasons.map((one) => toJsonMessage(context, one));
   context.data({ outcome: "refused", plan: plan && toPlanData(context, plan), run: null, blockers });
-  parts.out(tell(sentence("cli/refused")));
+  parts.out(tell(createMessage("cli/refused")));
   for (const { text } of blockers) parts.out(`  ${text}`);
   return exitCodes.nothingSent;
 }
 
 /** Prints a plan, obtains approval, follows the run to its end and returns the exit code for its outcome. */
 export async function approvePlan(
-  context: Context,
+  context: CommandContext,
   cluster: string,
-  reply: Reply<"recovery:plan">,
+  reply: RequestReply<"recovery:plan">,
   options: Options,
 ): Promise<number> {
   const { parts, tell, isJson } = context;
-  if (!reply.ok) return reply.kind === "refused" ? refuse(context, [reply.sentence]) : fail(context, reply.sentence);
-  if (reply.value.state === "refused") return refuse(context, reply.value.objections);
+  if (!reply.ok) return reply.kind === "refused" ? reportRefusal(context, [reply.sentence]) : failCommand(context, reply.sentence);
+  if (reply.value.state === "refused") return reportRefusal(context, reply.value.objections);
   const { plan } = reply.value;
   const blockers = await findClusterBlockers(context, plan.clusterId, plan.undoes);
-  if (blockers.length > 0 && !options["dry-run"]) return refuse(context, blockers, plan);
+  if (blockers.length > 0 && !options["dry-run"]) return reportRefusal(context, blockers, plan);
   // With --json, standard output is reserved for the result, so the plan is shown on standard error.
   const show = isJson ? parts.err : parts.out;
   if (!(isJson && options["dry-run"])) formatPlan(tell, plan, cluster).forEach((line) => show(line));
   if (options["dry-run"]) {
-    if (blockers.length > 0) return refuse(context, blockers, plan);
+    if (blockers.length > 0) return reportRefusal(context, blockers, plan);
     context.data({ outcome: "planned", plan: toPlanData(context, plan), run: null, blockers: [] });
-    parts.out(tell(sentence("cli/dry-run", { fingerprint: plan.fingerprint })));
+    parts.out(tell(createMessage("cli/dry-run", { fingerprint: plan.fingerprint })));
     return 0;
   }
   const typed = await getConfirmation(context, plan, options);
-  if (typeof typed !== "string") return refuse(context, [typed], plan);
+  if (typeof typed !== "string") return reportRefusal(context, [typed], plan);
 
   const follower = followRuns(context, plan, show);
   try {
     const { planId, fingerprint } = plan;
-    const begun = await context.core.handle("recovery:approve", {
+    const started = await context.core.handle("recovery:approve", {
       planId,
       fingerprint,
       typed,
       reason: options.reason ?? "",
     });
-    if (!begun.ok)
-      return begun.kind === "refused" || begun.kind === "not-found"
-        ? refuse(context, [begun.sentence], plan)
-        : fail(context, begun.sentence);
-    const run = await follower.waitForEnd(begun.value);
+    if (!started.ok)
+      return started.kind === "refused" || started.kind === "not-found"
+        ? reportRefusal(context, [started.sentence], plan)
+        : failCommand(context, started.sentence);
+    const run = await follower.waitForEnd(started.value);
     context.data({ outcome: run.state, plan: toPlanData(context, plan), run: toRunData(context, run), blockers: [] });
-    for (const line of [formatHeadline(tell, run), ...formatNextSteps(tell, run)]) parts.out(line);
+    for (const line of [formatRunHeadline(tell, run), ...formatNextSteps(tell, run)]) parts.out(line);
     return chooseExitCode(run, plan.undoes === null ? "done" : "undone");
   } finally {
     follower.close();
@@ -93,29 +93,29 @@ export function chooseExitCode({ state }: RunRecord, goal: "done" | "undone"): n
  * plan, or null if the operator must be prompted. A frequently repeated recovery also requires `--confirm` with text
  * that includes the run count, because the fingerprint alone would not stop a looping script.
  */
-export function confirmByOptions(plan: Plan, { fingerprint, confirm, yes }: Options): string | Sentence | null {
+export function getConfirmationFromOptions(plan: Plan, { fingerprint, confirm, yes }: Options): string | Message | null {
   const text = plan.confirmation.kind === "type" ? plan.confirmation.text : "";
   if (fingerprint === undefined && confirm === undefined && !yes) return null;
-  if (fingerprint !== undefined && fingerprint !== plan.fingerprint) return sentence("cli/fingerprint-differs");
-  if (plan.risk === "R3" && fingerprint === undefined) return sentence("cli/needs-fingerprint");
-  if (confirm !== undefined) return confirm === (text || "yes") ? text : sentence("recovery/not-confirmed");
+  if (fingerprint !== undefined && fingerprint !== plan.fingerprint) return createMessage("cli/fingerprint-differs");
+  if (plan.risk === "R3" && fingerprint === undefined) return createMessage("cli/needs-fingerprint");
+  if (confirm !== undefined) return confirm === (text || "yes") ? text : createMessage("recovery/not-confirmed");
   const isRepeated = plan.warnings.some(({ code }) => code === "recovery/often");
-  return isRepeated ? sentence("cli/needs-confirm", { text }) : text;
+  return isRepeated ? createMessage("cli/needs-confirm", { text }) : text;
 }
 
-async function getConfirmation({ parts, tell }: Context, plan: Plan, options: Options): Promise<string | Sentence> {
-  const byOptions = confirmByOptions(plan, options);
-  if (byOptions !== null) return byOptions;
+async function getConfirmation({ parts, tell }: CommandContext, plan: Plan, options: Options): Promise<string | Message> {
+  const fromOptions = getConfirmationFromOptions(plan, options);
+  if (fromOptions !== null) return fromOptions;
   const text = plan.confirmation.kind === "type" ? plan.confirmation.text : "";
-  const prompt = toOneLine(`${tell(sentence("cli/prompt.confirm", { text: text || "yes" }))} `);
+  const prompt = toOneLine(`${tell(createMessage("cli/prompt.confirm", { text: text || "yes" }))} `);
   const signal = AbortSignal.timeout(Math.max(0, Math.round(plan.expiresAt - Date.now())));
   const answer = (await parts.input?.read(prompt, { isSecret: false, signal })) ?? null;
-  if (answer === null) return sentence(signal.aborted ? "recovery/plan-expired" : "cli/needs-approval");
-  return answer.trim() === (text || "yes") ? text : sentence("recovery/not-confirmed");
+  if (answer === null) return createMessage(signal.aborted ? "recovery/plan-expired" : "cli/needs-approval");
+  return answer.trim() === (text || "yes") ? text : createMessage("recovery/not-confirmed");
 }
 
-interface Follower {
-  waitForEnd(begun: RunRecord): Promise<RunRecord>;
+interface RunFollower {
+  waitForEnd(started: RunRecord): Promise<RunRecord>;
   close(): void;
 }
 
@@ -123,7 +123,7 @@ interface Follower {
  * Follows a run's progress. Subscribes before the approval so that no update is missed. The first Ctrl-C stops the run
  * after its current step; the second exits the command.
  */
-function followRuns(context: Context, { clusterId }: Plan, show: (line: string) => void): Follower {
+function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: string) => void): RunFollower {
   const { core, parts, tell } = context;
   const changes: RunRecord[] = [];
   let interrupts = 0;
@@ -139,29 +139,29 @@ function followRuns(context: Context, { clusterId }: Plan, show: (line: string) 
     wake();
   });
 
-  async function waitForEnd(begun: RunRecord): Promise<RunRecord> {
-    const { runId } = begun;
+  async function waitForEnd(started: RunRecord): Promise<RunRecord> {
+    const { runId } = started;
     const id = shortenId(runId);
-    show(tell(sentence("cli/run.started", { id })));
-    let shown = begun;
-    let isStopAsked = false;
+    show(tell(createMessage("cli/run.started", { id })));
+    let shown = started;
+    let isStopRequested = false;
     for (;;) {
       // A rollback appends to the original run's record, so skip stale updates, which have fewer operator events.
       for (const run of changes
         .splice(0)
-        .filter((one) => one.runId === runId && one.acts.length >= begun.acts.length)) {
+        .filter((one) => one.runId === runId && one.acts.length >= started.acts.length)) {
         for (const [index, step] of run.steps.entries())
           if (step.state !== (shown.steps[index]?.state ?? "waiting")) show(formatStep(tell, step, index));
-        if (run.state === "verifying" && shown.state !== "verifying") show(tell(sentence("cli/run.verifying-now")));
+        if (run.state === "verifying" && shown.state !== "verifying") show(tell(createMessage("cli/run.verifying-now")));
         shown = run;
       }
       if (shown.endedAt !== null) return shown;
-      if (isLost) return fail(context, sentence("cli/connection-lost"), sentence("cli/next.show", { id }));
-      if (interrupts > 1) return fail(context, sentence("cli/run.left"), sentence("cli/next.show", { id }));
-      if (interrupts > 0 && !isStopAsked) {
-        isStopAsked = true;
+      if (isLost) return failCommand(context, createMessage("cli/connection-lost"), createMessage("cli/next.show", { id }));
+      if (interrupts > 1) return failCommand(context, createMessage("cli/run.left"), createMessage("cli/next.show", { id }));
+      if (interrupts > 0 && !isStopRequested) {
+        isStopRequested = true;
         const stopped = await core.handle("recovery:stop", { runId });
-        parts.err(tell(stopped.ok ? sentence("cli/run.stopping") : stopped.sentence));
+        parts.err(tell(stopped.ok ? createMessage("cli/run.stopping") : stopped.sentence));
       } else await new Promise<void>((resolve) => (wake = resolve));
     }
   }
@@ -176,7 +176,7 @@ function followRuns(context: Context, { clusterId }: Plan, show: (line: string) 
 }
 
 /** Fails the command unless this process, or the process it is connected to, can write the journal. */
-export async function requireJournal(context: Context): Promise<void> {
-  const { barred } = await ask(context, "recovery:journal", undefined);
-  if (barred !== null) fail(context, barred);
+export async function requireJournal(context: CommandContext): Promise<void> {
+  const { barred } = await requestCore(context, "recovery:journal", undefined);
+  if (barred !== null) failCommand(context, barred);
 }

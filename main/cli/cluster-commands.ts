@@ -1,10 +1,10 @@
-import { automaticKinds, automaticModes } from "../../contract/model/automatic";
+import { autoRecoveryKinds, autoRecoveryModes } from "../../contract/model/automatic";
 import type { SettingValue } from "../../contract/model/inventory";
-import { sentence } from "../../contract/i18n/message";
+import { createMessage } from "../../contract/i18n/message";
 import type { MemberSetting, SettingsChange } from "../../contract/model/settings";
-import { ask, chooseValue, clusterNamed, fail, UsageError } from "./context";
+import { requestCore, parseChoice, resolveClusterId, failCommand, UsageError } from "./context";
 import type { CoreCommand } from "./definition";
-import { toMessage } from "./output";
+import { toJsonMessage } from "./output";
 
 /** Commands that show or change what is stored about clusters. None of them changes a server. */
 
@@ -16,9 +16,9 @@ export const listCommand: CoreCommand = {
   access: "read",
   run: async (context, _args, options) => {
     if (options["damage-seen"])
-      for (const { damageId } of await ask(context, "damage:read", undefined))
-        await ask(context, "damage:acknowledge", { damageId });
-    const fleet = await ask(context, "fleet:read", undefined);
+      for (const { damageId } of await requestCore(context, "damage:read", undefined))
+        await requestCore(context, "damage:acknowledge", { damageId });
+    const fleet = await requestCore(context, "fleet:read", undefined);
     const clusters = fleet.map(({ clusterId, name, engine, environment, memberCount, nodes }) => {
       return { clusterId, name, engine, environment, memberCount, hosts: nodes };
     });
@@ -50,8 +50,8 @@ export const settingsCommand: CoreCommand = {
   access: "read",
   run: async (context, [cluster = "", ...words], options) => {
     const { parts, tell } = context;
-    const clusterId = await clusterNamed(context, cluster);
-    const stored = await ask(context, "settings:read", { clusterId });
+    const clusterId = await resolveClusterId(context, cluster);
+    const stored = await requestCore(context, "settings:read", { clusterId });
     const all = stored.map(({ member }) => member);
     const named = words.filter((word) => !word.includes("="));
     const members = named.length > 0 ? named : all;
@@ -64,8 +64,8 @@ export const settingsCommand: CoreCommand = {
         .map(([name, text]): readonly [string, SettingValue] => [name, parseSetting(fields.get(name), text)]),
     ]);
     const isChange = Object.keys(change).length > 0;
-    const now = isChange ? await ask(context, "settings:change", { clusterId, members, change }) : stored;
-    for (const member of named) chooseValue("MEMBER", member, all);
+    const now = isChange ? await requestCore(context, "settings:change", { clusterId, members, change }) : stored;
+    for (const member of named) parseChoice("MEMBER", member, all);
     const rows = now
       .filter(({ member }) => members.includes(member))
       .flatMap(({ member, settings }) =>
@@ -73,7 +73,7 @@ export const settingsCommand: CoreCommand = {
       );
     context.data({ settings: rows });
     for (const { member, name, value, found, isChanged } of rows) {
-      const note = isChanged ? [tell(sentence("cli/setting-found", { found: String(found ?? "") }))] : [];
+      const note = isChanged ? [tell(createMessage("cli/setting-found", { found: String(found ?? "") }))] : [];
       parts.out([member, name, String(value ?? ""), ...note].join("\t"));
     }
     return 0;
@@ -89,14 +89,14 @@ export const automaticCommand: CoreCommand = {
   run: async (context, [cluster = "", ...words]) => {
     // Validate all arguments first, so that an invalid one cannot cause a partial change.
     const changes = words.map(splitAssignment).map(([kind, mode]) => ({
-      kind: chooseValue("KIND", kind, automaticKinds),
-      mode: chooseValue(kind, mode, [...automaticModes, "off"]),
+      kind: parseChoice("KIND", kind, autoRecoveryKinds),
+      mode: parseChoice(kind, mode, [...autoRecoveryModes, "off"]),
     }));
-    const clusterId = await clusterNamed(context, cluster);
+    const clusterId = await resolveClusterId(context, cluster);
     for (const { kind, mode } of changes)
-      await ask(context, "automatic:allow", { clusterId, kind, mode: mode === "off" ? null : mode });
-    const { allowed } = await ask(context, "automatic:read", { clusterId });
-    const modes = automaticKinds.map((kind) => [kind, allowed[kind] ?? "off"] as const);
+      await requestCore(context, "automatic:allow", { clusterId, kind, mode: mode === "off" ? null : mode });
+    const { allowed } = await requestCore(context, "automatic:read", { clusterId });
+    const modes = autoRecoveryKinds.map((kind) => [kind, allowed[kind] ?? "off"] as const);
     context.data({ automatic: Object.fromEntries(modes) });
     for (const row of modes) context.parts.out(row.join("\t"));
     return 0;
@@ -114,13 +114,13 @@ export const preferencesCommand: CoreCommand = {
   examples: ["preferences", "preferences read-only=off automatic=on"],
   access: "read",
   run: async (context, words) => {
-    let preferences = await ask(context, "preferences:read", undefined);
+    let preferences = await requestCore(context, "preferences:read", undefined);
     for (const [name, value] of words.map(splitAssignment)) {
-      const isReadOnly = chooseValue("NAME", name, ["read-only", "automatic"]) === "read-only";
-      const isOn = chooseValue(name, value, ["on", "off"]) === "on";
+      const isReadOnly = parseChoice("NAME", name, ["read-only", "automatic"]) === "read-only";
+      const isOn = parseChoice(name, value, ["on", "off"]) === "on";
       preferences = { ...preferences, ...(isReadOnly ? { readOnly: isOn } : { automaticOff: !isOn }) };
     }
-    if (words.length > 0) await ask(context, "preferences:write", preferences);
+    if (words.length > 0) await requestCore(context, "preferences:write", preferences);
     const switches = { "read-only": preferences.readOnly, automatic: preferences.automaticOff !== true };
     const rows = Object.entries(switches).map(([name, isOn]) => [name, isOn ? "on" : "off"] as const);
     context.data({ preferences: Object.fromEntries(rows) });
@@ -138,32 +138,32 @@ export const certificatesCommand: CoreCommand = {
   run: async (context, [name = ""], { "accept-certificate": fingerprints = [], reason = "" }) => {
     const { parts, tell } = context;
     if (fingerprints.length > 0 && reason === "")
-      throw new UsageError([sentence("cli/option-needs", { name: "--accept-certificate", other: "--reason" })]);
-    const clusterId = await clusterNamed(context, name);
-    const seen = await ask(context, "certificates:read", { clusterId });
+      throw new UsageError([createMessage("cli/option-needs", { name: "--accept-certificate", other: "--reason" })]);
+    const clusterId = await resolveClusterId(context, name);
+    const seen = await requestCore(context, "certificates:read", { clusterId });
     const accepted = seen.flatMap(({ node, service, target, known, presented }) =>
       known !== null && presented !== null && fingerprints.includes(presented.fingerprint)
         ? [{ node, service, target, oldFingerprint: known.fingerprint, newFingerprint: presented.fingerprint }]
         : [],
     );
     const missing = fingerprints.find((one) => !accepted.some(({ newFingerprint }) => newFingerprint === one));
-    if (missing !== undefined) return fail(context, sentence("cli/certificate-not-shown", { fingerprint: missing }));
+    if (missing !== undefined) return failCommand(context, createMessage("cli/certificate-not-shown", { fingerprint: missing }));
     const now =
       accepted.length === 0
         ? seen
-        : await ask(context, "certificates:accept", { clusterId, typed: name, reason, accepted });
+        : await requestCore(context, "certificates:accept", { clusterId, typed: name, reason, accepted });
     context.data({
-      certificates: now.map((one) => ({ ...one, problem: one.problem && toMessage(context, one.problem) })),
+      certificates: now.map((one) => ({ ...one, problem: one.problem && toJsonMessage(context, one.problem) })),
     });
     for (const { member, service, target, known, presented, problem } of now) {
       const shown = presented ?? known;
-      const isOther = known !== null && presented !== null && known.fingerprint !== presented.fingerprint;
+      const isCertificateChanged = known !== null && presented !== null && known.fingerprint !== presented.fingerprint;
       const facts = {
         fingerprint: shown?.fingerprint ?? "",
         subject: shown?.subject ?? "",
         until: shown?.validUntil ?? 0,
       };
-      const text = tell(problem ?? sentence(isOther ? "cli/certificate-other" : "cli/certificate", facts));
+      const text = tell(problem ?? createMessage(isCertificateChanged ? "cli/certificate-other" : "cli/certificate", facts));
       parts.out([member, service, target, text].join("\t"));
     }
     return now.every(({ known, presented }) => presented !== null && known?.fingerprint === presented.fingerprint)
@@ -179,8 +179,8 @@ export const renameCommand: CoreCommand = {
   examples: ["rename orders orders-eu"],
   access: "read",
   run: async (context, [before = "", name = ""]) => {
-    await ask(context, "cluster:rename", { clusterId: await clusterNamed(context, before), name });
-    context.parts.out(context.tell(sentence("cli/renamed", { before, name })));
+    await requestCore(context, "cluster:rename", { clusterId: await resolveClusterId(context, before), name });
+    context.parts.out(context.tell(createMessage("cli/renamed", { before, name })));
     return 0;
   },
 };
@@ -192,8 +192,8 @@ export const removeCommand: CoreCommand = {
   examples: ["remove orders"],
   access: "read",
   run: async (context, [name = ""]) => {
-    await ask(context, "cluster:forget", { clusterId: await clusterNamed(context, name) });
-    context.parts.out(context.tell(sentence("cli/removed", { name })));
+    await requestCore(context, "cluster:forget", { clusterId: await resolveClusterId(context, name) });
+    context.parts.out(context.tell(createMessage("cli/removed", { name })));
     return 0;
   },
 };

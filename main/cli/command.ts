@@ -1,36 +1,36 @@
 import { statSync } from "node:fs";
-import type { Question } from "../../contract/model/inventory";
+import type { UserPrompt } from "../../contract/model/inventory";
 import type { RunRecord } from "../../contract/model/recovery";
-import { languageSchema, sentence } from "../../contract/i18n/message";
-import { spokenBy } from "../core/ipc/dispatch";
+import { languageSchema, createMessage } from "../../contract/i18n/message";
+import { getUserFacingMessage } from "../core/ipc/dispatch";
 import { createCore } from "../core/core";
 import type { Core } from "../core/ipc/port";
-import { findNewerData } from "../store/newer-data";
+import { findNewerFormatFile } from "../store/newer-data";
 import { noKeyStorage } from "../store/secrets";
-import { ask, fail, Stop, UsageError, type CommandParts, type Output } from "./context";
+import { requestCore, failCommand, CommandAborted, UsageError, type CommandDeps, type CommandOutput } from "./context";
 import type { ChosenFiles, CoreCommand, Options } from "./definition";
 import { createOutput } from "./output";
-import { findCommand, parseCommandLine, splitWords, type Words } from "./parse";
-import { createAnswerer } from "./questions";
-import { registry } from "./registry";
+import { findCommand, parseCommandLine, splitArguments, type SplitArguments } from "./parse";
+import { createPromptHandler } from "./questions";
+import { commandRegistry } from "./registry";
 import { connectToRunningCore } from "./remote-core";
-import { formatHeadline } from "./run-text";
+import { formatRunHeadline } from "./run-text";
 
 /** Runs one command line and returns its exit code. Never rejects: an internal failure is exit code 3. */
-export async function runCommand(argv: readonly string[], given: CommandParts): Promise<number> {
-  const words = splitWords(argv);
+export async function runCommand(argv: readonly string[], deps: CommandDeps): Promise<number> {
+  const words = splitArguments(argv);
   // Read the language and output options first, because they determine how errors in the other arguments are reported.
-  const asked = words.options.findLast((one) => one.startsWith("--language="))?.slice("--language=".length) ?? "en";
-  const output = createOutput(given, languageSchema.catch("en").parse(asked), {
+  const requestedLanguage = words.options.findLast((one) => one.startsWith("--language="))?.slice("--language=".length) ?? "en";
+  const output = createOutput(deps, languageSchema.catch("en").parse(requestedLanguage), {
     isJson: words.options.includes("--json"),
     isPlain: words.options.includes("--no-color"),
   });
   const run = async (): Promise<number> => {
-    if (output.language !== asked) fail(output, sentence("cli/language-unknown", { language: asked }));
-    const parsed = parseCommandLine(registry, words, output.tell);
+    if (output.language !== requestedLanguage) failCommand(output, createMessage("cli/language-unknown", { language: requestedLanguage }));
+    const parsed = parseCommandLine(commandRegistry, words, output.tell);
     if (parsed.kind !== "run") {
-      output.styled(parsed.kind === "help" ? parsed.text : given.version);
-      if (parsed.kind === "version") output.data({ version: given.version });
+      output.styled(parsed.kind === "help" ? parsed.text : deps.version);
+      if (parsed.kind === "version") output.data({ version: deps.version });
       return 0;
     }
     const { command, args, options } = parsed;
@@ -38,24 +38,24 @@ export async function runCommand(argv: readonly string[], given: CommandParts): 
   };
   const exitCode = await run()
     .catch((error: unknown) => reportFailure(output, words, error))
-    .catch((error: unknown) => (error instanceof Stop ? 3 : Promise.reject(error as Error)));
+    .catch((error: unknown) => (error instanceof CommandAborted ? 3 : Promise.reject(error as Error)));
   output.finish(exitCode);
   return exitCode;
 }
 
-function reportFailure(output: Output, { positionals }: Words, error: unknown): never {
-  if (error instanceof Stop) throw error;
+function reportFailure(output: CommandOutput, { positionals }: SplitArguments, error: unknown): never {
+  if (error instanceof CommandAborted) throw error;
   if (!(error instanceof UsageError)) {
     const problem = error instanceof Error ? error.message : String(error);
-    return fail(output, spokenBy(error) ?? sentence("cli/internal", { problem }));
+    return failCommand(output, getUserFacingMessage(error) ?? createMessage("cli/internal", { problem }));
   }
-  if (error.problems.length === 0) return fail(output, sentence("cli/not-understood"));
-  const help = ["evenkeel", findCommand(registry, positionals)?.name ?? [], "--help"].flat().join(" ");
-  return fail(output, sentence("cli/invalid"), ...error.problems, sentence("cli/see-help", { help }));
+  if (error.problems.length === 0) return failCommand(output, createMessage("cli/not-understood"));
+  const help = ["evenkeel", findCommand(commandRegistry, positionals)?.name ?? [], "--help"].flat().join(" ");
+  return failCommand(output, createMessage("cli/invalid"), ...error.problems, createMessage("cli/see-help", { help }));
 }
 
 async function runWithCore(
-  output: Output,
+  output: CommandOutput,
   command: CoreCommand,
   args: readonly string[],
   options: Options,
@@ -64,15 +64,15 @@ async function runWithCore(
   const directory = options.data ?? parts.standardDirectory;
   const files: ChosenFiles = { savePath: null, openPath: null };
   const core = await openCore(output, command, options, directory, files).catch((error: unknown) => {
-    if (error instanceof Stop) throw error;
-    return fail(
+    if (error instanceof CommandAborted) throw error;
+    return failCommand(
       output,
-      spokenBy(error) ?? sentence("cli/not-started", { directory, problem: (error as Error).message }),
+      getUserFacingMessage(error) ?? createMessage("cli/not-started", { directory, problem: (error as Error).message }),
     );
   });
   const context = { ...output, core, directory, files };
   try {
-    for (const damage of await ask(context, "damage:read", undefined)) parts.err(tell(damage.sentence));
+    for (const damage of await requestCore(context, "damage:read", undefined)) parts.err(tell(damage.sentence));
     return await command.run(context, args, options);
   } finally {
     await core.close();
@@ -80,7 +80,7 @@ async function runWithCore(
 }
 
 async function openCore(
-  output: Output,
+  output: CommandOutput,
   command: CoreCommand,
   options: Options,
   directory: string,
@@ -88,12 +88,12 @@ async function openCore(
 ): Promise<Core> {
   const { parts } = output;
   if (options.data !== undefined && !command.createsDirectory && isMissing(directory))
-    fail(output, sentence("cli/no-data-directory", { directory }));
+    failCommand(output, createMessage("cli/no-data-directory", { directory }));
   const access = command.access === "recover" && options["dry-run"] ? "plan" : command.access;
   if (access === "recover" || access === "plan") {
     // Reject data from a newer version first, because the process that holds the journal may be that version and would
     // write on this process's behalf.
-    const newer = findNewerData(directory, { skipDatabases: true });
+    const newer = findNewerFormatFile(directory, { skipDatabases: true });
     if (newer !== null) throw newer;
     const running = await connectToRunningCore(directory);
     if (running !== null) return running;
@@ -114,9 +114,9 @@ async function openCore(
     mayRecover: access === "watch" || access === "recover",
     plansOnly: access === "plan",
   });
-  const answer = createAnswerer(core, output, options["accept-host-key"] ?? [], command.asksForSecrets === true);
+  const handlePrompt = createPromptHandler(core, output, options["accept-host-key"] ?? [], command.asksForSecrets === true);
   core.onEvent((name, payload) => {
-    if (name === "question:raised") answer(payload as Question);
+    if (name === "question:raised") handlePrompt(payload as UserPrompt);
   });
   if (access === "recover") await waitForRollback(output, core);
   return core;
@@ -126,10 +126,10 @@ async function openCore(
  * Waits for the rollback of an interrupted run, which starts when this process locks the journal. Prints progress and
  * keeps the command from exiting mid-rollback.
  */
-async function waitForRollback({ parts, tell }: Output, core: ReturnType<typeof createCore>): Promise<void> {
+async function waitForRollback({ parts, tell }: CommandOutput, core: ReturnType<typeof createCore>): Promise<void> {
   let lastLine = "";
   const stopListening = core.onEvent((name, payload) => {
-    const line = name === "run:changed" ? formatHeadline(tell, payload as RunRecord) : lastLine;
+    const line = name === "run:changed" ? formatRunHeadline(tell, payload as RunRecord) : lastLine;
     if (line !== lastLine) parts.err(line);
     lastLine = line;
   });

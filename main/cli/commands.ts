@@ -2,7 +2,7 @@
  * The first word of every command. The Electron entry point imports this list, without the command implementations, to
  * decide whether to open a window.
  */
-export const commands: readonly string[] = [
+export const commandNames: readonly string[] = [
   ...["status", "check", "report", "watch", "doctor", "actions", "recover", "failover", "switchover", "runs"],
   ...[
     "may-stop",
@@ -20,7 +20,7 @@ export const commands: readonly string[] = [
   ...["rename", "remove", "preferences", "verify-audit", "completion", "help"],
 ];
 
-const options = [
+const globalFlags = [
   "--help",
   "-h",
   "--version",
@@ -31,16 +31,16 @@ const options = [
   "--json",
   "--no-color",
 ];
-const isOption = (one: string): boolean => options.includes(one.split("=")[0] ?? "");
+const isOption = (one: string): boolean => globalFlags.includes(one.split("=")[0] ?? "");
 
 /**
  * Returns the CLI command in the app's arguments, such as `report db --format pdf`, or null if a window should open. An
  * installed app also treats an unknown word as a mistyped command, because a monitoring plugin would mistake an opened
  * window for success.
  */
-export function commandIn(args: readonly string[], isInstalled: boolean): readonly string[] | null {
+export function findCliCommand(args: readonly string[], isInstalled: boolean): readonly string[] | null {
   const at = args.findIndex((one) => isOption(one) || !one.startsWith("-"));
   const first = args[at] ?? "";
-  const isMeant = isOption(first) || commands.includes(first) || (isInstalled && /^[a-z][a-z-]*$/i.test(first));
-  return isMeant ? args.slice(at) : null;
+  const isCommand = isOption(first) || commandNames.includes(first) || (isInstalled && /^[a-z][a-z-]*$/i.test(first));
+  return isCommand ? args.slice(at) : null;
 }

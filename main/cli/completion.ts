@@ -1,11 +1,11 @@
-import { chooseValue } from "./context";
+import { parseChoice } from "./context";
 import {
   globalOptions,
   optionDefinitions,
   type CommandDefinition,
   type OptionDefinition,
   type OptionName,
-  type PlainCommand,
+  type StandaloneCommand,
 } from "./definition";
 
 const allOptions: readonly (readonly [string, OptionDefinition])[] = Object.entries(optionDefinitions);
@@ -13,7 +13,7 @@ const allOptions: readonly (readonly [string, OptionDefinition])[] = Object.entr
 const isPath = (value: string | undefined): boolean => value === "file" || value === "directory";
 
 /** Returns the name of a command's first argument, such as `cluster` or `file`. */
-function nameFirstArgument({ arguments: operands }: CommandDefinition): string {
+function getFirstArgumentName({ arguments: operands }: CommandDefinition): string {
   return /[a-z]+/.exec(operands)?.[0] ?? "";
 }
 
@@ -27,7 +27,7 @@ function listSubcommands(all: readonly CommandDefinition[], parent: string): rea
  * Builds the bash completion script. Cluster names from `evenkeel list` are compared as plain text, because `compgen
  * -W` would expand shell syntax in them.
  */
-function writeBash(all: readonly CommandDefinition[]): string {
+function buildBashCompletion(all: readonly CommandDefinition[]): string {
   const flags = (names: readonly OptionName[]): string => names.map((name) => `--${name}`).join(" ");
   const withValue = allOptions.filter(([, { value }]) => value !== undefined);
   const valueCases = withValue.map(([name, { value, choices }]) => {
@@ -36,7 +36,7 @@ function writeBash(all: readonly CommandDefinition[]): string {
   });
   const commandCases = all.map(
     (one) =>
-      `    '${one.name}') options='${flags(one.options)}' words='${listSubcommands(all, one.name).join(" ")}' first=${nameFirstArgument(one)} ;;`,
+      `    '${one.name}') options='${flags(one.options)}' words='${listSubcommands(all, one.name).join(" ")}' first=${getFirstArgumentName(one)} ;;`,
   );
   return `_evenkeel() {
   local current=\${COMP_WORDS[COMP_CWORD]} command= operands=0 options= words= first= data=() index word
@@ -78,20 +78,20 @@ complete -F _evenkeel evenkeel
 `;
 }
 
-function writeFish(all: readonly CommandDefinition[]): string {
+function buildFishCompletion(all: readonly CommandDefinition[]): string {
   const complete = (rest: string): string => `complete -c evenkeel ${rest}`;
   const describeOption = (name: OptionName): string => {
     const { value, choices }: OptionDefinition = optionDefinitions[name];
     const takes = choices ? ` -x -a '${choices.join(" ")}'` : isPath(value) ? " -r -F" : value ? " -x" : "";
     return `-l ${name}${takes}`;
   };
-  const ofCommands = all.flatMap((one) => {
+  const commandRules = all.flatMap((one) => {
     const when = `-n '${one.name
       .split(" ")
       .map((word) => `__fish_seen_subcommand_from ${word}`)
       .join("; and ")}'`;
     const subcommands = listSubcommands(all, one.name);
-    const first = nameFirstArgument(one);
+    const first = getFirstArgumentName(one);
     return [
       ...one.options.map((name) => `${when} ${describeOption(name)}`),
       ...(subcommands.length > 0 ? [`${when} -a '${subcommands.join(" ")}'`] : []),
@@ -100,11 +100,11 @@ function writeFish(all: readonly CommandDefinition[]): string {
     ];
   });
   const top = `-n __fish_use_subcommand -a '${listSubcommands(all, "").join(" ")} help'`;
-  return `${["-f", top, ...globalOptions.map(describeOption), ...ofCommands].map(complete).join("\n")}\n`;
+  return `${["-f", top, ...globalOptions.map(describeOption), ...commandRules].map(complete).join("\n")}\n`;
 }
 
 /** Defines the `completion` command. `listCommands` is called lazily because the registry contains this command. */
-export function defineCompletion(listCommands: () => readonly CommandDefinition[]): PlainCommand {
+export function defineCompletionCommand(listCommands: () => readonly CommandDefinition[]): StandaloneCommand {
   return {
     name: "completion",
     arguments: "<shell>",
@@ -112,9 +112,9 @@ export function defineCompletion(listCommands: () => readonly CommandDefinition[
     examples: ["completion bash > ~/.local/share/bash-completion/completions/evenkeel"],
     access: "none",
     run: ({ parts }, [typed = ""]) => {
-      const shell = chooseValue("SHELL", typed, ["bash", "zsh", "fish"]);
+      const shell = parseChoice("SHELL", typed, ["bash", "zsh", "fish"]);
       const prelude = shell === "zsh" ? "autoload -U +X bashcompinit && bashcompinit\n" : "";
-      parts.write?.(Buffer.from(shell === "fish" ? writeFish(listCommands()) : prelude + writeBash(listCommands())));
+      parts.write?.(Buffer.from(shell === "fish" ? buildFishCompletion(listCommands()) : prelude + buildBashCompletion(listCommands())));
       return 0;
     },
   };

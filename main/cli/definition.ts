@@ -3,7 +3,7 @@ import { environments } from "../../contract/model/inventory";
 import { importFormatSchema } from "../../contract/model/hosts";
 import { reportFormatSchema } from "../../contract/model/report";
 import { languageSchema } from "../../contract/i18n/message";
-import type { Context, Output } from "./context";
+import type { CommandContext, CommandOutput } from "./context";
 
 export interface OptionDefinition {
   /** The placeholder that help shows for the option's value. Omitted for a boolean flag. */
@@ -88,7 +88,7 @@ type OptionValue<D> = D extends { isRepeatable: true }
 /** The parsed options of a command line. */
 export type Options = { readonly [N in OptionName]?: OptionValue<(typeof optionDefinitions)[N]> };
 
-interface Described {
+interface CommandHelp {
   /**
    * The command name, such as `check` or `runs show`. Its help text comes from the messages cli/about.NAME and
    * (optionally) cli/details.NAME, with spaces in NAME replaced by `.`.
@@ -105,7 +105,7 @@ interface Described {
  * Runs a command and returns its exit code. `args` lists the positional arguments in order; required ones are always
  * present.
  */
-type Run<C> = (context: C, args: readonly string[], options: Options) => Promise<number> | number;
+type CommandHandler<C> = (context: C, args: readonly string[], options: Options) => Promise<number> | number;
 
 /**
  * The access that a command needs to the data directory:
@@ -114,10 +114,10 @@ type Run<C> = (context: C, args: readonly string[], options: Options) => Promise
  * - `recover`: uses the running core of the app or `watch`, or else starts one that locks the journal.
  * - `plan`: like `recover`, but its own core takes no lock and cannot run a step.
  */
-export type Access = "read" | "watch" | "recover" | "plan";
+export type DataAccess = "read" | "watch" | "recover" | "plan";
 
-export interface CoreCommand extends Described {
-  readonly access: Access;
+export interface CoreCommand extends CommandHelp {
+  readonly access: DataAccess;
   /**
    * Set if the command may create a new data directory. Other commands fail if the `--data` directory does not exist.
    */
@@ -127,7 +127,7 @@ export interface CoreCommand extends Described {
    * not block.
    */
   readonly asksForSecrets?: true;
-  readonly run: Run<Context & { readonly files: ChosenFiles }>;
+  readonly run: CommandHandler<CommandContext & { readonly files: ChosenFiles }>;
 }
 
 /** The paths given to the core in place of the result of a file dialog. */
@@ -136,9 +136,9 @@ export interface ChosenFiles {
   openPath: string | null;
 }
 
-export interface PlainCommand extends Described {
+export interface StandaloneCommand extends CommandHelp {
   readonly access: "none";
-  readonly run: Run<Output>;
+  readonly run: CommandHandler<CommandOutput>;
 }
 
-export type CommandDefinition = CoreCommand | PlainCommand;
+export type CommandDefinition = CoreCommand | StandaloneCommand;

@@ -6,10 +6,10 @@ import type {
   MemberChange,
   ServiceAccess,
 } from "../../contract/model/inventory";
-import { sentence } from "../../contract/i18n/message";
-import { ask, clusterNamed, fail, type Context } from "./context";
+import { createMessage } from "../../contract/i18n/message";
+import { requestCore, resolveClusterId, failCommand, type CommandContext } from "./context";
 import type { CoreCommand, Options } from "./definition";
-import { toMessage } from "./output";
+import { toJsonMessage } from "./output";
 
 export const discoverCommand: CoreCommand = {
   name: "discover",
@@ -17,7 +17,7 @@ export const discoverCommand: CoreCommand = {
   options: ["add", "remove", "user", "host-for", "service-user", "client-cert", "client-key", "dry-run"],
   examples: ["discover orders --dry-run", "discover orders --add db-4 --remove db-1"],
   access: "read",
-  run: (context, [name = ""], options) => discoverAgain(context, name, options),
+  run: (context, [name = ""], options) => rediscoverCluster(context, name, options),
 };
 
 export function toServiceAccess(options: Options): ServiceAccess {
@@ -28,50 +28,50 @@ export function toServiceAccess(options: Options): ServiceAccess {
 /**
  * Rediscovers a cluster's members. Returns exit code 1 if the discovery was incomplete, or 3 if no member was found.
  */
-async function discoverAgain(context: Context, name: string, options: Options): Promise<number> {
+async function rediscoverCluster(context: CommandContext, name: string, options: Options): Promise<number> {
   const { parts, tell } = context;
   const { add = [], remove = [], user, "dry-run": isDryRun = false } = options;
   const service = toServiceAccess(options);
   const discoveryId = randomUUID();
   const addressHosts = parseHostFor(context, options["host-for"] ?? []);
-  printHostsTried(context, discoveryId);
-  const found = await ask(context, "discovery:again", {
+  printAttemptedHosts(context, discoveryId);
+  const found = await requestCore(context, "discovery:again", {
     discoveryId,
-    clusterId: await clusterNamed(context, name),
+    clusterId: await resolveClusterId(context, name),
     logins: add.map((host) => ({ host, ...(user && { user }) })),
     addressHosts,
     ...(Object.values(service).some((value) => value !== "") && { service }),
   });
   printProblems(context, found);
   const hasChanges = remove.length > 0 || found.changes.some(({ kind }) => kind === "added" || kind === "updated");
-  if (!isDryRun) await ask(context, "discovery:apply", { discoveryId, remove: [...remove] });
-  const problems = found.problems.map((one) => toMessage(context, one));
+  if (!isDryRun) await requestCore(context, "discovery:apply", { discoveryId, remove: [...remove] });
+  const problems = found.problems.map((one) => toJsonMessage(context, one));
   context.data({ changes: found.changes, removed: remove, problems, isApplied: !isDryRun });
   for (const change of found.changes) printChange(context, change, remove.includes(change.member));
   const outcome = isDryRun ? "discover/dry-run" : hasChanges ? "discover/saved" : "discover/up-to-date";
-  parts.out(tell(sentence(outcome, { name })));
+  parts.out(tell(createMessage(outcome, { name })));
   if (found.changes.every(({ kind }) => kind === "not-found")) return 3;
   const isMissing = found.changes.some(({ kind, member }) => kind === "not-found" && !remove.includes(member));
   return found.problems.length > 0 || isMissing ? 1 : 0;
 }
 
-function printChange({ parts, tell }: Context, { member, kind, settings }: MemberChange, isRemoved: boolean): void {
-  parts.out(tell(sentence(`discover/change.${isRemoved ? "removed" : kind}`, { member })));
+function printChange({ parts, tell }: CommandContext, { member, kind, settings }: MemberChange, isRemoved: boolean): void {
+  parts.out(tell(createMessage(`discover/change.${isRemoved ? "removed" : kind}`, { member })));
   for (const { name, before, after } of settings) parts.out(`  ${name}: ${before ?? ""} -> ${after ?? ""}`);
 }
 
 /** Parses the values of `--host-for`. Throws Stop for one that is malformed. */
-export function parseHostFor(context: Context, values: readonly string[]): AddressHosts {
+export function parseHostFor(context: CommandContext, values: readonly string[]): AddressHosts {
   const pairs = values.map((value) => {
     const [, address, host] = /^([^=\s]+)=([^=\s]+)$/.exec(value) ?? [];
     if (address !== undefined && host !== undefined) return [address, host] as const;
-    return fail(context, sentence("discover/host-for-invalid", { value }));
+    return failCommand(context, createMessage("discover/host-for-invalid", { value }));
   });
   return Object.fromEntries(pairs);
 }
 
 /** Prints to standard error each host that discovery found on its own, before connecting to that host. */
-export function printHostsTried({ core, parts, tell }: Context, discoveryId: string): void {
+export function printAttemptedHosts({ core, parts, tell }: CommandContext, discoveryId: string): void {
   core.onEvent((name, payload) => {
     if (name !== "discovery:progress") return;
     const progress = payload as DiscoveryProgress;
@@ -83,7 +83,7 @@ export function printHostsTried({ core, parts, tell }: Context, discoveryId: str
   });
 }
 
-export function printProblems({ parts, tell }: Context, found: Omit<Discovery, "clusters">): void {
-  const hints = found.unresolved.map(({ address }) => sentence("discover/host-for-hint", { address }));
+export function printProblems({ parts, tell }: CommandContext, found: Omit<Discovery, "clusters">): void {
+  const hints = found.unresolved.map(({ address }) => createMessage("discover/host-for-hint", { address }));
   for (const line of [...found.notes, ...found.problems, ...hints, ...found.survey]) parts.err(tell(line));
 }

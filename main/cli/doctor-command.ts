@@ -4,10 +4,10 @@ import {
   listWorkingTargets,
   type PreflightRecovery,
 } from "../../contract/model/preflight";
-import { sentence } from "../../contract/i18n/message";
-import { ask, clusterNamed, type Context } from "./context";
+import { createMessage } from "../../contract/i18n/message";
+import { requestCore, resolveClusterId, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
-import { toMessage } from "./output";
+import { toJsonMessage } from "./output";
 
 export const doctorCommand: CoreCommand = {
   name: "doctor",
@@ -16,33 +16,33 @@ export const doctorCommand: CoreCommand = {
   examples: ["doctor orders"],
   access: "read",
   asksForSecrets: true,
-  run: (context, [name = ""]) => doctor(context, name),
+  run: (context, [name = ""]) => runDoctor(context, name),
 };
 
 /**
  * Checks the prerequisites for recovery. Returns exit code 0 if all are met, 1 if any is missing, or 3 if none could be
  * checked.
  */
-async function doctor(context: Context, name: string): Promise<number> {
+async function runDoctor(context: CommandContext, name: string): Promise<number> {
   const { parts, tell } = context;
-  const preflight = await ask(context, "preflight:run", { clusterId: await clusterNamed(context, name) });
+  const preflight = await requestCore(context, "preflight:run", { clusterId: await resolveClusterId(context, name) });
   const counts = countByStatus(preflight);
   const code = counts.blocked + preflight.problems.length > 0 ? 1 : counts.wouldWork === 0 ? 3 : 0;
   const status = { 0: "OK", 1: "WARNING", 3: "UNKNOWN" }[code];
   context.data({
     status,
     cluster: preflight.name,
-    problems: preflight.problems.map((one) => toMessage(context, one)),
+    problems: preflight.problems.map((one) => toJsonMessage(context, one)),
     recoveries: preflight.recoveries.map((recovery) => ({
       action: recovery.action,
       status: recovery.status,
       targets: listWorkingTargets(recovery),
-      blockers: groupBlockers(recovery).map(({ blocker, targets }) => ({ ...toMessage(context, blocker), targets })),
-      reasons: recovery.reasons.map((one) => toMessage(context, one)),
+      blockers: groupBlockers(recovery).map(({ blocker, targets }) => ({ ...toJsonMessage(context, blocker), targets })),
+      reasons: recovery.reasons.map((one) => toJsonMessage(context, one)),
     })),
   });
   parts.out(
-    `EVENKEEL ${status} - ${tell(sentence("discover/preflight.summary", { name: preflight.name, ...counts }))}`,
+    `EVENKEEL ${status} - ${tell(createMessage("discover/preflight.summary", { name: preflight.name, ...counts }))}`,
   );
   for (const problem of preflight.problems) parts.out(tell(problem));
   for (const line of preflight.recoveries.flatMap((recovery) => formatRecovery(context, recovery))) parts.out(line);
@@ -53,27 +53,27 @@ async function doctor(context: Context, name: string): Promise<number> {
  * Prints the preflight summary after `add`. Writes only to standard error and never fails the command, because scripts
  * rely on the output and exit code of `add`.
  */
-export async function printPreflightSummary(context: Context, clusterId: string): Promise<void> {
+export async function printPreflightSummary(context: CommandContext, clusterId: string): Promise<void> {
   const { core, parts, tell } = context;
   const reply = await core.handle("preflight:run", { clusterId });
   if (!reply.ok) return parts.err(tell(reply.sentence));
   const { name, recoveries, problems } = reply.value;
-  parts.err(tell(sentence("discover/preflight.summary", { name, ...countByStatus(reply.value) })));
+  parts.err(tell(createMessage("discover/preflight.summary", { name, ...countByStatus(reply.value) })));
   const blocked = recoveries.filter(({ status }) => status === "blocked" || status === "partly");
   for (const line of [...problems.map(tell), ...blocked.flatMap((one) => formatRecovery(context, one))])
     parts.err(line);
 }
 
-function formatRecovery({ tell }: Context, recovery: PreflightRecovery): readonly string[] {
+function formatRecovery({ tell }: CommandContext, recovery: PreflightRecovery): readonly string[] {
   const { action, status, checks, reasons } = recovery;
   const working = listWorkingTargets(recovery);
   const scenarios = new Set(checks.flatMap(({ scenario }) => (scenario === null ? [] : [tell(scenario)])));
   const details = [
-    ...(working.length > 0 ? [tell(sentence("discover/preflight.planned-for", { targets: working.join(", ") }))] : []),
+    ...(working.length > 0 ? [tell(createMessage("discover/preflight.planned-for", { targets: working.join(", ") }))] : []),
     ...scenarios,
     ...groupBlockers(recovery).map(({ blocker, targets }) => `[${targets.join(", ")}] ${tell(blocker)}`),
     ...reasons.map(tell),
   ];
-  const title = `${tell(sentence(`discover/preflight.${status}`))}\t${action}`;
+  const title = `${tell(createMessage(`discover/preflight.${status}`))}\t${action}`;
   return [title, ...details.flatMap((text) => text.split("\n")).map((line) => `  ${line}`)];
 }

@@ -2,17 +2,17 @@ import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import { columnMeanings, importFormatSchema, type ColumnChoice, type ImportProblem } from "../../contract/model/hosts";
 import { loginSchema, type Login, type LoginChange, type Transport } from "../../contract/model/inventory";
-import { sentence } from "../../contract/i18n/message";
-import { visible } from "../../contract/logic/visible";
-import { ask, chooseValue, refuseValue, clusterNamed, fail, Stop, type Context } from "./context";
+import { createMessage } from "../../contract/i18n/message";
+import { escapeInvisibleChars } from "../../contract/logic/visible";
+import { requestCore, parseChoice, rejectInvalidValue, resolveClusterId, failCommand, CommandAborted, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
-import { describeReading, differenceLines } from "./difference-lines";
-import { parseHostFor, printHostsTried, printProblems, toServiceAccess } from "./discover-command";
+import { describeImportFormat, formatImportDiff } from "./difference-lines";
+import { parseHostFor, printAttemptedHosts, printProblems, toServiceAccess } from "./discover-command";
 import { printPreflightSummary } from "./doctor-command";
-import { toMessage } from "./output";
+import { toJsonMessage } from "./output";
 
 /** Maps the values of `--transport` to the stored transport names. */
-const transports: Readonly<Record<string, Transport>> = { auto: "auto", builtin: "built-in", system: "system" };
+const transportsByOption: Readonly<Record<string, Transport>> = { auto: "auto", builtin: "built-in", system: "system" };
 
 export const addCommand: CoreCommand = {
   name: "add",
@@ -24,7 +24,7 @@ export const addCommand: CoreCommand = {
   run: async (context, [host = ""], options) => {
     const { parts, tell } = context;
     const { name, user, port } = options;
-    const transport = transportNamed(context, options.transport ?? "auto");
+    const transport = parseTransport(context, options.transport ?? "auto");
     const login: Login = {
       host,
       ...(user && { user }),
@@ -33,40 +33,40 @@ export const addCommand: CoreCommand = {
     };
     const addressHosts = parseHostFor(context, options["host-for"] ?? []);
     const discoveryId = randomUUID();
-    printHostsTried(context, discoveryId);
+    printAttemptedHosts(context, discoveryId);
     const service = toServiceAccess(options);
-    const found = await ask(context, "discovery:start", { discoveryId, login, service, addressHosts });
+    const found = await requestCore(context, "discovery:start", { discoveryId, login, service, addressHosts });
     printProblems(context, found);
     // If a service was detected but could not be queried, report that problem as the reason.
     if (found.clusters.length === 0)
-      return fail(context, found.problems[0] ?? sentence("discover/nothing", { node: host }));
+      return failCommand(context, found.problems[0] ?? createMessage("discover/nothing", { node: host }));
     const added: { clusterId: string; name: string; engine: string; members: string[] }[] = [];
     for (const [index, cluster] of found.clusters.entries()) {
       const kept = name === undefined ? cluster.suggestedName : index === 0 ? name : `${name}-${index + 1}`;
-      const { clusterId } = await ask(context, "discovery:keep", { name: kept, cluster });
+      const { clusterId } = await requestCore(context, "discovery:keep", { name: kept, cluster });
       const members = cluster.members.map(({ member }) => member);
       added.push({ clusterId, name: kept, engine: cluster.engine, members });
-      parts.out(tell(sentence("cli/added", { name: kept, members: members.join(", ") })));
+      parts.out(tell(createMessage("cli/added", { name: kept, members: members.join(", ") })));
     }
-    context.data({ clusters: added, problems: found.problems.map((one) => toMessage(context, one)) });
+    context.data({ clusters: added, problems: found.problems.map((one) => toJsonMessage(context, one)) });
     const count = found.problems.length;
-    if (count > 0) parts.out(tell(sentence("cli/added-in-part", { count })));
+    if (count > 0) parts.out(tell(createMessage("cli/added-in-part", { count })));
     for (const { clusterId } of added) await printPreflightSummary(context, clusterId);
     return count > 0 ? 1 : 0;
   },
 };
 
-function transportNamed({ parts, tell }: Context, name: string): Transport {
-  const transport = Object.hasOwn(transports, name) ? transports[name] : undefined;
+function parseTransport({ parts, tell }: CommandContext, name: string): Transport {
+  const transport = Object.hasOwn(transportsByOption, name) ? transportsByOption[name] : undefined;
   if (transport !== undefined) return transport;
-  parts.err(tell(sentence("cli/transport-unknown", { transport: name })));
-  throw new Stop();
+  parts.err(tell(createMessage("cli/transport-unknown", { transport: name })));
+  throw new CommandAborted();
 }
 
-function parsePort({ parts, tell }: Context, port: string): number {
+function parsePort({ parts, tell }: CommandContext, port: string): number {
   if (/^\d+$/.test(port) && loginSchema.shape.port.safeParse(Number(port)).success) return Number(port);
-  parts.err(tell(sentence("cli/port-unknown", { port })));
-  throw new Stop();
+  parts.err(tell(createMessage("cli/port-unknown", { port })));
+  throw new CommandAborted();
 }
 
 /**
@@ -80,28 +80,28 @@ export const loginCommand: CoreCommand = {
   examples: ["login orders", "login orders db-2 --user ops --port 2222"],
   access: "read",
   run: async (context, [name = "", host], { user, port, transport }) => {
-    const clusterId = await clusterNamed(context, name);
+    const clusterId = await resolveClusterId(context, name);
     const change: LoginChange = {
       ...(user !== undefined && { user: user === "" ? null : user }),
       ...(port !== undefined && { port: port === "" ? null : parsePort(context, port) }),
-      ...(transport !== undefined && { transport: transportNamed(context, transport) }),
+      ...(transport !== undefined && { transport: parseTransport(context, transport) }),
     };
-    const stored = await ask(context, "logins:read", { clusterId });
+    const stored = await requestCore(context, "logins:read", { clusterId });
     const nodes = host === undefined ? stored.map(({ node }) => node) : [host];
     const isChange = Object.keys(change).length > 0;
-    const now = isChange ? await ask(context, "logins:change", { clusterId, nodes, change }) : stored;
+    const now = isChange ? await requestCore(context, "logins:change", { clusterId, nodes, change }) : stored;
     const logins = now.map(({ node, login }) => ({
       node,
       host: login.host,
       user: login.user ?? null,
       port: login.port ?? null,
-      transport: Object.keys(transports).find((one) => transports[one] === (login.transport ?? "auto")),
+      transport: Object.keys(transportsByOption).find((one) => transportsByOption[one] === (login.transport ?? "auto")),
     }));
     context.data({ logins });
     for (const row of logins)
       context.parts.out(
         Object.values(row)
-          .map((value) => visible(String(value ?? "-")))
+          .map((value) => escapeInvisibleChars(String(value ?? "-")))
           .join("\t"),
       );
     return 0;
@@ -111,8 +111,8 @@ export const loginCommand: CoreCommand = {
 /** Parses a `--column` value of the form COLUMN=MEANING. Throws UsageError if the value is invalid. */
 function parseColumnChoice(text: string): ColumnChoice {
   const [, column, meaning] = /^(.{1,100})=(.*)$/.exec(text) ?? [];
-  if (column === undefined || meaning === undefined) return refuseValue("--column", text, "cli/expected.column");
-  return { column, meaning: chooseValue("--column", meaning, columnMeanings) };
+  if (column === undefined || meaning === undefined) return rejectInvalidValue("--column", text, "cli/expected.column");
+  return { column, meaning: parseChoice("--column", meaning, columnMeanings) };
 }
 
 export const importCommand: CoreCommand = {
@@ -128,23 +128,23 @@ export const importCommand: CoreCommand = {
   createsDirectory: true,
   run: async (context, [path = ""], options) => {
     const { parts, tell } = context;
-    const format = options.as === undefined ? null : chooseValue("--as", options.as, importFormatSchema.options);
+    const format = options.as === undefined ? null : parseChoice("--as", options.as, importFormatSchema.options);
     const columns = (options.column ?? []).map(parseColumnChoice);
     context.files.openPath = resolve(path);
     const preview =
-      (await ask(context, "hosts:preview-import", { format, columns })) ??
-      fail(context, sentence("cli/no-file", { path }));
+      (await requestCore(context, "hosts:preview-import", { format, columns })) ??
+      failCommand(context, createMessage("cli/no-file", { path }));
     const { added, changed, gone, unreadable, notTaken, unchangedCount, importId } = preview;
-    for (const line of differenceLines(preview, tell)) parts.out(line);
+    for (const line of formatImportDiff(preview, tell)) parts.out(line);
     const removed = gone.filter(({ kept }) => kept === null).map(({ host }) => host.name);
     const changeCount = added.length + changed.length + removed.length;
     const isApplied = changeCount > 0 && options.accept === true;
     if (isApplied)
-      parts.out(tell(sentence("cli/imported", { ...(await ask(context, "hosts:accept-import", { importId })) })));
-    else if (changeCount > 0) parts.out(tell(sentence("cli/import-waits")));
+      parts.out(tell(createMessage("cli/imported", { ...(await requestCore(context, "hosts:accept-import", { importId })) })));
+    else if (changeCount > 0) parts.out(tell(createMessage("cli/import-waits")));
     // Print the format details last and to standard error, because scripts parse the lines above.
-    for (const line of describeReading(preview, tell)) parts.err(line);
-    const describe = ({ file, line, what }: ImportProblem): object => ({ file, line, ...toMessage(context, what) });
+    for (const line of describeImportFormat(preview, tell)) parts.err(line);
+    const describe = ({ file, line, what }: ImportProblem): object => ({ file, line, ...toJsonMessage(context, what) });
     context.data({
       ...{ format: preview.format, isApplied, removed, unchangedCount },
       encoding: preview.encoding,

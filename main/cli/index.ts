@@ -1,34 +1,34 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { createShellDesk } from "../core/ipc/ask-shell";
-import type { ToCore } from "../core/ipc/link";
+import { createElectronClient } from "../core/ipc/ask-shell";
+import type { MessageToCore } from "../core/ipc/link";
 import { allowsColour, openErrorOutput, openInput, trapSignals } from "./terminal";
 import { version } from "../../package.json";
 
-const errors = openErrorOutput();
+const errorOutput = openErrorOutput();
 
 /**
  * Reports an uncaught error and exits with code 3 (UNKNOWN). Node's default code, 1, would mean WARNING to a monitoring
  * system.
  */
-function crash(error: unknown): void {
+function exitOnCrash(error: unknown): void {
   const message = error instanceof Error ? error.message : String(error);
   process.stdout.write(`EVENKEEL UNKNOWN - ${message.split("\n")[0] ?? ""}\n`);
-  errors.write(`${error instanceof Error ? (error.stack ?? message) : message}\n`);
+  errorOutput.write(`${error instanceof Error ? (error.stack ?? message) : message}\n`);
   process.exit(3);
 }
-process.on("uncaughtException", crash);
+process.on("uncaughtException", exitOnCrash);
 
 let isOutputLost = false;
 // Ignore a closed pipe or terminal (such as `| head`), which must not abort a recovery. Any other write error, such as
 // a full disk, makes the command fail.
 process.stdout.on("error", ({ code }: NodeJS.ErrnoException) => (isOutputLost ||= code !== "EPIPE" && code !== "EIO"));
-errors.on("error", () => undefined);
+errorOutput.on("error", () => undefined);
 
 /** The port to Electron's main process, which renders PDFs. Defined only if the installed app runs the command. */
 const port = process.parentPort as typeof process.parentPort | undefined;
-const shell = port && createShellDesk((message) => port.postMessage(message));
-port?.on("message", ({ data }: { data: ToCore }) => {
+const shell = port && createElectronClient((message) => port.postMessage(message));
+port?.on("message", ({ data }: { data: MessageToCore }) => {
   if (data.kind === "shell-answer") shell?.heard(data.id, data.answer);
 });
 
@@ -46,7 +46,7 @@ async function main(): Promise<void> {
     standardDirectory:
       process.env.EVENKEEL_USER_DATA ?? join(process.env.XDG_CONFIG_HOME ?? join(homedir(), ".config"), "Evenkeel"),
     out: (line) => void process.stdout.write(`${line}\n`),
-    err: (line) => void errors.write(`${line}\n`),
+    err: (line) => void errorOutput.write(`${line}\n`),
     write: (bytes) => void process.stdout.write(bytes),
     untilEnded: () =>
       new Promise((resolve) => {
@@ -54,7 +54,7 @@ async function main(): Promise<void> {
       }),
     printPdf: shell === undefined ? null : (html) => shell.ask("print-pdf", html),
     hasColour: allowsColour(process.env, process.stdout.isTTY),
-    input: openInput(port === undefined, errors),
+    input: openInput(port === undefined, errorOutput),
     trapSignals,
   });
   // Flush standard output first, because writes to a pipe can be asynchronous and process.exit() would drop them.
@@ -62,4 +62,4 @@ async function main(): Promise<void> {
   process.exit(isOutputLost ? 3 : exitCode);
 }
 
-main().catch(crash);
+main().catch(exitOnCrash);

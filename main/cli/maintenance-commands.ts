@@ -1,17 +1,17 @@
-import { ifHostStops, verdictOf, type Verdict } from "../../contract/logic/host-stop";
-import { sentence } from "../../contract/i18n/message";
-import { ask, assessed, fail, UsageError } from "./context";
+import { assessHostStop, getHostStopVerdict, type HostStopVerdict } from "../../contract/logic/host-stop";
+import { createMessage } from "../../contract/i18n/message";
+import { requestCore, fetchFreshAssessment, failCommand, UsageError } from "./context";
 import type { CoreCommand } from "./definition";
 import { parseDurationMs } from "./duration";
-import { toMessage } from "./output";
-import { pluginWords } from "./status-commands";
-import { suggest } from "./suggest";
+import { toJsonMessage } from "./output";
+import { pluginStatusNames } from "./status-commands";
+import { suggestCorrections } from "./suggest";
 
 /**
  * The monitoring-plugin exit code for each verdict. Code 1 means that action is needed before or right after stopping
  * the host.
  */
-const verdictCodes: Readonly<Record<Verdict, number>> = { ok: 0, after: 1, watch: 1, critical: 2, unknown: 3 };
+const verdictExitCodes: Readonly<Record<HostStopVerdict, number>> = { ok: 0, after: 1, watch: 1, critical: 2, unknown: 3 };
 const maxMaintenanceDays = 30;
 
 /** Reports whether a host can be stopped safely. Intended for scripts that reboot hosts one at a time. */
@@ -23,35 +23,35 @@ export const mayStopCommand: CoreCommand = {
   access: "read",
   run: async (context, [node = ""]) => {
     const { parts, tell } = context;
-    const fleet = await ask(context, "fleet:read", undefined);
+    const fleet = await requestCore(context, "fleet:read", undefined);
     // Poll all clusters in parallel, so that the first result is not stale when the last one arrives.
-    const read = await Promise.all(
-      fleet.filter(({ nodes }) => nodes.includes(node)).map(({ clusterId }) => assessed(context, clusterId)),
+    const assessments = await Promise.all(
+      fleet.filter(({ nodes }) => nodes.includes(node)).map(({ clusterId }) => fetchFreshAssessment(context, clusterId)),
     );
-    if (read.length === 0) {
+    if (assessments.length === 0) {
       const hosts = [...new Set(fleet.flatMap(({ nodes }) => nodes))];
-      return fail(context, sentence("cli/host-unknown", { host: node }), ...suggest(node, hosts));
+      return failCommand(context, createMessage("cli/host-unknown", { host: node }), ...suggestCorrections(node, hosts));
     }
-    const stops = ifHostStops(read, node, Math.max(...read.map(({ takenAt }) => takenAt)));
-    const verdict = verdictOf(stops);
-    const status = pluginWords[verdictCodes[verdict]] ?? "";
+    const stops = assessHostStop(assessments, node, Math.max(...assessments.map(({ takenAt }) => takenAt)));
+    const verdict = getHostStopVerdict(stops);
+    const status = pluginStatusNames[verdictExitCodes[verdict]] ?? "";
     context.data({
       status,
       host: node,
       clusters: stops.map(({ name, members, first }) => ({
         name,
         first: first.map(({ action, target }) => ({ action, target })),
-        members: members.map(({ member, level, outcome }) => ({ member, level, outcome: toMessage(context, outcome) })),
+        members: members.map(({ member, level, outcome }) => ({ member, level, outcome: toJsonMessage(context, outcome) })),
       })),
     });
-    parts.out(`EVENKEEL ${status} - ${node}: ${tell(sentence(`assess/may-stop.${verdict}`))}`);
+    parts.out(`EVENKEEL ${status} - ${node}: ${tell(createMessage(`assess/may-stop.${verdict}`))}`);
     for (const { name, members, first } of stops) {
       for (const { action, target } of first)
-        parts.out(`${name}: ${tell(sentence("cli/may-stop.first", { act: `${action}.on`, target }))}`);
+        parts.out(`${name}: ${tell(createMessage("cli/may-stop.first", { act: `${action}.on`, target }))}`);
       for (const { member, level, outcome } of members) parts.out(`[${level}] ${name}: ${member}: ${tell(outcome)}`);
     }
-    parts.out(tell(sentence("assess/may-stop.by-name")));
-    return verdictCodes[verdict];
+    parts.out(tell(createMessage("assess/may-stop.by-name")));
+    return verdictExitCodes[verdict];
   },
 };
 
@@ -66,21 +66,21 @@ export const maintenanceCommand: CoreCommand = {
     const { reason = "", end } = options;
     if (node === undefined) {
       if (end || reason !== "" || options.for !== undefined)
-        throw new UsageError([sentence("cli/missing-argument", { name: "HOST" })]);
-    } else if (end) await ask(context, "maintenance:end", { node });
+        throw new UsageError([createMessage("cli/missing-argument", { name: "HOST" })]);
+    } else if (end) await requestCore(context, "maintenance:end", { node });
     else {
       const forMs = parseDurationMs("--for", options.for ?? "1h", maxMaintenanceDays, "cli/expected.duration");
-      if (reason === "") throw new UsageError([sentence("cli/missing-option", { name: "--reason" })]);
+      if (reason === "") throw new UsageError([createMessage("cli/missing-option", { name: "--reason" })]);
       // Poll the host's clusters first, to record the roles that should be restored after the maintenance.
-      const fleet = await ask(context, "fleet:read", undefined);
-      const concerned = fleet.filter(({ nodes }) => nodes.includes(node));
-      await Promise.all(concerned.map(({ clusterId }) => assessed(context, clusterId)));
-      await ask(context, "maintenance:begin", { node, forMs, reason });
+      const fleet = await requestCore(context, "fleet:read", undefined);
+      const affectedClusters = fleet.filter(({ nodes }) => nodes.includes(node));
+      await Promise.all(affectedClusters.map(({ clusterId }) => fetchFreshAssessment(context, clusterId)));
+      await requestCore(context, "maintenance:begin", { node, forMs, reason });
     }
-    const all = await ask(context, "maintenance:list", undefined);
+    const all = await requestCore(context, "maintenance:list", undefined);
     context.data({ maintenance: all.map((one) => ({ host: one.node, untilMs: one.untilMs, reason: one.reason })) });
     for (const one of all)
-      parts.out(tell(sentence("assess/InMaintenance", { node: one.node, untilMs: one.untilMs, reason: one.reason })));
+      parts.out(tell(createMessage("assess/InMaintenance", { node: one.node, untilMs: one.untilMs, reason: one.reason })));
     return 0;
   },
 };

@@ -1,56 +1,56 @@
-import type { Level } from "../../contract/model/health";
-import { say } from "../../contract/i18n/format-message";
-import type { Language, Sentence } from "../../contract/i18n/message";
-import { visible } from "../../contract/logic/visible";
+import type { HealthLevel } from "../../contract/model/health";
+import { formatMessage } from "../../contract/i18n/format-message";
+import type { Language, Message } from "../../contract/i18n/message";
+import { escapeInvisibleChars } from "../../contract/logic/visible";
 import { catalogues } from "../core/catalogue";
-import type { CommandParts, Output } from "./context";
+import type { CommandDeps, CommandOutput } from "./context";
 
 /**
  * Creates a command's output functions. The caller must call `finish` with the exit code: with `--json`, it prints the
  * buffered text as JSON if the command printed no data.
  */
 export function createOutput(
-  given: CommandParts,
+  deps: CommandDeps,
   language: Language,
   { isJson, isPlain }: { readonly isJson: boolean; readonly isPlain: boolean },
-): Output & { readonly finish: (exitCode: number) => void } {
+): CommandOutput & { readonly finish: (exitCode: number) => void } {
   /** Text lines buffered in `--json` mode. Null once JSON data has been printed. */
-  let held: string[] | null = [];
+  let bufferedLines: string[] | null = [];
   let lastError = "";
   const data = (value: unknown): void => {
     if (!isJson) return;
-    held = null;
-    given.out(encodeJson(value));
+    bufferedLines = null;
+    deps.out(encodeJson(value));
   };
-  const styled = (line: string): void => void (isJson ? held?.push(line) : given.out(line));
-  const { write = (bytes: Buffer) => given.out(bytes.toString()) } = given;
+  const styled = (line: string): void => void (isJson ? bufferedLines?.push(line) : deps.out(line));
+  const { write = (bytes: Buffer) => deps.out(bytes.toString()) } = deps;
   return {
     parts: {
-      ...given,
-      hasColour: given.hasColour === true && !isPlain && !isJson,
+      ...deps,
+      hasColour: deps.hasColour === true && !isPlain && !isJson,
       // Escape newlines and control characters, because the output contains untrusted host and cluster names.
       out: (line) => styled(toOneLine(line)),
-      err: (line) => given.err((lastError = toOneLine(line))),
+      err: (line) => deps.err((lastError = toOneLine(line))),
       write: (bytes) => {
-        held = null;
+        bufferedLines = null;
         write(bytes);
       },
     },
-    tell: (one) => say(catalogues[language], language, one),
+    tell: (one) => formatMessage(catalogues[language], language, one),
     language,
     isJson,
     data,
     styled,
     finish: (exitCode) => {
-      if (held === null) return;
-      const message = held.join("\n").replace(/^EVENKEEL UNKNOWN - /, "") || lastError;
-      data(exitCode === 3 ? { error: { code: null, message } } : { messages: held });
+      if (bufferedLines === null) return;
+      const message = bufferedLines.join("\n").replace(/^EVENKEEL UNKNOWN - /, "") || lastError;
+      data(exitCode === 3 ? { error: { code: null, message } } : { messages: bufferedLines });
     },
   };
 }
 
 export function toOneLine(text: string): string {
-  return visible(text).replaceAll("\n", "\\u{a}");
+  return escapeInvisibleChars(text).replaceAll("\n", "\\u{a}");
 }
 
 /**
@@ -63,12 +63,12 @@ function encodeJson(value: unknown): string {
   });
 }
 
-export interface Message extends Sentence {
+export interface JsonMessage extends Message {
   readonly text: string;
 }
 
 /** Converts a message for `--json` output: `code` and `facts` are for scripts, and `text` is for display. */
-export function toMessage({ tell }: Output, one: Sentence): Message {
+export function toJsonMessage({ tell }: CommandOutput, one: Message): JsonMessage {
   return { code: one.code, facts: one.facts, text: tell(one) };
 }
 
@@ -76,12 +76,12 @@ export function hasMessage(code: string): boolean {
   return Object.hasOwn(catalogues.en, code);
 }
 
-export type Cell = string | { readonly text: string; readonly level: Level };
+export type TableCell = string | { readonly text: string; readonly level: HealthLevel };
 
-const ansiColours: Readonly<Record<Level, number>> = { ok: 32, watch: 36, degraded: 33, critical: 31, unknown: 35 };
+const ansiColours: Readonly<Record<HealthLevel, number>> = { ok: 32, watch: 36, degraded: 33, critical: 31, unknown: 35 };
 
 /** Prints aligned columns under a heading. The last column is not padded, so it may hold long text. */
-export function printTable({ parts, styled }: Output, rows: readonly (readonly Cell[])[]): void {
+export function printTable({ parts, styled }: CommandOutput, rows: readonly (readonly TableCell[])[]): void {
   const texts = rows.map((row) =>
     row.map((cell) => toOneLine(typeof cell === "string" ? cell : cell.text).replaceAll("\t", " ")),
   );

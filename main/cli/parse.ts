@@ -1,6 +1,6 @@
 import { Command, CommanderError, Option } from "commander";
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import { UsageError, type Output } from "./context";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { UsageError, type CommandOutput } from "./context";
 import {
   globalOptions,
   optionDefinitions,
@@ -10,9 +10,9 @@ import {
   type Options,
 } from "./definition";
 import { hasMessage, measureWidth } from "./output";
-import { suggest } from "./suggest";
+import { suggestCorrections } from "./suggest";
 
-export type Parsed =
+export type ParsedCommandLine =
   | { readonly kind: "help"; readonly text: string }
   | { readonly kind: "version" }
   | { readonly kind: "run"; readonly command: CommandDefinition; readonly args: string[]; readonly options: Options };
@@ -20,7 +20,7 @@ export type Parsed =
 const definitions: Readonly<Record<string, OptionDefinition | undefined>> = optionDefinitions;
 
 /** A command line split into positional arguments and options, before parsing. */
-export interface Words {
+export interface SplitArguments {
   readonly positionals: readonly string[];
   /** The options, each in the form `--name` or `--name=value`. */
   readonly options: readonly string[];
@@ -30,7 +30,7 @@ export interface Words {
  * Separates options from positional arguments, so that any option may precede the command (commander allows that only
  * for global options). A value starting with `--` is not consumed, so `--reason --data x` is an error.
  */
-export function splitWords(argv: readonly string[]): Words {
+export function splitArguments(argv: readonly string[]): SplitArguments {
   const [positionals, options, rest]: [string[], string[], string[]] = [[], [], [...argv]];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (word === "--") positionals.push(...rest.splice(0));
@@ -52,13 +52,13 @@ export function findCommand(
   all: readonly CommandDefinition[],
   positionals: readonly string[],
 ): CommandDefinition | undefined {
-  const named = (count: number): CommandDefinition | undefined =>
+  const findByWordCount = (count: number): CommandDefinition | undefined =>
     all.find(({ name }) => name.split(" ").length === count && name === positionals.slice(0, count).join(" "));
-  return named(2) ?? named(1);
+  return findByWordCount(2) ?? findByWordCount(1);
 }
 
 /** Parses a command line. Throws UsageError if it is invalid. */
-export function parseCommandLine(all: readonly CommandDefinition[], words: Words, tell: Output["tell"]): Parsed {
+export function parseCommandLine(all: readonly CommandDefinition[], words: SplitArguments, tell: CommandOutput["tell"]): ParsedCommandLine {
   const isHelpCommand = words.positionals[0] === "help";
   const wantsHelp = isHelpCommand || words.options.some((one) => one === "--help" || one === "-h");
   const positionals = words.positionals.slice(Number(isHelpCommand));
@@ -71,53 +71,53 @@ export function parseCommandLine(all: readonly CommandDefinition[], words: Words
   if (first === undefined) throw new UsageError([]);
   if (definition === undefined || command === undefined) {
     const names = all.map(({ name }) => name).filter((name) => !name.includes(" "));
-    throw new UsageError([sentence("cli/unknown-command", { name: first }), ...suggest(first, names)]);
+    throw new UsageError([createMessage("cli/unknown-command", { name: first }), ...suggestCorrections(first, names)]);
   }
   const withoutValue = words.options.find(takesValue);
-  if (withoutValue !== undefined) throw new UsageError([sentence("cli/missing-value", { name: withoutValue })]);
+  if (withoutValue !== undefined) throw new UsageError([createMessage("cli/missing-value", { name: withoutValue })]);
   const path = definition.name.split(" ");
   const args = positionals.slice(path.length);
   try {
     program.parse([...path, ...words.options, "--", ...args], { from: "user" });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    throw new UsageError(explain(error, definition, command, args));
+    throw new UsageError(translateCommanderError(error, definition, command, args));
   }
   const values = command.optsWithGlobals();
-  const given = [...program.options, ...command.options].flatMap((option) => {
+  const providedOptions = [...program.options, ...command.options].flatMap((option) => {
     const value: unknown = values[option.attributeName()];
     return value === undefined || option.negate ? [] : [[option.name(), value] as const];
   });
-  return { kind: "run", command: definition, args, options: Object.fromEntries(given) };
+  return { kind: "run", command: definition, args, options: Object.fromEntries(providedOptions) };
 }
 
 /**
  * Converts a commander error, which is English only, into translatable messages. The offending argument is taken from
  * the quoted part of the error text.
  */
-function explain(
+function translateCommanderError(
   { code, message }: CommanderError,
   definition: CommandDefinition,
   command: Command,
   args: readonly string[],
-): readonly Sentence[] {
+): readonly Message[] {
   const quoted = /'([^]*)'/.exec(message)?.[1] ?? "";
-  if (code === "commander.missingArgument") return [sentence("cli/missing-argument", { name: quoted.toUpperCase() })];
+  if (code === "commander.missingArgument") return [createMessage("cli/missing-argument", { name: quoted.toUpperCase() })];
   if (code === "commander.excessArguments") {
     const subcommands = command.commands.map((one) => one.name());
     const value = args[command.registeredArguments.length] ?? "";
-    return [sentence("cli/excess-argument", { value }), ...suggest(args[0] ?? "", subcommands)];
+    return [createMessage("cli/excess-argument", { value }), ...suggestCorrections(args[0] ?? "", subcommands)];
   }
-  if (code !== "commander.unknownOption") return [sentence("cli/usage-problem", { problem: message })];
+  if (code !== "commander.unknownOption") return [createMessage("cli/usage-problem", { problem: message })];
   const name = quoted.split("=")[0] ?? "";
   const flags = [...definition.options, ...globalOptions].map((one) => `--${one}`);
-  if (flags.includes(name)) return [sentence("cli/takes-no-value", { name })];
-  return [sentence("cli/unknown-option", { name, command: definition.name }), ...suggest(name, flags)];
+  if (flags.includes(name)) return [createMessage("cli/takes-no-value", { name })];
+  return [createMessage("cli/unknown-option", { name, command: definition.name }), ...suggestCorrections(name, flags)];
 }
 
 function buildProgram(
   all: readonly CommandDefinition[],
-  tell: Output["tell"],
+  tell: CommandOutput["tell"],
 ): { readonly program: Command; readonly commands: ReadonlyMap<string, Command> } {
   const text = (code: string): string => tell({ code, facts: {} });
   const titles: Readonly<Record<string, string | undefined>> = {

@@ -3,19 +3,19 @@ import { once } from "node:events";
 import { rename, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { resolve } from "node:path";
-import type { Gives, RequestName, Takes } from "../../contract/ipc/channels";
-import { sentence } from "../../contract/i18n/message";
+import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
+import { createMessage } from "../../contract/i18n/message";
 import { formatMetrics } from "../alerts/prometheus";
-import { fail, refuseValue, type Context } from "./context";
+import { failCommand, rejectInvalidValue, type CommandContext } from "./context";
 import type { Options } from "./definition";
 
-const writeEveryMs = 15_000;
+const writeIntervalMs = 15_000;
 
 /**
  * Starts the metrics endpoint and the file writer, as selected by the options, and returns a function that stops them.
  * Fails the command if either cannot start.
  */
-export async function publishMetrics(context: Context, options: Options): Promise<() => void> {
+export async function publishMetrics(context: CommandContext, options: Options): Promise<() => void> {
   const { "metrics-listen": address, "metrics-file": path } = options;
   const stopServing = address === undefined ? null : await serveMetrics(context, address);
   try {
@@ -30,8 +30,8 @@ export async function publishMetrics(context: Context, options: Options): Promis
   }
 }
 
-async function collectMetrics({ core, tell }: Context): Promise<string> {
-  const request = async <N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>> => {
+async function collectMetrics({ core, tell }: CommandContext): Promise<string> {
+  const request = async <N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> => {
     const reply = await core.handle(name, argument);
     if (!reply.ok) throw new Error(tell(reply.sentence));
     return reply.value;
@@ -50,9 +50,9 @@ function describeError(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-async function serveMetrics(context: Context, address: string): Promise<() => void> {
+async function serveMetrics(context: CommandContext, address: string): Promise<() => void> {
   const [, bracketed, plain, port] = /^(?:(?:\[([^\]]+)\]|([^:]+)):)?(\d{1,5})$/.exec(address) ?? [];
-  if (!(Number(port) >= 1 && Number(port) <= 65_535)) refuseValue("--metrics-listen", address, "cli/expected.listen");
+  if (!(Number(port) >= 1 && Number(port) <= 65_535)) rejectInvalidValue("--metrics-listen", address, "cli/expected.listen");
   const server = createServer((request, response) => {
     const reply = (status: number, text: string): void =>
       void response.writeHead(status, { "content-type": "text/plain; version=0.0.4; charset=utf-8" }).end(text);
@@ -63,7 +63,7 @@ async function serveMetrics(context: Context, address: string): Promise<() => vo
     );
   });
   await once(server.listen(Number(port), bracketed ?? plain ?? "127.0.0.1"), "listening").catch((error: unknown) =>
-    fail(context, sentence("cli/metrics-not-served", { address, problem: describeError(error) })),
+    failCommand(context, createMessage("cli/metrics-not-served", { address, problem: describeError(error) })),
   );
   return () => {
     server.close();
@@ -71,18 +71,18 @@ async function serveMetrics(context: Context, address: string): Promise<() => vo
   };
 }
 
-async function writeMetrics(context: Context, path: string): Promise<() => void> {
-  if (!path.endsWith(".prom")) refuseValue("--metrics-file", path, "cli/expected.prom-file");
-  const describe = (error: unknown): ReturnType<typeof sentence> =>
-    sentence("cli/metrics-not-written", { path, problem: describeError(error) });
+async function writeMetrics(context: CommandContext, path: string): Promise<() => void> {
+  if (!path.endsWith(".prom")) rejectInvalidValue("--metrics-file", path, "cli/expected.prom-file");
+  const describe = (error: unknown): ReturnType<typeof createMessage> =>
+    createMessage("cli/metrics-not-written", { path, problem: describeError(error) });
   // Write to a temporary file and rename it, so that the collector never reads a partial file. The file keeps the
   // default permissions because the collector runs as another user.
   const write = async (): Promise<void> => {
     await writeFile(`${path}.new`, await collectMetrics(context));
     await rename(`${path}.new`, path);
   };
-  await write().catch((error: unknown) => fail(context, describe(error)));
+  await write().catch((error: unknown) => failCommand(context, describe(error)));
   const report = (error: unknown): void => context.parts.err(context.tell(describe(error)));
-  const timer = setInterval(() => void write().catch(report), writeEveryMs);
+  const timer = setInterval(() => void write().catch(report), writeIntervalMs);
   return () => clearInterval(timer);
 }

@@ -1,8 +1,8 @@
-import type { Answer, Question } from "../../contract/model/inventory";
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import { namesOf } from "../core/credentials/kept-secrets";
+import type { PromptResponse, UserPrompt } from "../../contract/model/inventory";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { listSecretNames } from "../core/credentials/kept-secrets";
 import type { Core } from "../core/ipc/port";
-import type { Input, Output } from "./context";
+import type { PromptInput, CommandOutput } from "./context";
 import { toOneLine } from "./output";
 
 /**
@@ -10,30 +10,30 @@ import { toOneLine } from "./output";
  * was passed as an option. The operator is prompted for a secret if `mayAsk` is set and there is a terminal. Any other
  * prompt is declined with an explanation.
  */
-export function createAnswerer(
+export function createPromptHandler(
   core: Core,
-  output: Output,
+  output: CommandOutput,
   acceptedHostKeys: readonly string[],
-  mayAsk: boolean,
-): (question: Question) => void {
+  canPrompt: boolean,
+): (question: UserPrompt) => void {
   const { parts, tell } = output;
-  const input = mayAsk && parts.input?.isTerminal === true ? parts.input : null;
+  const input = canPrompt && parts.input?.isTerminal === true ? parts.input : null;
   const open = new Map<string, AbortController>();
   core.onEvent((name, payload) => {
-    if (name === "question:settled") open.get((payload as Pick<Question, "questionId">).questionId)?.abort();
+    if (name === "question:settled") open.get((payload as Pick<UserPrompt, "questionId">).questionId)?.abort();
   });
 
-  async function findAnswer(question: Question, signal: AbortSignal): Promise<Answer> {
+  async function getResponse(question: UserPrompt, signal: AbortSignal): Promise<PromptResponse> {
     if (question.kind === "host-key-unknown") {
       if (acceptedHostKeys.includes(question.fingerprint)) return { kind: "accept" };
-    } else if (input !== null) return askOperator(input, output, question, signal);
+    } else if (input !== null) return promptOperator(input, output, question, signal);
     const facts = {
       node: question.node,
       ...("fingerprint" in question && { fingerprint: question.fingerprint }),
       ...("user" in question && { user: question.user }),
     };
-    parts.err(tell(sentence(`cli/asked.${question.kind}`, facts)));
-    if (await isKept(core, question)) parts.err(tell(sentence("cli/kept-by-the-app")));
+    parts.err(tell(createMessage(`cli/asked.${question.kind}`, facts)));
+    if (await isSecretSaved(core, question)) parts.err(tell(createMessage("cli/kept-by-the-app")));
     return { kind: "refuse" };
   }
 
@@ -44,20 +44,20 @@ export function createAnswerer(
     open.set(questionId, withdrawn);
     queue = queue.then(async () => {
       if (!withdrawn.signal.aborted)
-        await core.handle("question:answer", { questionId, answer: await findAnswer(question, withdrawn.signal) });
+        await core.handle("question:answer", { questionId, answer: await getResponse(question, withdrawn.signal) });
       open.delete(questionId);
     });
   };
 }
 
-type SecretQuestion = Exclude<Question, { kind: "host-key-unknown" }>;
+type SecretPrompt = Exclude<UserPrompt, { kind: "host-key-unknown" }>;
 
-async function askOperator(
-  input: Input,
-  { tell }: Output,
-  question: SecretQuestion,
+async function promptOperator(
+  input: PromptInput,
+  { tell }: CommandOutput,
+  question: SecretPrompt,
   signal: AbortSignal,
-): Promise<Answer> {
+): Promise<PromptResponse> {
   if (question.kind !== "prompts") {
     const secret = await input.read(toOneLine(`${tell(describePrompt(question))} `), { isSecret: true, signal });
     return secret === null ? { kind: "refuse" } : { kind: "secret", secret, keep: false };
@@ -71,15 +71,15 @@ async function askOperator(
   return { kind: "replies", replies };
 }
 
-function describePrompt(question: Exclude<SecretQuestion, { kind: "prompts" }>): Sentence {
+function describePrompt(question: Exclude<SecretPrompt, { kind: "prompts" }>): Message {
   return question.kind === "passphrase"
-    ? sentence("cli/prompt.passphrase", { file: question.identityFile })
-    : sentence(`cli/prompt.${question.kind}`, { user: question.user, node: question.node });
+    ? createMessage("cli/prompt.passphrase", { file: question.identityFile })
+    : createMessage(`cli/prompt.${question.kind}`, { user: question.user, node: question.node });
 }
 
 /** Returns true if the desktop app has saved the requested secret. The CLI cannot decrypt saved secrets. */
-async function isKept(core: Core, question: Question): Promise<boolean> {
+async function isSecretSaved(core: Core, question: UserPrompt): Promise<boolean> {
   const reply = await core.handle("secrets:read", undefined);
-  const names = namesOf(question).map((name) => JSON.stringify(name));
+  const names = listSecretNames(question).map((name) => JSON.stringify(name));
   return reply.ok && reply.value.kept.some(({ name }) => names.includes(JSON.stringify(name)));
 }

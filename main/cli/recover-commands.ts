@@ -1,26 +1,26 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { RecoveryOffer } from "../../contract/model/recovery";
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import { approvalOptions, approvePlan, checkApprovalOptions, refuse, requireJournal } from "./approve-plan";
-import { assessed, fail, refuseValue, UsageError, type Context } from "./context";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { approvalOptions, approvePlan, checkApprovalOptions, reportRefusal, requireJournal } from "./approve-plan";
+import { fetchFreshAssessment, failCommand, rejectInvalidValue, UsageError, type CommandContext } from "./context";
 import type { CoreCommand, Options } from "./definition";
-import { printTable, toMessage } from "./output";
+import { printTable, toJsonMessage } from "./output";
 import { findClusterBlockers } from "./read-runs";
 import { shortenAction } from "./run-text";
-import { suggest } from "./suggest";
+import { suggestCorrections } from "./suggest";
 
 /**
  * The engine actions that the `failover` and `switchover` commands map to, in order of preference. Redis, HDFS and YARN
  * call a planned switchover "failover".
  */
-const shortcuts = {
+const shortcutActions = {
   failover: ["failover-after-loss", "forced-failover", "make-active", "failover"],
   switchover: ["switchover", "move-leader", "move-leadership", "demote-broker", "failover"],
 } as const;
-type Shortcut = keyof typeof shortcuts;
+type Shortcut = keyof typeof shortcutActions;
 
-export function findShortcut(offers: readonly RecoveryOffer[], shortcut: Shortcut): RecoveryOffer | undefined {
-  return shortcuts[shortcut]
+export function findShortcutOffer(offers: readonly RecoveryOffer[], shortcut: Shortcut): RecoveryOffer | undefined {
+  return shortcutActions[shortcut]
     .flatMap((name) => offers.filter(({ action }) => shortenAction(action) === name))
     .find(({ risk }) => shortcut === "failover" || risk !== "R3");
 }
@@ -30,21 +30,21 @@ export function findShortcut(offers: readonly RecoveryOffer[], shortcut: Shortcu
  * `mayTakeBest` is set, it is chosen when all targets would replace the same leader. Throws UsageError if the operator
  * must choose.
  */
-export function chooseTarget(offer: RecoveryOffer, mayTakeBest: boolean): string | readonly Sentence[] {
+export function chooseTarget(offer: RecoveryOffer, canChooseBest: boolean): string | readonly Message[] {
   if (offer.objections.length > 0) return offer.objections;
   const possible = offer.targets.filter(({ objections }) => objections.length === 0);
   const [best] = possible;
   if (best === undefined)
     return offer.targets.length === 0
-      ? [sentence("recovery/nobody-to-act-on")]
+      ? [createMessage("recovery/nobody-to-act-on")]
       : offer.targets.flatMap(({ objections }) => objections);
-  if (possible.length === 1 || (mayTakeBest && possible.every(({ relieves }) => relieves === best.relieves)))
+  if (possible.length === 1 || (canChooseBest && possible.every(({ relieves }) => relieves === best.relieves)))
     return best.target;
-  throw new UsageError([sentence("cli/needs-target", { targets: possible.map(({ target }) => target).join(", ") })]);
+  throw new UsageError([createMessage("cli/needs-target", { targets: possible.map(({ target }) => target).join(", ") })]);
 }
 
 async function recover(
-  context: Context,
+  context: CommandContext,
   [cluster = "", target]: readonly (string | undefined)[],
   options: Options,
   findOffer: (assessment: Assessment) => RecoveryOffer,
@@ -52,22 +52,22 @@ async function recover(
 ): Promise<number> {
   checkApprovalOptions(options);
   await requireJournal(context);
-  const assessment = await assessed(context, cluster);
+  const assessment = await fetchFreshAssessment(context, cluster);
   const offer = findOffer(assessment);
-  const isUnseen = options.yes === true || options.confirm !== undefined;
-  const chosen = target ?? chooseTarget(offer, isShortcut && (!isUnseen || options.fingerprint !== undefined));
-  if (typeof chosen !== "string") return refuse(context, chosen);
+  const skipsPrompt = options.yes === true || options.confirm !== undefined;
+  const chosen = target ?? chooseTarget(offer, isShortcut && (!skipsPrompt || options.fingerprint !== undefined));
+  if (typeof chosen !== "string") return reportRefusal(context, chosen);
   const { clusterId, name } = assessment;
   const { command } = options;
-  const wish = { clusterId, action: offer.action, target: chosen, ...(command !== undefined && { command }) };
-  const reply = await context.core.handle("recovery:plan", wish);
+  const planRequest = { clusterId, action: offer.action, target: chosen, ...(command !== undefined && { command }) };
+  const reply = await context.core.handle("recovery:plan", planRequest);
   const targets = offer.targets.map((one) => one.target);
   if (reply.ok && reply.value.state === "refused" && targets.length > 0 && !targets.includes(chosen))
-    return refuse(context, [...reply.value.objections, sentence("cli/targets", { targets: targets.join(", ") })]);
+    return reportRefusal(context, [...reply.value.objections, createMessage("cli/targets", { targets: targets.join(", ") })]);
   return approvePlan(context, name, reply, options);
 }
 
-function defineShortcut(name: Shortcut, examples: readonly string[]): CoreCommand {
+function defineShortcutCommand(name: Shortcut, examples: readonly string[]): CoreCommand {
   return {
     name,
     arguments: "<cluster> [target]",
@@ -77,17 +77,17 @@ function defineShortcut(name: Shortcut, examples: readonly string[]): CoreComman
     asksForSecrets: true,
     run: (context, args, options) => {
       const findOffer = ({ recoveries, name: cluster }: Assessment): RecoveryOffer =>
-        findShortcut(recoveries, name) ?? fail(context, sentence("cli/no-shortcut", { shortcut: name, cluster }));
+        findShortcutOffer(recoveries, name) ?? failCommand(context, createMessage("cli/no-shortcut", { shortcut: name, cluster }));
       return recover(context, args, options, findOffer, true);
     },
   };
 }
 
-export const failoverCommand = defineShortcut("failover", [
+export const failoverCommand = defineShortcutCommand("failover", [
   'failover orders db-2 --reason "db-1 lost its disk"',
   "failover orders --dry-run",
 ]);
-export const switchoverCommand = defineShortcut("switchover", ["switchover orders db-2"]);
+export const switchoverCommand = defineShortcutCommand("switchover", ["switchover orders db-2"]);
 
 export const recoverCommand: CoreCommand = {
   name: "recover",
@@ -105,9 +105,9 @@ export const recoverCommand: CoreCommand = {
       const offer = recoveries.find((one) => one.action === action || shortenAction(one.action) === action);
       if (offer !== undefined) return offer;
       const names = recoveries.map((one) => shortenAction(one.action));
-      const [hint] = suggest(action, names);
-      if (hint === undefined && names.length > 0) return refuseValue("ACTION", action, names);
-      throw new UsageError([sentence("cli/unknown-action", { action, cluster: name }), ...(hint ? [hint] : [])]);
+      const [hint] = suggestCorrections(action, names);
+      if (hint === undefined && names.length > 0) return rejectInvalidValue("ACTION", action, names);
+      throw new UsageError([createMessage("cli/unknown-action", { action, cluster: name }), ...(hint ? [hint] : [])]);
     };
     return recover(context, [cluster, target], options, findOffer, false);
   },
@@ -122,24 +122,24 @@ export const actionsCommand: CoreCommand = {
   asksForSecrets: true,
   run: async (context, [cluster = ""]) => {
     const { parts, tell } = context;
-    const { clusterId, name, recoveries } = await assessed(context, cluster);
+    const { clusterId, name, recoveries } = await fetchFreshAssessment(context, cluster);
     const blockers = await findClusterBlockers(context, clusterId);
     const rows = recoveries.flatMap(listTargets).map((row) => ({
       ...row,
       name: shortenAction(row.action),
       title: tell({ code: row.action, facts: {} }),
       isAvailable: row.blockers.length === 0 && blockers.length === 0,
-      blockers: row.blockers.map((one) => toMessage(context, one)),
+      blockers: row.blockers.map((one) => toJsonMessage(context, one)),
     }));
-    context.data({ cluster: name, blockers: blockers.map((one) => toMessage(context, one)), actions: rows });
+    context.data({ cluster: name, blockers: blockers.map((one) => toJsonMessage(context, one)), actions: rows });
     const heading = (last: "what" | "why-not"): readonly string[] =>
-      (["action", "target", "risk", last] as const).map((column) => tell(sentence(`cli/column.${column}`)));
+      (["action", "target", "risk", last] as const).map((column) => tell(createMessage(`cli/column.${column}`)));
     const open = rows.filter((row) => row.blockers.length === 0);
     const closed = rows.filter((row) => row.blockers.length > 0);
     for (const blocker of blockers) parts.out(tell(blocker));
     parts.out(
       tell(
-        sentence(
+        createMessage(
           open.length === 0 ? "cli/actions.none" : blockers.length > 0 ? "cli/actions.later" : "cli/actions.now",
         ),
       ),
@@ -148,7 +148,7 @@ export const actionsCommand: CoreCommand = {
       printTable(context, [heading("what"), ...open.map((row) => [row.name, row.target ?? "-", row.risk, row.title])]);
     if (closed.length === 0) return 0;
     parts.out("");
-    parts.out(tell(sentence("cli/actions.not-now")));
+    parts.out(tell(createMessage("cli/actions.not-now")));
     const reasons = closed.map((row) => [
       row.name,
       row.target ?? "-",
@@ -163,12 +163,12 @@ export const actionsCommand: CoreCommand = {
 interface ActionRow extends Pick<RecoveryOffer, "action" | "risk"> {
   /** Null if the action is blocked for all targets. */
   readonly target: string | null;
-  readonly blockers: readonly Sentence[];
+  readonly blockers: readonly Message[];
 }
 
 function listTargets({ action, risk, targets, objections }: RecoveryOffer): readonly ActionRow[] {
   if (objections.length === 0 && targets.length > 0)
     return targets.map((one) => ({ action, risk, target: one.target, blockers: one.objections }));
-  const blockers = objections.length > 0 ? objections : [sentence("recovery/nobody-to-act-on")];
+  const blockers = objections.length > 0 ? objections : [createMessage("recovery/nobody-to-act-on")];
   return [{ action, risk, target: null, blockers }];
 }

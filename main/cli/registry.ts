@@ -8,7 +8,7 @@ import {
   settingsCommand,
 } from "./cluster-commands";
 import { alertCommands } from "./alert-commands";
-import { defineCompletion } from "./completion";
+import { defineCompletionCommand } from "./completion";
 import type { CommandDefinition } from "./definition";
 import { discoverCommand } from "./discover-command";
 import { doctorCommand } from "./doctor-command";
@@ -25,7 +25,7 @@ import { watchCommand } from "./watch-command";
  * All commands, in the order shown by help. A new command also needs its name in commands.ts, help messages, and a row
  * in docs/cli.md.
  */
-export const registry: readonly CommandDefinition[] = [
+export const commandRegistry: readonly CommandDefinition[] = [
   statusCommand,
   checkCommand,
   reportCommand,
@@ -51,5 +51,5 @@ export const registry: readonly CommandDefinition[] = [
   removeCommand,
   preferencesCommand,
   verifyAuditCommand,
-  defineCompletion(() => registry),
+  defineCompletionCommand(() => commandRegistry),
 ];

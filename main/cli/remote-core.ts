@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import type { EventName, Failure, Reply, RequestName, Takes } from "../../contract/ipc/channels";
-import { sentence } from "../../contract/i18n/message";
+import type { EventName, RequestFailure, RequestReply, RequestName, RequestInput } from "../../contract/ipc/channels";
+import { createMessage } from "../../contract/i18n/message";
 import {
   controlFile,
   controlFileSchema,
@@ -19,7 +19,7 @@ import { isLockHeld } from "../store/lock";
 /** Connecting is retried because a process acquires the journal lock shortly before its socket is ready. */
 const connectAttempts = 20;
 const connectPauseMs = 150;
-const respondWithinMs = 15_000;
+const responseTimeoutMs = 15_000;
 
 /** Returns true if the app, `watch` or another command holds the journal lock of this data directory. */
 export function isJournalInUse(directory: string): boolean {
@@ -39,7 +39,7 @@ export async function connectToRunningCore(directory: string): Promise<Core | nu
       await once(socket, "connect");
       const core = createRemoteCore(socket, control.token);
       // Send a test request, because the kernel accepts connections even for a frozen process.
-      const timeout = setTimeout(() => socket.destroy(), respondWithinMs);
+      const timeout = setTimeout(() => socket.destroy(), responseTimeoutMs);
       const { ok } = await core.handle("preferences:read", undefined);
       clearTimeout(timeout);
       if (ok) return core;
@@ -55,7 +55,7 @@ export async function connectToRunningCore(directory: string): Promise<Core | nu
 }
 
 function createRemoteCore(socket: Socket, token: string): Core {
-  const lost: Failure = { ok: false, kind: "unavailable", sentence: sentence("cli/connection-lost") };
+  const connectionLost: RequestFailure = { ok: false, kind: "unavailable", sentence: createMessage("cli/connection-lost") };
   const waiting = new Map<number, (reply: unknown) => void>();
   const listeners = new Set<CoreListener>();
   let lastId = 0;
@@ -66,15 +66,15 @@ function createRemoteCore(socket: Socket, token: string): Core {
     waiting.delete(message.id);
   });
   socket.once("close", () => {
-    for (const settle of waiting.values()) settle(lost);
+    for (const settle of waiting.values()) settle(connectionLost);
     for (const listener of listeners) listener("core:state", { state: "stopped" });
   });
   return {
-    handle: <N extends RequestName>(name: N, argument: Takes<N>) =>
-      new Promise<Reply<N>>((resolve) => {
-        if (!socket.writable) return resolve(lost);
+    handle: <N extends RequestName>(name: N, argument: RequestInput<N>) =>
+      new Promise<RequestReply<N>>((resolve) => {
+        if (!socket.writable) return resolve(connectionLost);
         lastId += 1;
-        waiting.set(lastId, (reply) => resolve(reply as Reply<N>));
+        waiting.set(lastId, (reply) => resolve(reply as RequestReply<N>));
         sendLine(socket, { token, id: lastId, name, argument });
       }),
     // Power events are not forwarded, because the other process detects system sleep itself.

@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { reportFormatSchema, type ReportFormat } from "../../contract/model/report";
-import { sentence } from "../../contract/i18n/message";
-import { ask, assessed, chooseValue, UsageError, type Context } from "./context";
+import { createMessage } from "../../contract/i18n/message";
+import { requestCore, fetchFreshAssessment, parseChoice, UsageError, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { parseDurationMs } from "./duration";
 
@@ -21,8 +21,8 @@ export function inferFormat(path: string): ReportFormat {
 }
 
 /** Polls all clusters and ignores failures, so that one unreachable cluster does not prevent the report. */
-async function refreshAll(context: Context): Promise<null> {
-  const fleet = await ask(context, "fleet:read", undefined);
+async function refreshAll(context: CommandContext): Promise<null> {
+  const fleet = await requestCore(context, "fleet:read", undefined);
   await Promise.all(fleet.map(({ clusterId }) => context.core.handle("cluster:refresh", { clusterId })));
   return null;
 }
@@ -37,28 +37,28 @@ export const reportCommand: CoreCommand = {
     const { parts, tell, language, files } = context;
     const { out, since = "1d" } = options;
     const defaultFormat = out === "-" && options.json ? "json" : inferFormat(out ?? "");
-    const format = chooseValue("--format", options.format ?? defaultFormat, reportFormatSchema.options);
-    const schemaVersion = chooseValue("--schema", options.schema ?? "2", ["1", "2"]) === "1" ? 1 : 2;
+    const format = parseChoice("--format", options.format ?? defaultFormat, reportFormatSchema.options);
+    const schemaVersion = parseChoice("--schema", options.schema ?? "2", ["1", "2"]) === "1" ? 1 : 2;
     if (options.schema !== undefined && format !== "json")
-      throw new UsageError([sentence("cli/option-needs", { name: "--schema", other: "--format json" })]);
+      throw new UsageError([createMessage("cli/option-needs", { name: "--schema", other: "--format json" })]);
     const periodMs = since === "last" ? since : parseDurationMs("--since", since, maxPeriodDays, "cli/expected.period");
     const path = resolve(out ?? `${name ?? "evenkeel"}.${format}`);
     if (!existsSync(dirname(path))) {
-      parts.err(tell(sentence("cli/no-directory", { directory: dirname(path) })));
+      parts.err(tell(createMessage("cli/no-directory", { directory: dirname(path) })));
       return 3;
     }
-    const clusterId = name === undefined ? await refreshAll(context) : (await assessed(context, name)).clusterId;
+    const clusterId = name === undefined ? await refreshAll(context) : (await fetchFreshAssessment(context, name)).clusterId;
     const scratch = out === "-" ? mkdtempSync(join(tmpdir(), "evenkeel-report-")) : null;
     files.savePath = scratch === null ? path : join(scratch, "report");
     try {
       const isAnonymous = options.anonymous === true;
       const hasEvidence = options.evidence === true;
-      const wanted = { clusterId, format, language, periodMs, isAnonymous, hasEvidence, schemaVersion } as const;
-      await ask(context, "report:export", wanted);
+      const exportRequest = { clusterId, format, language, periodMs, isAnonymous, hasEvidence, schemaVersion } as const;
+      await requestCore(context, "report:export", exportRequest);
       if (scratch !== null) parts.write?.(readFileSync(files.savePath));
       else {
         context.data({ path, format });
-        parts.out(tell(sentence("cli/written", { path })));
+        parts.out(tell(createMessage("cli/written", { path })));
       }
       return 0;
     } finally {

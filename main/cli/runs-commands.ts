@@ -1,15 +1,15 @@
 import { formatUnit } from "../../contract/i18n/format";
 import type { RunRecord } from "../../contract/model/recovery";
-import { sentence } from "../../contract/i18n/message";
+import { createMessage } from "../../contract/i18n/message";
 import { isUndoing } from "../recovery/journal/run-state";
 import { approvalOptions, approvePlan, checkApprovalOptions, chooseExitCode, requireJournal } from "./approve-plan";
-import { ask, clusterNamed, refuseValue, type Context } from "./context";
+import { requestCore, resolveClusterId, rejectInvalidValue, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { printTable } from "./output";
 import { findRun, readAllRuns, readRuns } from "./read-runs";
 import {
   describeAction,
-  formatHeadline,
+  formatRunHeadline,
   formatNextSteps,
   formatRun,
   runLevels,
@@ -20,10 +20,10 @@ import {
 
 const listRuns: CoreCommand["run"] = async (context, [cluster], { limit = "20" }) => {
   const { parts, tell, language } = context;
-  if (!/^[1-9]\d*$/.test(limit)) refuseValue("--limit", limit, "cli/expected.count");
+  if (!/^[1-9]\d*$/.test(limit)) rejectInvalidValue("--limit", limit, "cli/expected.count");
   const all = await (cluster === undefined
     ? readAllRuns(context)
-    : readRuns(context, await clusterNamed(context, cluster)));
+    : readRuns(context, await resolveClusterId(context, cluster)));
   const runs = all.toReversed().slice(0, Number(limit));
   context.data({ runs: runs.map((run) => toRunSummary(context, run)), total: all.length });
   const columns = ["id", "started", "cluster", "state", "operator", "what"] as const;
@@ -35,22 +35,22 @@ const listRuns: CoreCommand["run"] = async (context, [cluster], { limit = "20" }
     run.operator,
     describeAction(tell, run),
   ]);
-  if (rows.length > 0) printTable(context, [columns.map((one) => tell(sentence(`cli/column.${one}`))), ...rows]);
-  if (runs.some((run) => run.needsAcknowledgement)) parts.out(tell(sentence("cli/runs.unacknowledged")));
-  if (all.length > runs.length) parts.err(tell(sentence("cli/runs.more", { count: all.length - runs.length })));
-  const { problem } = await ask(context, "recovery:journal", undefined);
+  if (rows.length > 0) printTable(context, [columns.map((one) => tell(createMessage(`cli/column.${one}`))), ...rows]);
+  if (runs.some((run) => run.needsAcknowledgement)) parts.out(tell(createMessage("cli/runs.unacknowledged")));
+  if (all.length > runs.length) parts.err(tell(createMessage("cli/runs.more", { count: all.length - runs.length })));
+  const { problem } = await requestCore(context, "recovery:journal", undefined);
   if (problem !== null) parts.err(tell(problem));
-  else if (rows.length === 0) parts.out(tell(sentence("cli/runs.none")));
+  else if (rows.length === 0) parts.out(tell(createMessage("cli/runs.none")));
   return problem === null ? 0 : 3;
 };
 
-function printOutcome(context: Context, run: RunRecord): void {
+function printOutcome(context: CommandContext, run: RunRecord): void {
   context.data({ run: toRunData(context, run) });
-  for (const line of [formatHeadline(context.tell, run), ...formatNextSteps(context.tell, run)])
+  for (const line of [formatRunHeadline(context.tell, run), ...formatNextSteps(context.tell, run)])
     context.parts.out(line);
 }
 
-function definePlanAfter(name: string, request: "recovery:plan-undo" | "recovery:plan-rest"): CoreCommand {
+function defineFollowUpCommand(name: string, request: "recovery:plan-undo" | "recovery:plan-rest"): CoreCommand {
   return {
     name,
     arguments: "<run>",
@@ -64,17 +64,17 @@ function definePlanAfter(name: string, request: "recovery:plan-undo" | "recovery
       const { runId, clusterId, clusterName } = await findRun(context, id);
       // Poll the cluster first, because the runner refuses to plan on readings taken before this process was last
       // suspended.
-      await ask(context, "cluster:refresh", { clusterId });
+      await requestCore(context, "cluster:refresh", { clusterId });
       return approvePlan(context, clusterName, await context.core.handle(request, { runId }), options);
     },
   };
 }
 
-const listing = { arguments: "[cluster]", options: ["limit"], access: "read", run: listRuns } as const;
+const listCommandBase = { arguments: "[cluster]", options: ["limit"], access: "read", run: listRuns } as const;
 
 export const runsCommands: readonly CoreCommand[] = [
-  { name: "runs", ...listing, examples: ["runs", "runs orders --limit 5", "runs show 3f9c2a71"] },
-  { name: "runs list", ...listing, examples: ["runs list orders --json"] },
+  { name: "runs", ...listCommandBase, examples: ["runs", "runs orders --limit 5", "runs show 3f9c2a71"] },
+  { name: "runs list", ...listCommandBase, examples: ["runs list orders --json"] },
   {
     name: "runs show",
     arguments: "<run>",
@@ -97,8 +97,8 @@ export const runsCommands: readonly CoreCommand[] = [
     run: async (context, [id = ""]) => {
       await requireJournal(context);
       const { runId } = await findRun(context, id);
-      context.data({ run: toRunData(context, await ask(context, "recovery:stop", { runId })) });
-      context.parts.out(context.tell(sentence("cli/run.stop-asked", { id: shortenId(runId) })));
+      context.data({ run: toRunData(context, await requestCore(context, "recovery:stop", { runId })) });
+      context.parts.out(context.tell(createMessage("cli/run.stop-asked", { id: shortenId(runId) })));
       return 0;
     },
   },
@@ -110,11 +110,11 @@ export const runsCommands: readonly CoreCommand[] = [
     access: "recover",
     run: async (context, [id = ""], options) => {
       const { parts, tell } = context;
-      if (options.note?.trim() === "") refuseValue("--note", options.note, "cli/expected.text");
+      if (options.note?.trim() === "") rejectInvalidValue("--note", options.note, "cli/expected.text");
       const { runId, verdict, state } = await findRun(context, id);
-      const note = options.note ?? tell(verdict ?? sentence(`cli/run.${state}`)).slice(0, 2_000);
-      context.data({ run: toRunData(context, await ask(context, "recovery:acknowledge", { runId, note })) });
-      parts.out(tell(sentence("cli/run.acknowledged", { id: shortenId(runId) })));
+      const note = options.note ?? tell(verdict ?? createMessage(`cli/run.${state}`)).slice(0, 2_000);
+      context.data({ run: toRunData(context, await requestCore(context, "recovery:acknowledge", { runId, note })) });
+      parts.out(tell(createMessage("cli/run.acknowledged", { id: shortenId(runId) })));
       return 0;
     },
   },
@@ -127,12 +127,12 @@ export const runsCommands: readonly CoreCommand[] = [
     asksForSecrets: true,
     run: async (context, [id = ""]) => {
       const { runId } = await findRun(context, id);
-      const run = await ask(context, "recovery:resolve", { runId });
+      const run = await requestCore(context, "recovery:resolve", { runId });
       printOutcome(context, run);
-      const wasUndoAsked = isUndoing(run) && run.acts.some(({ kind }) => kind === "undo-approved");
-      return chooseExitCode(run, wasUndoAsked ? "undone" : "done");
+      const wasUndoRequested = isUndoing(run) && run.acts.some(({ kind }) => kind === "undo-approved");
+      return chooseExitCode(run, wasUndoRequested ? "undone" : "done");
     },
   },
-  definePlanAfter("runs undo", "recovery:plan-undo"),
-  definePlanAfter("runs continue", "recovery:plan-rest"),
+  defineFollowUpCommand("runs undo", "recovery:plan-undo"),
+  defineFollowUpCommand("runs continue", "recovery:plan-rest"),
 ];

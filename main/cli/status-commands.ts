@@ -1,22 +1,22 @@
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
-import { saidOf, worstFirst } from "../../contract/logic/findings";
-import type { Finding, Level } from "../../contract/model/health";
-import { bySeverity, levelOf } from "../../contract/logic/level";
+import { getFindingMessage, listRootFindings } from "../../contract/logic/findings";
+import type { Finding, HealthLevel } from "../../contract/model/health";
+import { compareSeverity, getMostSevereLevel } from "../../contract/logic/level";
 import type { RunRecord } from "../../contract/model/recovery";
-import { sentence } from "../../contract/i18n/message";
-import { aspects } from "../../contract/model/status";
-import { assessStatus, judgeBalance, judgeConsistency, wordVerdict } from "../../contract/logic/verdicts";
-import { ask, clusterNamed, fail, joined, type Context } from "./context";
+import { createMessage } from "../../contract/i18n/message";
+import { statusAspects } from "../../contract/model/status";
+import { assessStatus, evaluateBalance, evaluateConsistency, getVerdictHeadline } from "../../contract/logic/verdicts";
+import { requestCore, resolveClusterId, failCommand, joinSentences, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
-import { hasMessage, printTable, toMessage, type Cell } from "./output";
+import { hasMessage, printTable, toJsonMessage, type TableCell } from "./output";
 import { readRuns } from "./read-runs";
-import { formatHeadline, needsAttention, shortenId, toRunSummary } from "./run-text";
+import { formatRunHeadline, needsAttention, shortenId, toRunSummary } from "./run-text";
 
-/** The monitoring-plugin exit code for each health level. `pluginWords` lists the status name for each code. */
-export const pluginCodes: Readonly<Record<Level, number>> = { ok: 0, watch: 1, degraded: 1, critical: 2, unknown: 3 };
-export const pluginWords: readonly string[] = ["OK", "WARNING", "CRITICAL", "UNKNOWN"];
+/** The monitoring-plugin exit code for each health level. `pluginStatusNames` lists the status name for each code. */
+export const pluginExitCodes: Readonly<Record<HealthLevel, number>> = { ok: 0, watch: 1, degraded: 1, critical: 2, unknown: 3 };
+export const pluginStatusNames: readonly string[] = ["OK", "WARNING", "CRITICAL", "UNKNOWN"];
 
-interface Polled {
+interface PolledCluster {
   readonly row: ClusterSummary;
   readonly assessment: Assessment;
   /** Runs that are in progress or need an operator's attention. */
@@ -24,60 +24,60 @@ interface Polled {
 }
 
 /** Polls one cluster, or all clusters in parallel, and returns them ordered from most to least severe. */
-async function pollClusters(context: Context, name: string | undefined): Promise<readonly Polled[]> {
-  const wanted = name === undefined ? null : await clusterNamed(context, name);
+async function pollClusters(context: CommandContext, name: string | undefined): Promise<readonly PolledCluster[]> {
+  const requestedId = name === undefined ? null : await resolveClusterId(context, name);
   const readRows = async (): Promise<readonly ClusterSummary[]> =>
-    (await ask(context, "fleet:read", undefined)).filter(({ clusterId }) => wanted === null || clusterId === wanted);
+    (await requestCore(context, "fleet:read", undefined)).filter(({ clusterId }) => requestedId === null || clusterId === requestedId);
   const ids = new Set((await readRows()).map(({ clusterId }) => clusterId));
-  await Promise.all([...ids].map((clusterId) => ask(context, "cluster:refresh", { clusterId })));
+  await Promise.all([...ids].map((clusterId) => requestCore(context, "cluster:refresh", { clusterId })));
   const polled = (await readRows())
     .filter(({ clusterId }) => ids.has(clusterId))
     .map(async (row) => ({
       row,
       assessment:
-        (await ask(context, "cluster:read", { clusterId: row.clusterId })) ??
-        fail(context, sentence("request/nothing-read-yet", { cluster: row.name })),
+        (await requestCore(context, "cluster:read", { clusterId: row.clusterId })) ??
+        failCommand(context, createMessage("request/nothing-read-yet", { cluster: row.name })),
       openRuns: (await readRuns(context, row.clusterId)).filter(needsAttention),
     }));
-  return (await Promise.all(polled)).toSorted((one, other) => bySeverity(one.row.level, other.row.level));
+  return (await Promise.all(polled)).toSorted((one, other) => compareSeverity(one.row.level, other.row.level));
 }
 
 /**
  * Describes a finding, followed by its remedy or, if it is unconfirmed, by the reason why it could not be confirmed.
  */
-function describeFinding({ tell }: Context, finding: Finding): string {
-  return joined(tell(saidOf(finding, hasMessage)), tell(finding.reason ?? saidOf(finding, hasMessage, "remedy")));
+function describeFinding({ tell }: CommandContext, finding: Finding): string {
+  return joinSentences(tell(getFindingMessage(finding, hasMessage)), tell(finding.reason ?? getFindingMessage(finding, hasMessage, "remedy")));
 }
 
-function summarise(context: Context, { name, findings, members, unknowns }: Assessment): string {
+function summariseAssessment(context: CommandContext, { name, findings, members, unknowns }: Assessment): string {
   const { tell } = context;
-  const [worst] = worstFirst(findings);
+  const [worst] = listRootFindings(findings);
   const text = worst
     ? describeFinding(context, worst)
-    : tell(sentence("cli/all-well", { name, count: members.length }));
-  return unknowns === 0 ? text : `${text} (${tell(sentence("assess/unknowns", { count: unknowns }))})`;
+    : tell(createMessage("cli/all-well", { name, count: members.length }));
+  return unknowns === 0 ? text : `${text} (${tell(createMessage("assess/unknowns", { count: unknowns }))})`;
 }
 
 /**
  * Lists open runs. They are shown with the findings because an interrupted run may have stopped or fenced a server,
  * which a finding's remedy does not account for.
  */
-function formatOpenRuns({ tell }: Context, { openRuns }: Polled): readonly string[] {
+function formatOpenRuns({ tell }: CommandContext, { openRuns }: PolledCluster): readonly string[] {
   return openRuns.map((run) => {
-    const hint = tell(sentence("cli/next.show", { id: shortenId(run.runId) }));
-    return `[${run.state}] ${joined(formatHeadline(tell, run), hint)}`;
+    const hint = tell(createMessage("cli/next.show", { id: shortenId(run.runId) }));
+    return `[${run.state}] ${joinSentences(formatRunHeadline(tell, run), hint)}`;
   });
 }
 
-function formatDetails(context: Context, polled: Polled): readonly string[] {
-  const findings = worstFirst(polled.assessment.findings);
+function formatDetails(context: CommandContext, polled: PolledCluster): readonly string[] {
+  const findings = listRootFindings(polled.assessment.findings);
   return [
     ...findings.map((one) => `[${one.level}] ${describeFinding(context, one)}`),
     ...formatOpenRuns(context, polled),
   ];
 }
 
-function toClusterData(context: Context, { row, assessment, openRuns }: Polled): object {
+function toClusterData(context: CommandContext, { row, assessment, openRuns }: PolledCluster): object {
   const { clusterId, name, engine, environment, tolerates, takenAt } = row;
   return {
     ...{ clusterId, name, engine, environment, ...assessStatus(assessment), tolerates, takenAt },
@@ -87,10 +87,10 @@ function toClusterData(context: Context, { row, assessment, openRuns }: Polled):
       ...{ member, node, level },
       role: role.state === "known" ? String(role.value).replace(/^.*\/role\./, "") : null,
     })),
-    findings: worstFirst(assessment.findings).map((finding) => ({
-      ...toMessage(context, saidOf(finding, hasMessage)),
+    findings: listRootFindings(assessment.findings).map((finding) => ({
+      ...toJsonMessage(context, getFindingMessage(finding, hasMessage)),
       ...{ code: finding.code, level: finding.level, subject: finding.subject },
-      remedy: context.tell(finding.reason ?? saidOf(finding, hasMessage, "remedy")),
+      remedy: context.tell(finding.reason ?? getFindingMessage(finding, hasMessage, "remedy")),
     })),
     openRuns: openRuns.map((run) => toRunSummary(context, run)),
   };
@@ -100,20 +100,20 @@ function toClusterData(context: Context, { row, assessment, openRuns }: Polled):
  * Formats performance data as `label=value;warn;crit;min;max`, following the Monitoring Plugins guidelines. `U` means
  * that the value is unknown.
  */
-function formatMetric(label: string, value: number | null, max?: number): string {
+function formatPerformanceValue(label: string, value: number | null, max?: number): string {
   return `${label}=${value ?? "U"};;;0${max === undefined ? "" : `;${max}`}`;
 }
 
-function measureCluster({ row, assessment: { members, findings } }: Polled): readonly string[] {
-  const count = (items: readonly { level: Level }[], level: Level): number =>
+function formatPerformanceData({ row, assessment: { members, findings } }: PolledCluster): readonly string[] {
+  const count = (items: readonly { level: HealthLevel }[], level: HealthLevel): number =>
     items.filter((one) => one.level === level).length;
   return [
-    formatMetric("members", members.length),
-    formatMetric("members_ok", count(members, "ok"), members.length),
-    formatMetric("hosts_reachable", row.reachableNodeCount, row.nodes.length),
+    formatPerformanceValue("members", members.length),
+    formatPerformanceValue("members_ok", count(members, "ok"), members.length),
+    formatPerformanceValue("hosts_reachable", row.reachableNodeCount, row.nodes.length),
     `failures_tolerated=${row.tolerates ?? "U"}`,
     ...(["critical", "degraded", "watch", "unknown"] as const).map((level) =>
-      formatMetric(`findings_${level}`, count(findings, level)),
+      formatPerformanceValue(`findings_${level}`, count(findings, level)),
     ),
   ];
 }
@@ -128,21 +128,21 @@ export const checkCommand: CoreCommand = {
     const { parts, tell } = context;
     const all = await pollClusters(context, name);
     const [worst] = all;
-    if (worst === undefined) return fail(context, sentence("cli/no-clusters"));
-    const exitCode = pluginCodes[levelOf(all.map(({ row }) => row))];
-    const status = pluginWords[exitCode] ?? "";
+    if (worst === undefined) return failCommand(context, createMessage("cli/no-clusters"));
+    const exitCode = pluginExitCodes[getMostSevereLevel(all.map(({ row }) => row))];
+    const status = pluginStatusNames[exitCode] ?? "";
     context.data({ status, clusters: all.map((one) => toClusterData(context, one)) });
-    const counts = pluginWords.map((_word, code) => all.filter(({ row }) => pluginCodes[row.level] === code).length);
-    const summariseCluster = ({ row, assessment }: Polled): string => `${row.name}: ${summarise(context, assessment)}`;
-    const fleetText = tell(sentence("cli/check.fleet", { ok: counts[0] ?? 0, count: all.length }));
+    const counts = pluginStatusNames.map((_word, code) => all.filter(({ row }) => pluginExitCodes[row.level] === code).length);
+    const summariseCluster = ({ row, assessment }: PolledCluster): string => `${row.name}: ${summariseAssessment(context, assessment)}`;
+    const fleetText = tell(createMessage("cli/check.fleet", { ok: counts[0] ?? 0, count: all.length }));
     const { text, metrics, details } =
       name === undefined
         ? {
-            text: exitCode === 0 ? fleetText : joined(fleetText, summariseCluster(worst)),
+            text: exitCode === 0 ? fleetText : joinSentences(fleetText, summariseCluster(worst)),
             metrics: [
-              formatMetric("clusters", all.length),
-              ...pluginWords.map((word, code) =>
-                formatMetric(`clusters_${word.toLowerCase()}`, counts[code] ?? 0, all.length),
+              formatPerformanceValue("clusters", all.length),
+              ...pluginStatusNames.map((word, code) =>
+                formatPerformanceValue(`clusters_${word.toLowerCase()}`, counts[code] ?? 0, all.length),
               ),
             ],
             details: all.flatMap((one) => [
@@ -151,8 +151,8 @@ export const checkCommand: CoreCommand = {
             ]),
           }
         : {
-            text: `${name}: ${summarise(context, worst.assessment)}`,
-            metrics: measureCluster(worst),
+            text: `${name}: ${summariseAssessment(context, worst.assessment)}`,
+            metrics: formatPerformanceData(worst),
             details: formatDetails(context, worst),
           };
     // Replace `|` in the text, because monitoring systems treat the first `|` as the start of the performance data.
@@ -163,22 +163,22 @@ export const checkCommand: CoreCommand = {
   },
 };
 
-function printMembers(context: Context, { assessment }: Polled): void {
+function printMembers(context: CommandContext, { assessment }: PolledCluster): void {
   const { parts, tell } = context;
   const columns = ["member", "host", "role", "health"] as const;
-  const rows = assessment.members.map(({ member, node, role, level }): readonly Cell[] => {
+  const rows = assessment.members.map(({ member, node, role, level }): readonly TableCell[] => {
     const code = role.state === "known" ? String(role.value) : "?";
     return [member, node, hasMessage(code) ? tell({ code, facts: {} }) : code, { text: level, level }];
   });
   parts.out("");
-  printTable(context, [columns.map((one) => tell(sentence(`cli/column.${one}`))), ...rows]);
+  printTable(context, [columns.map((one) => tell(createMessage(`cli/column.${one}`))), ...rows]);
   parts.out("");
   const verdicts = [
-    ["balance", judgeBalance(assessment)] as const,
-    ["consistency", judgeConsistency(assessment)] as const,
+    ["balance", evaluateBalance(assessment)] as const,
+    ["consistency", evaluateConsistency(assessment)] as const,
   ];
   for (const [aspect, verdict] of verdicts) {
-    parts.out(tell(sentence(`cli/status.${aspect}`, { text: tell(wordVerdict(verdict, hasMessage)) })));
+    parts.out(tell(createMessage(`cli/status.${aspect}`, { text: tell(getVerdictHeadline(verdict, hasMessage)) })));
     for (const detail of verdict.details) parts.out(`  ${tell(detail)}`);
   }
 }
@@ -196,22 +196,22 @@ export const statusCommand: CoreCommand = {
     context.data({ clusters: all.map((one) => toClusterData(context, one)) });
     const [first] = all;
     if (first === undefined) {
-      parts.out(tell(sentence("cli/no-clusters")));
+      parts.out(tell(createMessage("cli/no-clusters")));
       return 0;
     }
-    const columns = ["cluster", "engine", ...aspects, "members", "tolerates", "finding"] as const;
-    const rows = all.map(({ row, assessment }): readonly Cell[] => {
+    const columns = ["cluster", "engine", ...statusAspects, "members", "tolerates", "finding"] as const;
+    const rows = all.map(({ row, assessment }): readonly TableCell[] => {
       const status = assessStatus(assessment);
       return [
         row.name,
         row.engine,
-        ...aspects.map((aspect) => ({ text: status[aspect], level: status[aspect] })),
+        ...statusAspects.map((aspect) => ({ text: status[aspect], level: status[aspect] })),
         String(row.memberCount),
         String(row.tolerates ?? "?"),
-        row.worstFinding === null ? "-" : tell(saidOf(row.worstFinding, hasMessage)),
+        row.worstFinding === null ? "-" : tell(getFindingMessage(row.worstFinding, hasMessage)),
       ];
     });
-    printTable(context, [columns.map((one) => tell(sentence(`cli/column.${one}`))), ...rows]);
+    printTable(context, [columns.map((one) => tell(createMessage(`cli/column.${one}`))), ...rows]);
     if (name !== undefined) printMembers(context, first);
     const details =
       name === undefined ? all.flatMap((one) => formatOpenRuns(context, one)) : formatDetails(context, first);

@@ -1,10 +1,10 @@
-import { sentence, type Sentence } from "../../contract/i18n/message";
+import { createMessage, type Message } from "../../contract/i18n/message";
 
 /**
  * Returns a "Did you mean …?" message with the candidates closest to a mistyped word, or an empty list if none is
  * close.
  */
-export function suggest(typed: string, candidates: readonly string[]): readonly Sentence[] {
+export function suggestCorrections(typed: string, candidates: readonly string[]): readonly Message[] {
   const word = typed.toLowerCase();
   const distances = candidates.map((candidate) => {
     const lower = candidate.toLowerCase();
@@ -12,7 +12,7 @@ export function suggest(typed: string, candidates: readonly string[]): readonly 
   });
   const best = Math.min(word.length > 4 ? 2 : 1, ...distances);
   const closest = candidates.filter((_candidate, index) => distances[index] === best).slice(0, 3);
-  return closest.length === 0 ? [] : [sentence("cli/did-you-mean", { names: closest.join(", ") })];
+  return closest.length === 0 ? [] : [createMessage("cli/did-you-mean", { names: closest.join(", ") })];
 }
 
 /**

@@ -2,7 +2,7 @@ import { openSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { isatty, ReadStream, WriteStream } from "node:tty";
-import type { Input } from "./context";
+import type { PromptInput } from "./context";
 
 /** Returns true if output may be coloured, following https://no-color.org and https://force-color.org. */
 export function allowsColour(environment: NodeJS.ProcessEnv, isTerminal: boolean): boolean {
@@ -39,7 +39,7 @@ export function openErrorOutput(): NodeJS.WriteStream {
  * Opens the input for prompts, which are written to `errors`. Electron's utility process has no standard input, so it
  * reads from the terminal directly.
  */
-export function openInput(hasStandardInput: boolean, errors: NodeJS.WriteStream): Input {
+export function openInput(hasStandardInput: boolean, errors: NodeJS.WriteStream): PromptInput {
   let opened: NodeJS.ReadStream | null | undefined;
   const open = (): NodeJS.ReadStream | null => {
     if (hasStandardInput) return process.stdin;

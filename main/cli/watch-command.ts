@@ -1,26 +1,26 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterSummary } from "../../contract/model/assessment";
 import type { EventPayload } from "../../contract/ipc/channels";
-import type { Damage } from "../../contract/model/damage";
-import { saidOf } from "../../contract/logic/findings";
-import type { Level } from "../../contract/model/health";
+import type { CorruptFile } from "../../contract/model/damage";
+import { getFindingMessage } from "../../contract/logic/findings";
+import type { HealthLevel } from "../../contract/model/health";
 import type { RunRecord } from "../../contract/model/recovery";
-import { sentence } from "../../contract/i18n/message";
+import { createMessage } from "../../contract/i18n/message";
 import { readPasswordFile } from "../core/credentials/password-file";
 import { describeFailure } from "./alert-commands";
 import { publishMetrics } from "./publish-metrics";
 import { requireJournal } from "./approve-plan";
-import { ask, fail, type Context } from "./context";
+import { requestCore, failCommand, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { hasMessage } from "./output";
 import { readAllRuns } from "./read-runs";
-import { describeAction, formatHeadline, formatNextSteps, formatStep, needsAttention, toRunSummary } from "./run-text";
+import { describeAction, formatRunHeadline, formatNextSteps, formatStep, needsAttention, toRunSummary } from "./run-text";
 
 /**
  * How often to reread the inventory while it is empty. Once there is a cluster, regular polling detects clusters added
  * by other processes.
  */
-const inventoryEveryMs = 2_000;
+const inventoryIntervalMs = 2_000;
 
 /**
  * Polls all clusters until a signal arrives, prints a line for each change, and starts the enabled automatic
@@ -39,18 +39,18 @@ export const watchCommand: CoreCommand = {
     await requireJournal(context);
     const names = new Map<string, string>();
     const readFleet = async (): Promise<void> => {
-      for (const { clusterId, name } of await ask(context, "fleet:read", undefined)) names.set(clusterId, name);
+      for (const { clusterId, name } of await requestCore(context, "fleet:read", undefined)) names.set(clusterId, name);
     };
     const passwords = await readPasswordFile(process.env);
-    if ("problem" in passwords) fail(context, passwords.problem);
+    if ("problem" in passwords) failCommand(context, passwords.problem);
     const stopMetrics = await publishMetrics(context, options);
     try {
       printChanges(context, names);
       await readFleet();
-      printEvent(context, "started", tell(sentence("cli/watching", { count: names.size })), { clusters: names.size });
-      printNotices(context, await ask(context, "damage:read", undefined));
+      printEvent(context, "started", tell(createMessage("cli/watching", { count: names.size })), { clusters: names.size });
+      printNotices(context, await requestCore(context, "damage:read", undefined));
       for (const run of (await readAllRuns(context)).filter(needsAttention)) printUnfinishedRun(context, run);
-      while (names.size === 0 && !(await Promise.race([ended, pause(inventoryEveryMs, false)]))) await readFleet();
+      while (names.size === 0 && !(await Promise.race([ended, pause(inventoryIntervalMs, false)]))) await readFleet();
       await ended;
     } finally {
       stopMetrics();
@@ -59,7 +59,7 @@ export const watchCommand: CoreCommand = {
   },
 };
 
-function printEvent({ parts, data }: Context, event: string, text: string, details: object = {}): void {
+function printEvent({ parts, data }: CommandContext, event: string, text: string, details: object = {}): void {
   data({ event, at: Date.now(), text, ...details });
   parts.out(text);
 }
@@ -67,7 +67,7 @@ function printEvent({ parts, data }: Context, event: string, text: string, detai
 /**
  * Prints notices about corrupt data files as urgent, because automatic recovery is paused until they are acknowledged.
  */
-function printNotices(context: Context, notices: readonly Damage[]): void {
+function printNotices(context: CommandContext, notices: readonly CorruptFile[]): void {
   for (const notice of notices) printEvent(context, "urgent", `[urgent] ${context.tell(notice.sentence)}`);
 }
 
@@ -75,22 +75,22 @@ function printNotices(context: Context, notices: readonly Damage[]): void {
  * Prints an unfinished run with its steps, because a completed step may have fenced a server and a skipped step may
  * have left a replica behind.
  */
-function printUnfinishedRun(context: Context, run: RunRecord): void {
+function printUnfinishedRun(context: CommandContext, run: RunRecord): void {
   const { parts, tell } = context;
   const details = { cluster: run.clusterName, run: toRunSummary(context, run) };
-  printEvent(context, "unfinished-run", `[urgent] ${formatHeadline(tell, run)}`, details);
+  printEvent(context, "unfinished-run", `[urgent] ${formatRunHeadline(tell, run)}`, details);
   const steps = run.steps.map((step, index) => formatStep(tell, step, index));
   for (const line of [...steps, ...formatNextSteps(tell, run).map((next) => `  ${next}`)]) parts.out(line);
 }
 
 /** Prints a line for each change that the core reports. Also updates `names`, which maps cluster IDs to names. */
-function printChanges(context: Context, names: Map<string, string>): void {
+function printChanges(context: CommandContext, names: Map<string, string>): void {
   const { core, tell } = context;
-  const levels = new Map<string, Level>();
+  const levels = new Map<string, HealthLevel>();
   const printLevel = ({ clusterId, name, level, worstFinding }: ClusterSummary): void => {
     if (levels.get(clusterId) === level) return;
     levels.set(clusterId, level);
-    const why = worstFinding === null ? "" : tell(saidOf(worstFinding, hasMessage));
+    const why = worstFinding === null ? "" : tell(getFindingMessage(worstFinding, hasMessage));
     printEvent(context, "level", `[${level}] ${name}: ${why}`, {
       cluster: name,
       level,
@@ -109,7 +109,7 @@ function printChanges(context: Context, names: Map<string, string>): void {
     else
       print(
         "upcoming",
-        `${cluster}: ${tell(sentence("request/by-itself-soon", { act: `${action}.on`, target, afterMs }))}`,
+        `${cluster}: ${tell(createMessage("request/by-itself-soon", { act: `${action}.on`, target, afterMs }))}`,
       );
   };
   const printRun = (run: RunRecord): void => {
@@ -133,6 +133,6 @@ function printChanges(context: Context, names: Map<string, string>): void {
     if (name === "automatic:changed") printUpcoming(payload as EventPayload<"automatic:changed">);
     if (name === "run:changed") printRun(payload as RunRecord);
     if (name === "alarm:raised") printUrgent(payload as EventPayload<"alarm:raised">);
-    if (name === "damage:changed") printNotices(context, payload as Damage[]);
+    if (name === "damage:changed") printNotices(context, payload as CorruptFile[]);
   });
 }

@@ -31,14 +31,14 @@ import retiredZh from "../store/retired-messages.zh-CN.json";
 import storeEn from "../store/messages.en.json";
 import storeZh from "../store/messages.zh-CN.json";
 
-function merged(language: Language, own: readonly Catalogue[]): Catalogue {
-  const ofEngines = [hostEngine, ...engines].map((engine) => engine.messages[language]);
-  return Object.assign({}, ...own, ...ofEngines) as Catalogue;
+function mergeCatalogues(language: Language, own: readonly Catalogue[]): Catalogue {
+  const engineCatalogues = [hostEngine, ...engines].map((engine) => engine.messages[language]);
+  return Object.assign({}, ...own, ...engineCatalogues) as Catalogue;
 }
 
 /** All core messages, in both languages. Each message is defined in the folder of the code that uses it. */
 export const catalogues: Readonly<Record<Language, Catalogue>> = {
-  en: merged("en", [
+  en: mergeCatalogues("en", [
     // No code raises these any more, but journals of released versions store them.
     retiredEn,
     alertsEn,
@@ -56,7 +56,7 @@ export const catalogues: Readonly<Record<Language, Catalogue>> = {
     reportEn,
     cliEn,
   ]),
-  "zh-CN": merged("zh-CN", [
+  "zh-CN": mergeCatalogues("zh-CN", [
     retiredZh,
     alertsZh,
     sshZh,

@@ -4,74 +4,74 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { z } from "zod";
 import type { ClusterSummary } from "../../contract/model/assessment";
-import { automaticRecordSchema } from "../../contract/model/automatic";
+import { autoRecoveryRecordSchema } from "../../contract/model/automatic";
 import {
   certificateRecordSchema,
   knownCertificateSchema,
   type KnownCertificate,
 } from "../../contract/model/certificates";
 import type { EventName, EventPayload } from "../../contract/ipc/channels";
-import { saidOf } from "../../contract/logic/findings";
+import { getFindingMessage } from "../../contract/logic/findings";
 import { hostKeyRecordSchema } from "../../contract/model/host-keys";
 import type { Cluster, Login } from "../../contract/model/inventory";
-import { say, wordsOf } from "../../contract/i18n/format-message";
-import { sentence } from "../../contract/i18n/message";
+import { formatMessage, getMessageTemplate } from "../../contract/i18n/format-message";
+import { createMessage } from "../../contract/i18n/message";
 import { clusterChangeSchema } from "../../contract/model/settings";
 import { systemClock } from "../clock";
-import { maintainedAt } from "../assess/maintenance";
+import { getActiveMaintenance } from "../assess/maintenance";
 import { openCoreJournal } from "../recovery/journal/open-journal";
-import type { Core, CoreListener, CoreParts } from "./ipc/port";
+import type { Core, CoreListener, CoreDeps } from "./ipc/port";
 import type { AnyEngine } from "../engine/engine";
 import { engines, hostEngine } from "../engine/registry";
-import { askHowEnded, parseHowEnded } from "../engine/shared/how-ended";
-import { unknownEngine } from "../engine/unknown-engine";
-import { answer, RequestError, spokenBy } from "./ipc/dispatch";
+import { buildExitReasonCommand, parseExitReason } from "../engine/shared/how-ended";
+import { createUnknownEngine } from "../engine/unknown-engine";
+import { dispatchRequest, RequestError, getUserFacingMessage } from "./ipc/dispatch";
 import { startAlerting } from "./alerts/alerting";
-import { attentionOf } from "./alerts/attention";
-import { alarmWords, createAlarms, isQuietNow } from "./alerts/alarms";
-import { createByItself } from "./automatic/scheduler";
+import { buildAttentionSummary } from "./alerts/attention";
+import { buildAlarmNotification, createAlarms, isQuietNow } from "./alerts/alarms";
+import { createAutoRecoveryScheduler } from "./automatic/scheduler";
 import { catalogues } from "./catalogue";
-import { createCertificateDesk } from "./credentials/certificates";
-import { clusterAt } from "./handlers/cluster";
+import { createCertificateStore } from "./credentials/certificates";
+import { findClusterByAddress } from "./handlers/cluster";
 import { serveControl } from "./ipc/control-server";
-import { followLinks, hastenOn } from "./follow-links";
+import { createConnectionListener, pollHostClustersSoon } from "./follow-links";
 import { createHandlers } from "./handlers/handlers";
-import { createHostKeyDesk } from "./credentials/host-keys";
-import { muteAt } from "./handlers/mutes";
-import { withImported } from "./handlers/imports";
-import { answerFromKept } from "./credentials/kept-secrets";
-import { answerFromPasswordFile, listClusterNames } from "./credentials/password-file";
-import { createPasswords } from "./credentials/passwords";
-import { createQuestions } from "./credentials/questions";
-import { findDataHold, openDataDirectory, openStores } from "./stores";
-import { windowFirst } from "./window-first";
-import { keepPastFigures } from "../monitor/past-figures";
+import { createHostKeyService } from "./credentials/host-keys";
+import { findActiveMute } from "./handlers/mutes";
+import { applyImportedLogin } from "./handlers/imports";
+import { createSavedSecretPrompter } from "./credentials/kept-secrets";
+import { createPasswordFilePrompter, listClusterNames } from "./credentials/password-file";
+import { createPasswordCache } from "./credentials/passwords";
+import { createPromptQueue } from "./credentials/questions";
+import { findDataBlocker, openDataDirectory, openStores } from "./stores";
+import { createStartupDelay } from "./window-first";
+import { createMetricHistoryCache } from "../monitor/past-figures";
 import { createMonitor } from "../monitor/monitor";
 import { createLeases } from "../recovery/lease/lease";
 import { createPerformer } from "../recovery/execute/perform";
-import { createLeaseAsks } from "../recovery/execute/perform-lease";
-import { createTakeReadings, reasonOf } from "../probe/run-probes";
-import { createWire } from "../probe/wire/wire";
+import { createLeaseTransport } from "../recovery/execute/perform-lease";
+import { createProbeRunner, describeProbeError } from "../probe/run-probes";
+import { createServiceClient } from "../probe/wire/wire";
 import { createRunner } from "../recovery/runner";
-import { beatMs, createTrust } from "../recovery/execute/trust";
+import { heartbeatIntervalMs, createFreshnessTracker } from "../recovery/execute/trust";
 import { hostKeyCheck } from "../ssh/host-keys/host-keys";
-import { hasTicket } from "../ssh/keys/kerberos-ticket";
-import { createAccess } from "../ssh/pool";
+import { hasKerberosTicket } from "../ssh/keys/kerberos-ticket";
+import { createSshAccess } from "../ssh/pool";
 import { createSessionSecrets } from "../ssh/session-secrets";
 import type { ResolvedLogin } from "../ssh/config/resolved-login";
 import { resolveLogin } from "../ssh/config/resolve-login";
-import { configFiles, readSshConfig } from "../ssh/config/ssh-config";
-import { withSecurityKeys } from "../ssh/keys/security-keys";
+import { listConfigFiles, readSshConfig } from "../ssh/config/ssh-config";
+import { detectSecurityKeyNeed } from "../ssh/keys/security-keys";
 import { createSystemSsh } from "../ssh/system/system-ssh";
-import { reachedAs } from "../ssh/config/route";
+import { getNodeRoute } from "../ssh/config/route";
 import { openAuditLog } from "../store/audit-log";
 import { openDocument } from "../store/durable-file";
 import { createSecretVault } from "../store/secrets";
 
 /** How long a password or host key prompt waits for the user's response. */
-const questionWaitMs = 60_000;
+const promptTimeoutMs = 60_000;
 const lookEveryMs = 500;
-const howEndedLimits = {
+const exitStatusQueryLimits = {
   deadlineMs: 10_000,
   maxBytes: 4_096,
 };
@@ -80,60 +80,60 @@ const howEndedLimits = {
  * Creates and connects all core services, in dependency order. No other code instantiates them. Throws if the data
  * directory is unusable.
  */
-export function createCore(parts: CoreParts): Core & { readonly resumed: Promise<void> } {
+export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<void> } {
   const clock = systemClock;
   const listeners = new Set<CoreListener>();
   const announce = <N extends EventName>(name: N, payload: EventPayload<N>): void =>
     listeners.forEach((listener) => listener(name, payload));
 
-  const at = (file: string): string => join(parts.userDataDirectory, file);
-  const { damage, care } = openDataDirectory(parts.userDataDirectory, clock, () =>
+  const getDataPath = (file: string): string => join(deps.userDataDirectory, file);
+  const { damage, care } = openDataDirectory(deps.userDataDirectory, clock, () =>
     announce("damage:changed", [...damage.unseen()]),
   );
-  const stores = openStores(at, clock, care);
-  const dataHold = (): ReturnType<typeof findDataHold> => findDataHold(parts.userDataDirectory, stores, damage);
+  const stores = openStores(getDataPath, clock, care);
+  const getDataHold = (): ReturnType<typeof findDataBlocker> => findDataBlocker(deps.userDataDirectory, stores, damage);
   const { inventory, preferences, debugLog, history, past, knownThen, hosts, mutes, maintenance } = stores;
-  const questions = createQuestions({
+  const questions = createPromptQueue({
     newId: randomUUID,
     raised: (question) => announce("question:raised", question),
     settled: (questionId) => announce("question:settled", { questionId }),
-    waitMs: parts.interactive ? questionWaitMs : 0,
+    waitMs: deps.interactive ? promptTimeoutMs : 0,
   });
 
   const vault = createSecretVault({
-    path: at("secrets.json"),
-    storage: parts.shell.keyStorage,
+    path: getDataPath("secrets.json"),
+    storage: deps.shell.keyStorage,
     nowMs: () => clock.nowMs(),
   });
-  const clusterIdAt = (node: string, target: string): string | null =>
-    clusterAt(inventory.read(), { node, target })?.clusterId ?? null;
-  const alerting = startAlerting({ ...stores, core: parts, clock, vault, care, announce });
-  const fromFile = answerFromPasswordFile(
+  const findClusterId = (node: string, target: string): string | null =>
+    findClusterByAddress(inventory.read(), { node, target })?.clusterId ?? null;
+  const alerting = startAlerting({ ...stores, core: deps, clock, vault, care, announce });
+  const fromFile = createPasswordFilePrompter(
     questions,
     process.env,
     (node, target) => listClusterNames(inventory.read(), node, target),
-    (problem) => console.error(say(catalogues.en, "en", problem)),
+    (problem) => console.error(formatMessage(catalogues.en, "en", problem)),
   );
-  const kept = answerFromKept(fromFile, vault, (why) => announce("secret:not-kept", why), clusterIdAt);
+  const savedSecretPrompter = createSavedSecretPrompter(fromFile, vault, (why) => announce("secret:not-kept", why), findClusterId);
 
   const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
-  const config = (): ReturnType<typeof readSshConfig> => readSshConfig(parts.sshConfigPath, desktop);
+  const config = (): ReturnType<typeof readSshConfig> => readSshConfig(deps.sshConfigPath, desktop);
   const resolve = async (login: Login): Promise<ResolvedLogin> =>
-    resolveLogin(await config(), withImported(hosts.read(), login));
+    resolveLogin(await config(), applyImportedLogin(hosts.read(), login));
   const secrets = createSessionSecrets();
-  const access = createAccess({
+  const access = createSshAccess({
     clock,
     secrets,
     random: Math.random,
     newNonce: randomUUID,
-    prompter: kept,
+    prompter: savedSecretPrompter,
     hostKeys: hostKeyCheck,
     // The login passed here already includes its imported settings. The system ssh client is started with the same
     // login.
-    resolve: async (login) => withSecurityKeys(resolveLogin(await config(), login)),
-    hasTicket: () => hasTicket(process.env),
+    resolve: async (login) => detectSecurityKeyNeed(resolveLogin(await config(), login)),
+    hasTicket: () => hasKerberosTicket(process.env),
     systemSsh: createSystemSsh({
-      configFiles: configFiles(parts.sshConfigPath, desktop),
+      configFiles: listConfigFiles(deps.sshConfigPath, desktop),
       runtimeDirectory: process.env.XDG_RUNTIME_DIR ?? tmpdir(),
       environment: process.env,
       platform: process.platform,
@@ -141,78 +141,78 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
   });
   /** Maps each host to the discovery that last reached it. Until a cluster is saved, this ID groups its servers. */
   const walks = new Map<string, string>();
-  const passwords = createPasswords(
-    kept,
-    (node, target) => clusterIdAt(node, target) ?? `discovery ${walks.get(node) ?? node}`,
+  const passwords = createPasswordCache(
+    savedSecretPrompter,
+    (node, target) => findClusterId(node, target) ?? `discovery ${walks.get(node) ?? node}`,
   );
-  const certificates = createCertificateDesk({
+  const certificates = createCertificateStore({
     clock,
     operator: desktop.user,
-    document: openDocument<KnownCertificate[]>(at("certificates.json"), z.array(knownCertificateSchema), [], care),
-    log: openAuditLog(at("certificates.log"), certificateRecordSchema),
-    clusterAt: (place) => clusterAt(inventory.read(), place),
+    document: openDocument<KnownCertificate[]>(getDataPath("certificates.json"), z.array(knownCertificateSchema), [], care),
+    log: openAuditLog(getDataPath("certificates.log"), certificateRecordSchema),
+    clusterAt: (place) => findClusterByAddress(inventory.read(), place),
   });
-  const wire = createWire(passwords, certificates, (node) => hastenOn(rows.values(), monitor, node));
-  let proven: Promise<void> | undefined;
-  const trust = createTrust({
+  const wire = createServiceClient(passwords, certificates, (node) => pollHostClustersSoon(rows.values(), monitor, node));
+  let revalidation: Promise<void> | undefined;
+  const trust = createFreshnessTracker({
     clock,
     tilted: () => {
       runner.dropPlans();
       byItself.distrust();
-      monitor.distrust(proven);
+      monitor.distrust(revalidation);
     },
   });
-  const beat = setInterval(() => trust.beat(), beatMs);
-  const isMuted = (clusterId: string): boolean => muteAt(mutes.read(), clusterId, clock.nowMs()) !== null;
+  const beat = setInterval(() => trust.beat(), heartbeatIntervalMs);
+  const isMuted = (clusterId: string): boolean => findActiveMute(mutes.read(), clusterId, clock.nowMs()) !== null;
   const isQuiet = (): boolean => {
     const now = new Date(clock.nowMs());
     return isQuietNow(preferences.read(), now.getHours() * 60 + now.getMinutes());
   };
-  const alarmOn = createAlarms(isQuiet, isMuted);
-  let toldAttention = "";
-  const tellAttention = (fleet: readonly ClusterSummary[]): void => {
+  const checkAlarm = createAlarms(isQuiet, isMuted);
+  let lastAttentionJson = "";
+  const emitAttention = (fleet: readonly ClusterSummary[]): void => {
     const { language } = preferences.read();
-    const attention = attentionOf(fleet, clock.nowMs(), catalogues[language], language);
-    const told = JSON.stringify(attention);
-    if (told !== toldAttention) announce("attention:changed", attention);
-    toldAttention = told;
+    const attention = buildAttentionSummary(fleet, clock.nowMs(), catalogues[language], language);
+    const attentionJson = JSON.stringify(attention);
+    if (attentionJson !== lastAttentionJson) announce("attention:changed", attention);
+    lastAttentionJson = attentionJson;
   };
   const rows = new Map<string, ClusterSummary>();
   listeners.add((name, payload) => {
     if (name !== "fleet:changed" && name !== "cluster:changed") return;
     if (name === "fleet:changed") rows.clear();
     for (const row of [payload as ClusterSummary | readonly ClusterSummary[]].flat()) rows.set(row.clusterId, row);
-    tellAttention([...rows.values()]);
+    emitAttention([...rows.values()]);
   });
-  const start = windowFirst(parts.interactive ? inventory.read().flatMap(({ nodes }) => nodes).length : 0);
+  const start = createStartupDelay(deps.interactive ? inventory.read().flatMap(({ nodes }) => nodes).length : 0);
   const monitor = createMonitor({
     clock,
     access,
-    take: createTakeReadings({ clock, wire }),
+    take: createProbeRunner({ clock, wire }),
     engineOf,
     host: hostEngine,
-    inMaintenance: () => maintainedAt(maintenance.read(), clock.nowMs()),
-    pastFigures: keepPastFigures(clock, history),
+    inMaintenance: () => getActiveMaintenance(maintenance.read(), clock.nowMs()),
+    pastFigures: createMetricHistoryCache(clock, history),
     pauseMs: () => preferences.read().cycleSeconds * 1000,
     usedMs: () => {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1_000;
     },
-    watch: parts.watch,
+    watch: deps.watch,
     beginsAfter: start.painted,
     announce: (assessment, begunAt) => {
       if (begunAt !== null) trust.roundRead(assessment.clusterId, begunAt);
       // A one-shot CLI command does not write metric history, because the app may be running at the same time and
       // writing it.
-      if (parts.watch) history.note(assessment);
-      if (parts.watch && begunAt !== null) {
+      if (deps.watch) history.note(assessment);
+      if (deps.watch && begunAt !== null) {
         const changedAtMs = past.note(assessment, (id) => monitor.evidence(assessment.clusterId, id));
         knownThen.note(assessment, changedAtMs);
         alerting.notePoll(assessment);
-        const alarm = alarmOn(assessment);
+        const alarm = checkAlarm(assessment);
         const { language } = preferences.read();
-        if (alarm !== null) announce("alarm:raised", alarmWords(alarm, catalogues[language], language));
-        if (parts.mayRecover) void byItself.seen(assessment);
+        if (alarm !== null) announce("alarm:raised", buildAlarmNotification(alarm, catalogues[language], language));
+        if (deps.mayRecover) void byItself.seen(assessment);
       }
       debugLog.note("cycle", {
         cluster: assessment.name,
@@ -224,7 +224,7 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
       handlers.tellRead(assessment.clusterId);
     },
   });
-  const recovery = openCoreJournal(parts.userDataDirectory, parts.mayRecover, clock);
+  const recovery = openCoreJournal(deps.userDataDirectory, deps.mayRecover, clock);
   const clusterOf = (clusterId: string): Cluster | null =>
     inventory.read().find((cluster) => cluster.clusterId === clusterId) ?? null;
   const runner = createRunner({
@@ -244,13 +244,13 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
         ),
     reachedAs: async (cluster, node) => {
       const login = cluster.nodes.find((one) => one.node === node)?.login;
-      if (login === undefined) throw new RequestError("not-found", sentence("request/node-unknown", { node }));
-      return reachedAs(access.node(node), () => resolve(login));
+      if (login === undefined) throw new RequestError("not-found", createMessage("request/node-unknown", { node }));
+      return getNodeRoute(access.node(node), () => resolve(login));
     },
     operator: desktop.user,
     desktop: hostname(),
     leases: createLeases({
-      ...createLeaseAsks(access),
+      ...createLeaseTransport(access),
       clock,
       newId: randomUUID,
       pause,
@@ -259,7 +259,7 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
         return () => clearInterval(timer);
       },
     }),
-    isReadOnly: () => preferences.read().readOnly || dataHold() === "newer",
+    isReadOnly: () => preferences.read().readOnly || getDataHold() === "newer",
     engineOf,
     announce: (run) => {
       const { runId, action, target, state, steps } = run;
@@ -268,36 +268,36 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
       byItself.told(run);
     },
     lookEveryMs,
-    barred: parts.plansOnly === true ? null : recovery.barred,
+    barred: deps.plansOnly === true ? null : recovery.barred,
     isAlone: recovery.isAlone,
   });
-  if (parts.watch) access.onChange(followLinks({ fleet: () => rows.values(), monitor, runner }));
-  const byItself = createByItself({
+  if (deps.watch) access.onChange(createConnectionListener({ fleet: () => rows.values(), monitor, runner }));
+  const byItself = createAutoRecoveryScheduler({
     clock,
     runner,
-    log: openAuditLog(at("by-itself.log"), automaticRecordSchema),
+    log: openAuditLog(getDataPath("by-itself.log"), autoRecoveryRecordSchema),
     clusterOf,
     fleet: () => [...rows.values()],
-    isOff: () => preferences.read().readOnly || preferences.read().automaticOff === true || dataHold() !== null,
+    isOff: () => preferences.read().readOnly || preferences.read().automaticOff === true || getDataHold() !== null,
     howEnded: async ({ members }, name) => {
       const member = members.find((one) => one.member === name);
       if (member === undefined) return "untold";
-      const command = askHowEnded(String(member.settings["control"] ?? ""));
+      const command = buildExitReasonCommand(String(member.settings["control"] ?? ""));
       if (command === null) return "untold";
-      return parseHowEnded((await access.node(member.node).run(command, howEndedLimits)).stdout);
+      return parseExitReason((await access.node(member.node).run(command, exitStatusQueryLimits)).stdout);
     },
     isMaintained: ({ nodes }) => {
-      const maintained = maintainedAt(maintenance.read(), clock.nowMs());
+      const maintained = getActiveMaintenance(maintenance.read(), clock.nowMs());
       return nodes.some(({ node }) => maintained.has(node));
     },
-    spoken: (error) => spokenBy(error) ?? reasonOf(error, desktop.user),
+    spoken: (error) => getUserFacingMessage(error) ?? describeProbeError(error, desktop.user),
     reasonOf: ({ finding }) => {
       const { language } = preferences.read();
       const catalogue = catalogues[language];
-      return say(
+      return formatMessage(
         catalogue,
         language,
-        saidOf(finding, (code) => wordsOf(catalogue, code) !== undefined),
+        getFindingMessage(finding, (code) => getMessageTemplate(catalogue, code) !== undefined),
       );
     },
     upcoming: (clusterId, upcoming) => announce("automatic:changed", { clusterId, upcoming }),
@@ -305,13 +305,13 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
       alerting.noteRecovery(cluster, what, isUrgent);
       const { clusterId, name } = cluster;
       const { language, notifies } = preferences.read();
-      const body = what.map((one) => say(catalogues[language], language, one)).join(" ");
-      const isCalled = isUrgent ? notifies !== false : !isQuiet() && !isMuted(clusterId);
-      if (isCalled) announce("alarm:raised", { clusterId, kind: "by-itself", isUrgent, title: name, body });
+      const body = what.map((one) => formatMessage(catalogues[language], language, one)).join(" ");
+      const shouldNotify = isUrgent ? notifies !== false : !isQuiet() && !isMuted(clusterId);
+      if (shouldNotify) announce("alarm:raised", { clusterId, kind: "by-itself", isUrgent, title: name, body });
     },
   });
   const handlers = createHandlers({
-    core: parts,
+    core: deps,
     alerting,
     byItself,
     clock,
@@ -322,21 +322,21 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
     secrets,
     passwords,
     vault,
-    hostKeys: createHostKeyDesk({
+    hostKeys: createHostKeyService({
       clock,
-      prompter: kept,
+      prompter: savedSecretPrompter,
       secrets,
       resolve,
-      log: openAuditLog(at("host-keys.log"), hostKeyRecordSchema),
+      log: openAuditLog(getDataPath("host-keys.log"), hostKeyRecordSchema),
       operator: desktop.user,
     }),
     certificates,
     walks,
-    log: openAuditLog(at("changes.log"), clusterChangeSchema),
+    log: openAuditLog(getDataPath("changes.log"), clusterChangeSchema),
     operator: desktop.user,
     engineOf,
     config,
-    sshConfigPath: parts.sshConfigPath ?? join(desktop.homeDirectory, ".ssh", "config"),
+    sshConfigPath: deps.sshConfigPath ?? join(desktop.homeDirectory, ".ssh", "config"),
     wire,
     monitor,
     runner,
@@ -351,17 +351,17 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
       if (state === "suspended") return trust.suspended();
       // After a suspend, a connection can look open but be dead, and a probe that used it would wait for its full
       // timeout.
-      proven = access.revalidate().finally(() => (proven = undefined));
+      revalidation = access.revalidate().finally(() => (revalidation = undefined));
       trust.resumed();
     },
     handle: async (name, argument) => {
-      const askedAt = clock.nowMs();
-      const reply = await answer(handlers.requests, name, argument);
+      const requestedAt = clock.nowMs();
+      const reply = await dispatchRequest(handlers.requests, name, argument);
       if (name === "fleet:read") start.told();
       // Never log the argument, because it may contain a password.
       debugLog.note("request", {
         name,
-        tookMs: clock.nowMs() - askedAt,
+        tookMs: clock.nowMs() - requestedAt,
         ...(!reply.ok && { failure: reply.kind, sentence: reply.sentence }),
       });
       return reply;
@@ -384,16 +384,16 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
       wire.close();
       await access.close();
       secrets.wipe();
-      await kept.close();
+      await savedSecretPrompter.close();
       vault.close();
       recovery.close();
     },
   };
   const closeControl = recovery.isAlone
     ? serveControl({
-        directory: parts.userDataDirectory,
+        directory: deps.userDataDirectory,
         core,
-        isWatching: parts.watch,
+        isWatching: deps.watch,
         failed: (error) => debugLog.note("control-socket", { problem: String(error) }),
       })
     : null;
@@ -405,5 +405,5 @@ export function createCore(parts: CoreParts): Core & { readonly resumed: Promise
  * does not stop the others from being polled.
  */
 function engineOf({ engine }: Cluster): AnyEngine {
-  return engines.find(({ id }) => id === engine) ?? unknownEngine(engine);
+  return engines.find(({ id }) => id === engine) ?? createUnknownEngine(engine);
 }

@@ -3,10 +3,10 @@ import type { Monitor } from "../monitor/monitor";
 import type { Runner } from "../recovery/runner";
 import type { LinkState } from "../ssh/access";
 
-type Rows = Iterable<Pick<ClusterSummary, "clusterId" | "nodes">>;
+type FleetRows = Iterable<Pick<ClusterSummary, "clusterId" | "nodes">>;
 
-interface LinkParts {
-  readonly fleet: () => Rows;
+interface ConnectionListenerDeps {
+  readonly fleet: () => FleetRows;
   readonly monitor: Pick<Monitor, "hasten">;
   readonly runner: Pick<Runner, "hostIsBack">;
 }
@@ -15,28 +15,28 @@ interface LinkParts {
  * Creates a listener for SSH connection changes. When a host disconnects, its clusters are polled early. When it
  * reconnects, the runner tries to resolve any run that the disconnect left in doubt.
  */
-export function followLinks({
+export function createConnectionListener({
   fleet,
   monitor,
   runner,
-}: LinkParts): (node: string, link: Pick<LinkState, "state">) => void {
+}: ConnectionListenerDeps): (node: string, link: Pick<LinkState, "state">) => void {
   const lost = new Set<string>();
   return (node, { state }) => {
     if (state === "broken" && !lost.has(node)) {
       lost.add(node);
-      hastenOn(fleet(), monitor, node);
+      pollHostClustersSoon(fleet(), monitor, node);
     }
     if (state === "ready" && lost.delete(node))
       // If this fails, the run stays in doubt and the user can resolve it manually.
-      for (const clusterId of clustersOn(fleet(), node)) runner.hostIsBack(clusterId).catch(console.error);
+      for (const clusterId of listClusterIdsOnHost(fleet(), node)) runner.hostIsBack(clusterId).catch(console.error);
   };
 }
 
 /** Schedules an early poll of the clusters on a host, regardless of the longer polling interval of a large fleet. */
-export function hastenOn(fleet: Rows, monitor: LinkParts["monitor"], node: string): void {
-  for (const clusterId of clustersOn(fleet, node)) monitor.hasten(clusterId);
+export function pollHostClustersSoon(fleet: FleetRows, monitor: ConnectionListenerDeps["monitor"], node: string): void {
+  for (const clusterId of listClusterIdsOnHost(fleet, node)) monitor.hasten(clusterId);
 }
 
-function clustersOn(fleet: Rows, node: string): readonly string[] {
+function listClusterIdsOnHost(fleet: FleetRows, node: string): readonly string[] {
   return [...fleet].filter(({ nodes }) => nodes.includes(node)).map(({ clusterId }) => clusterId);
 }

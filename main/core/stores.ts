@@ -3,36 +3,36 @@ import { importedHostSchema, type ImportedHost } from "../../contract/model/host
 import { clusterSchema, type Cluster } from "../../contract/model/inventory";
 import { muteSchema, type Mute } from "../../contract/model/mutes";
 import { maintenanceSchema, type Maintenance } from "../../contract/model/maintenance";
-import { preferencesSchema, standardPreferences } from "../../contract/model/preferences";
-import { reportedSchema, type Reported } from "../../contract/model/report";
-import { createDamageLog, type DamageLog } from "../store/damage-log";
-import { markDirectory } from "../store/directory-format";
-import { checkFile, directoryMarker, findNewerData } from "../store/newer-data";
+import { preferencesSchema, defaultPreferences } from "../../contract/model/preferences";
+import { reportBaselineSchema, type ReportBaseline } from "../../contract/model/report";
+import { createCorruptionLog, type CorruptionLog } from "../store/damage-log";
+import { writeDirectoryFormat } from "../store/directory-format";
+import { checkFileFormat, formatMarkerFileName, findNewerFormatFile } from "../store/newer-data";
 import { createDebugLog } from "../store/debug-log";
-import { createHistory } from "../store/history";
-import { createKnownThen } from "../store/known-then";
-import { createPast } from "../store/past";
+import { createMetricHistoryStore } from "../store/history";
+import { createAssessmentHistoryStore } from "../store/known-then";
+import { createEventHistoryStore } from "../store/past";
 import { openDocument } from "../store/durable-file";
 import type { Clock } from "../clock";
-import type { DamageCare } from "../store/durable-file";
-import type { HandlerParts } from "./handlers/handler-parts";
+import type { DocumentOptions } from "../store/durable-file";
+import type { HandlerDeps } from "./handlers/handler-parts";
 
 /** Enough for about 3,000 metric series at full retention. With more series, retention is shorter. */
-const historyMaxBytes = 512 * 2 ** 20;
+const metricHistoryMaxBytes = 512 * 2 ** 20;
 /** Enough for about a million resolved findings. */
-const pastMaxBytes = 256 * 2 ** 20;
+const eventHistoryMaxBytes = 256 * 2 ** 20;
 /**
  * Enough for eight days of assessments and state changes for about 50 clusters. With more clusters, retention is
  * shorter.
  */
-const knownThenMaxBytes = 512 * 2 ** 20;
+const assessmentHistoryMaxBytes = 512 * 2 ** 20;
 
 const debugLogMaxBytes = 5 * 2 ** 20;
 
-type Care = Omit<DamageCare<never>, "standIn">;
+type CorruptionHandling = Omit<DocumentOptions<never>, "standIn">;
 
 type Stores = Pick<
-  HandlerParts,
+  HandlerDeps,
   | "inventory"
   | "preferences"
   | "debugLog"
@@ -50,10 +50,10 @@ export function openDataDirectory(
   directory: string,
   clock: Clock,
   noticesChanged: () => void,
-): { readonly damage: DamageLog; readonly care: Care } {
-  const newer = findNewerData(directory);
+): { readonly damage: CorruptionLog; readonly care: CorruptionHandling } {
+  const newer = findNewerFormatFile(directory);
   if (newer !== null) throw newer;
-  const damage = createDamageLog(directory, noticesChanged);
+  const damage = createCorruptionLog(directory, noticesChanged);
   return {
     damage,
     care: {
@@ -61,9 +61,9 @@ export function openDataDirectory(
       noted: damage.note,
       notedNewer: damage.noteNewer,
       beforeWrite: () => {
-        const appeared = findNewerData(directory, { skipDatabases: true });
+        const appeared = findNewerFormatFile(directory, { skipDatabases: true });
         if (appeared !== null) throw appeared;
-        markDirectory(directory);
+        writeDirectoryFormat(directory);
       },
     },
   };
@@ -73,10 +73,10 @@ export function openDataDirectory(
  * Returns the reason that recoveries are blocked, if any. `newer` (data written by a newer version) blocks all
  * recoveries. `fallback` (a corrupt file that the user has not acknowledged) blocks the automatic ones.
  */
-export function findDataHold(directory: string, stores: Stores, damage: DamageLog): "newer" | "fallback" | null {
+export function findDataBlocker(directory: string, stores: Stores, damage: CorruptionLog): "newer" | "fallback" | null {
   // Read each document, because that is the only way to detect that its file has changed.
   for (const document of [stores.inventory, stores.preferences, stores.hosts, stores.maintenance]) document.read();
-  const newer = checkFile(directory, directoryMarker);
+  const newer = checkFileFormat(directory, formatMarkerFileName);
   if (newer !== null) damage.noteNewer(newer);
   const notices = damage.unseen();
   if (notices.some(({ isNewer }) => isNewer)) return "newer";
@@ -84,14 +84,14 @@ export function findDataHold(directory: string, stores: Stores, damage: DamageLo
 }
 
 /** Opens the persistent stores, each in its own file. `at` returns the path for a file name. */
-export function openStores(at: (file: string) => string, clock: Clock, care: Care): Stores {
+export function openStores(at: (file: string) => string, clock: Clock, care: CorruptionHandling): Stores {
   const inventory = openDocument<Cluster[]>(at("inventory.json"), z.array(clusterSchema), [], {
     ...care,
     // When restoring from a backup, disable automatic recovery, because the lost change may have disabled it for any
     // cluster.
     standIn: (clusters) => clusters.map(({ automatic: _withdrawn, ...cluster }) => cluster),
   });
-  const preferences = openDocument(at("preferences.json"), preferencesSchema, standardPreferences, {
+  const preferences = openDocument(at("preferences.json"), preferencesSchema, defaultPreferences, {
     ...care,
     // When restoring from a backup, turn on read-only mode and disable automatic recovery, because the lost change may
     // have done either.
@@ -103,15 +103,15 @@ export function openStores(at: (file: string) => string, clock: Clock, care: Car
     nowMs: () => clock.nowMs(),
     maxBytes: debugLogMaxBytes,
   });
-  const history = createHistory({ path: at("history.sqlite"), nowMs: () => clock.nowMs(), maxBytes: historyMaxBytes });
-  const past = createPast({ path: at("past.sqlite"), nowMs: () => clock.nowMs(), maxBytes: pastMaxBytes });
-  const knownThen = createKnownThen({
+  const history = createMetricHistoryStore({ path: at("history.sqlite"), nowMs: () => clock.nowMs(), maxBytes: metricHistoryMaxBytes });
+  const past = createEventHistoryStore({ path: at("past.sqlite"), nowMs: () => clock.nowMs(), maxBytes: eventHistoryMaxBytes });
+  const knownThen = createAssessmentHistoryStore({
     path: at("known.sqlite"),
     nowMs: () => clock.nowMs(),
-    maxBytes: knownThenMaxBytes,
+    maxBytes: assessmentHistoryMaxBytes,
   });
   const hosts = openDocument<ImportedHost[]>(at("hosts.json"), z.array(importedHostSchema), [], care);
-  const reported = openDocument<Reported[]>(at("reported.json"), z.array(reportedSchema), [], care);
+  const reported = openDocument<ReportBaseline[]>(at("reported.json"), z.array(reportBaselineSchema), [], care);
   const mutes = openDocument<Mute[]>(at("mutes.json"), z.array(muteSchema), [], care);
   const maintenance = openDocument<Maintenance[]>(at("maintenance.json"), z.array(maintenanceSchema), [], care);
   return { inventory, preferences, debugLog, history, past, knownThen, hosts, reported, mutes, maintenance };

@@ -1,44 +1,44 @@
-import { actsFor } from "../../contract/logic/acts";
+import { listSuggestedActions } from "../../contract/logic/acts";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
 import { readNumber } from "../../contract/logic/balance-limits";
-import { chainUnder, worstFirst } from "../../contract/logic/findings";
+import { listConsequenceChain, listRootFindings } from "../../contract/logic/findings";
 import type { Cluster } from "../../contract/model/inventory";
-import { levelOf } from "../../contract/logic/level";
+import { getMostSevereLevel } from "../../contract/logic/level";
 import type { Mute } from "../../contract/model/mutes";
-import { irreplaceable } from "../../contract/model/tolerance";
+import { listIrreplaceableMembers } from "../../contract/model/tolerance";
 import { assessStatus } from "../../contract/logic/verdicts";
 
 /** The maximum number of consequences of the worst finding that a cluster's card shows. */
-const mostConsequences = 3;
-const mostOthers = 20;
+const maxConsequences = 3;
+const maxOtherFindings = 20;
 
 /**
- * Returns a memoized `summaryOf` that rebuilds a row only if its inputs changed, because most clusters in a large fleet
+ * Returns a memoized `buildClusterSummary` that rebuilds a row only if its inputs changed, because most clusters in a large fleet
  * are unchanged between updates.
  */
-export function createRows(): typeof summaryOf {
-  const made = new WeakMap<Cluster, { readonly of: readonly unknown[]; readonly row: ClusterSummary }>();
+export function createSummaryCache(): typeof buildClusterSummary {
+  const cache = new WeakMap<Cluster, { readonly of: readonly unknown[]; readonly row: ClusterSummary }>();
   return (cluster, ...of) => {
-    const last = made.get(cluster);
+    const last = cache.get(cluster);
     if (last !== undefined && of.every((one, at) => one === last.of[at])) return last.row;
-    const row = summaryOf(cluster, ...of);
-    made.set(cluster, { of, row });
+    const row = buildClusterSummary(cluster, ...of);
+    cache.set(cluster, { of, row });
     return row;
   };
 }
 
 /** Builds a cluster's row for the fleet page. `assessment` is null if the cluster has not been polled yet. */
-export function summaryOf(
+export function buildClusterSummary(
   cluster: Cluster,
   assessment: Assessment | null,
   openRunId: string | null,
   mute: Mute | null = null,
 ): ClusterSummary {
   const findings = assessment?.findings ?? [];
-  const [worst = null, ...others] = worstFirst(findings);
+  const [worst = null, ...others] = listRootFindings(findings);
   const counted = assessment?.tolerances.filter(({ isAside }) => isAside !== true) ?? [];
   const known = counted.map(({ tolerates }) => tolerates);
-  const act = worst === null ? undefined : actsFor(worst, findings, assessment?.recoveries ?? [])[0];
+  const act = worst === null ? undefined : listSuggestedActions(worst, findings, assessment?.recoveries ?? [])[0];
   return {
     clusterId: cluster.clusterId,
     name: cluster.name,
@@ -52,14 +52,14 @@ export function summaryOf(
     ...(assessment !== null && { status: assessStatus(assessment), hosts: summarizeHosts(assessment) }),
     unknowns: assessment?.unknowns ?? 0,
     worstFinding: worst,
-    consequences: worst === null ? [] : chainUnder(worst, findings).slice(0, mostConsequences),
-    otherFindings: others.slice(0, mostOthers),
+    consequences: worst === null ? [] : listConsequenceChain(worst, findings).slice(0, maxConsequences),
+    otherFindings: others.slice(0, maxOtherFindings),
     act:
       act === undefined || act.target === null || act.objections.length > 0
         ? null
         : { action: act.action, target: act.target },
     tolerates: known.length === 0 || known.includes(null) ? null : Math.min(...known.map((one) => one ?? 0)),
-    withoutSuccessor: irreplaceable(assessment?.ifGone ?? []).slice(0, mostOthers),
+    withoutSuccessor: listIrreplaceableMembers(assessment?.ifGone ?? []).slice(0, maxOtherFindings),
     takenAt: assessment?.takenAt ?? null,
     staleAfterMs: assessment?.staleAfterMs ?? 0,
     ...(cluster.automatic !== undefined && { automatic: cluster.automatic }),
@@ -74,8 +74,8 @@ function summarizeHosts({ nodes, members }: Assessment): NonNullable<ClusterSumm
     const read = (name: string): number | null => readNumber(figures.find((one) => one.name === name)?.figure);
     return {
       node,
-      level: levelOf([{ level }, ...own, { level: reachability.state === "reachable" ? "ok" : "unknown" }]),
-      roles: [...new Set(own.flatMap(nameRoles))],
+      level: getMostSevereLevel([{ level }, ...own, { level: reachability.state === "reachable" ? "ok" : "unknown" }]),
+      roles: [...new Set(own.flatMap(listRoleLabels))],
       cpu: read("linux/figure.cpu"),
       memory: read("linux/figure.memoryUsed"),
       disk: read("linux/figure.fullestDisk"),
@@ -88,7 +88,7 @@ function summarizeHosts({ nodes, members }: Assessment): NonNullable<ClusterSumm
  * Lists a member's role labels. The role of a Hadoop daemon is often just "running", so its service name is used
  * instead.
  */
-function nameRoles({ role, figures }: Assessment["members"][number]): readonly string[] {
+function listRoleLabels({ role, figures }: Assessment["members"][number]): readonly string[] {
   const service = figures.find(({ name }) => name.endsWith("/figure.service"))?.figure;
   return [service, role]
     .flatMap((figure) => (figure?.state === "known" ? [String(figure.value)] : []))

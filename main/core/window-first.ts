@@ -1,22 +1,22 @@
 /** With fewer hosts than this, the SSH logins finish too quickly to slow down the window. */
-const fewestHosts = 100;
+const minHostsForDelay = 100;
 const paintMs = 500;
 /** Monitoring starts after this long even if the window never loads. */
-const mostWaitMs = 3_000;
+const maxDelayMs = 3_000;
 
 /**
  * Delays polling until the window has shown its initial data. Logging in to a large fleet saturates a CPU core and
  * would delay every reply to the window.
  */
-export function windowFirst(hostCount: number): {
+export function createStartupDelay(hostCount: number): {
   /** Resolves when polling may start. Undefined if no delay is needed. */
   readonly painted: Promise<void> | undefined;
   /** Call this when the window has received the data for its first page. */
   readonly told: () => void;
 } {
-  if (hostCount < fewestHosts) return { painted: undefined, told: () => undefined };
+  if (hostCount < minHostsForDelay) return { painted: undefined, told: () => undefined };
   let release = (): void => undefined;
   const painted = new Promise<void>((resolve) => (release = resolve));
-  setTimeout(release, mostWaitMs).unref();
+  setTimeout(release, maxDelayMs).unref();
   return { painted, told: () => void setTimeout(release, paintMs).unref() };
 }

@@ -1,30 +1,30 @@
 import type { DiscoveredCluster, Member, Node } from "../../contract/model/inventory";
-import type { Discovered } from "../engine/engine";
-import type { Walk } from "./walk";
+import type { HostDiscoveryResult } from "../engine/engine";
+import type { DiscoveryWalk } from "./walk";
 
 /** Groups the discovered members into clusters. */
-export function groupClusters(walk: Walk): DiscoveredCluster[] {
-  return together(walk).flatMap((sightings) => clusterOf(walk, sightings) ?? []);
+export function groupClusters(walk: DiscoveryWalk): DiscoveredCluster[] {
+  return groupDiscoveredMembers(walk).flatMap((discoveredMembers) => buildDiscoveredCluster(walk, discoveredMembers) ?? []);
 }
 
-type SightedMember = Discovered["members"][number] & { readonly engine: string };
+type DiscoveredMember = HostDiscoveryResult["members"][number] & { readonly engine: string };
 
 /**
  * Groups members by their cluster keys first. Members that no cluster lists are then grouped by their configuration.
  */
-function together(walk: Walk): readonly (readonly SightedMember[])[] {
+function groupDiscoveredMembers(walk: DiscoveryWalk): readonly (readonly DiscoveredMember[])[] {
   const all = walk.sighted.flatMap(({ engine, seen }) => seen.members.map((member) => ({ ...member, engine })));
-  const byKey = joinedBy(
+  const byKey = mergeGroupsByKey(
     all.map((one) => [one]),
     ({ clusterKeys }) => clusterKeys,
   );
-  const isUnlisted = (group: readonly SightedMember[]): boolean =>
+  const isUnlisted = (group: readonly DiscoveredMember[]): boolean =>
     group.every(({ configured }) => configured !== undefined);
   const listed = byKey.filter((group) => !isUnlisted(group));
-  const byPlace = joinedBy(byKey.filter(isUnlisted), ({ configured }) => configured?.places ?? []);
-  const byName = joinedBy(byPlace, (one) => {
+  const byAddress = mergeGroupsByKey(byKey.filter(isUnlisted), ({ configured }) => configured?.places ?? []);
+  const byName = mergeGroupsByKey(byAddress, (one) => {
     const { configured } = one;
-    if (configured === undefined || isNameInDoubt(one, listed, byPlace)) return [];
+    if (configured === undefined || isNameAmbiguous(one, listed, byAddress)) return [];
     return [configured.name];
   });
   return [...listed, ...byName]
@@ -36,12 +36,12 @@ function together(walk: Walk): readonly (readonly SightedMember[])[] {
  * A cluster name is ambiguous if a running cluster with that name does not list this member, or if two groups with that
  * name are configured with different addresses.
  */
-function isNameInDoubt(
-  { engine, clusterName, configured }: SightedMember,
-  listed: readonly (readonly SightedMember[])[],
-  byPlace: readonly (readonly SightedMember[])[],
+function isNameAmbiguous(
+  { engine, clusterName, configured }: DiscoveredMember,
+  listed: readonly (readonly DiscoveredMember[])[],
+  byAddress: readonly (readonly DiscoveredMember[])[],
 ): boolean {
-  const placed = byPlace.filter((group) =>
+  const placed = byAddress.filter((group) =>
     group.some(
       (other) =>
         other.engine === engine &&
@@ -55,28 +55,28 @@ function isNameInDoubt(
 }
 
 /** Merges groups that share a key, directly or through other groups. */
-function joinedBy(
-  groups: readonly (readonly SightedMember[])[],
-  keysOf: (member: SightedMember) => readonly string[],
-): readonly (readonly SightedMember[])[] {
-  const keysIn = (group: readonly SightedMember[]): readonly string[] =>
-    group.flatMap((member) => keysOf(member).map((key) => `${member.engine} ${key}`));
-  return groups.reduce<readonly (readonly SightedMember[])[]>((joined, group) => {
-    const keys = new Set(keysIn(group));
-    const same = joined.filter((other) => keysIn(other).some((key) => keys.has(key)));
+function mergeGroupsByKey(
+  groups: readonly (readonly DiscoveredMember[])[],
+  getKeys: (member: DiscoveredMember) => readonly string[],
+): readonly (readonly DiscoveredMember[])[] {
+  const listGroupKeys = (group: readonly DiscoveredMember[]): readonly string[] =>
+    group.flatMap((member) => getKeys(member).map((key) => `${member.engine} ${key}`));
+  return groups.reduce<readonly (readonly DiscoveredMember[])[]>((joined, group) => {
+    const keys = new Set(listGroupKeys(group));
+    const same = joined.filter((other) => listGroupKeys(other).some((key) => keys.has(key)));
     return [...joined.filter((other) => !same.includes(other)), [...same.flat(), ...group]];
   }, []);
 }
 
-function isSameHost({ hosts }: Walk, one: string, other: string): boolean {
+function isSameHost({ hosts }: DiscoveryWalk, one: string, other: string): boolean {
   const identity = hosts.get(one)?.identity ?? null;
   return one === other || (identity !== null && identity === hosts.get(other)?.identity);
 }
 
-function clusterOf(walk: Walk, sightings: readonly SightedMember[]): DiscoveredCluster | null {
+function buildDiscoveredCluster(walk: DiscoveryWalk, discoveredMembers: readonly DiscoveredMember[]): DiscoveredCluster | null {
   const nodes = new Map<string, Node>();
   const members: DiscoveredCluster["members"][number][] = [];
-  for (const { member, part } of sightings) {
+  for (const { member, part } of discoveredMembers) {
     // A host may have been reached at two addresses. Containers on one host share port and directory, and differ in their control.
     const isTwin = members.some(
       (other) =>
@@ -86,14 +86,14 @@ function clusterOf(walk: Walk, sightings: readonly SightedMember[]): DiscoveredC
         other.settings.control === member.settings.control,
     );
     const isSecond = members.some((other) => other.node === member.node);
-    const apart = part ?? (isSecond ? String(member.settings.port ?? "") : "");
+    const nameSuffix = part ?? (isSecond ? String(member.settings.port ?? "") : "");
     const node = walk.nodes.get(member.node);
     if (isTwin || node === undefined) continue;
     nodes.set(node.node, node);
-    const name = apart === "" ? member.node : `${member.node}:${apart}`;
+    const name = nameSuffix === "" ? member.node : `${member.node}:${nameSuffix}`;
     members.push({ ...member, member: makeUniqueName(name, members) });
   }
-  const [first] = sightings;
+  const [first] = discoveredMembers;
   if (first === undefined || members.length === 0) return null;
   return {
     engine: first.engine,

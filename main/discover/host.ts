@@ -2,7 +2,7 @@ import { addressesScript, parseAddresses } from "../engine/shared/host-addresses
 import type { NodeAccess } from "../ssh/access";
 
 /** Identifies a host independently of the address at which it was reached. */
-export interface Host {
+export interface HostIdentity {
   /** Equal for two logins that see the same processes; null if the host does not provide it. */
   readonly identity: string | null;
   readonly addresses: readonly string[];
@@ -21,7 +21,7 @@ ${addressesScript}
 exit 0`;
 
 /** Reads a host's identity, name and addresses. Throws SshError. */
-export async function lookAtHost(access: NodeAccess): Promise<Host> {
+export async function readHostIdentity(access: NodeAccess): Promise<HostIdentity> {
   const { stdout } = await access.run(
     { argv: ["/bin/sh", "-c", hostScript] },
     { deadlineMs: 15_000, maxBytes: 1 << 20 },

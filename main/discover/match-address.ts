@@ -1,23 +1,23 @@
 import type { KnownHost, Login } from "../../contract/model/inventory";
-import { sentence } from "../../contract/i18n/message";
-import { chooseTarget, connect, type Connected, type DiscoverParts, type Walk } from "./walk";
+import { createMessage } from "../../contract/i18n/message";
+import { chooseDiscoveryTarget, connectToHost, type ConnectedHost, type DiscoveryDeps, type DiscoveryWalk } from "./walk";
 
-type Named = Pick<KnownHost, "alias" | "hostName">;
+type NamedHost = Pick<KnownHost, "alias" | "hostName">;
 
 /**
  * Limits the hosts to try, because an ssh_config may list a whole company's hosts and each login can raise a prompt.
  */
 const maxCandidates = 12;
-const loginsAtOnce = 3;
+const maxConcurrentLogins = 3;
 
 /**
  * Ranks known hosts by similarity to the cluster's hosts: first names that differ only in their numbers, then the same
  * IPv4 /24 subnet.
  */
-export function rankCandidates(known: readonly Named[], cluster: readonly Named[]): readonly string[] {
+export function rankCandidates(known: readonly NamedHost[], cluster: readonly NamedHost[]): readonly string[] {
   const stem = (name: string): string => (/^[\d.]+$|:/.test(name) ? name : name.replaceAll(/\d+/g, "#"));
   const subnet = (name: string): string => /^(\d+\.\d+\.\d+)\.\d+$/.exec(name)?.[1] ?? name;
-  const score = (host: Named): number =>
+  const score = (host: NamedHost): number =>
     2 *
       Number(
         cluster.some((one) => stem(one.alias) === stem(host.alias) || stem(one.hostName) === stem(host.hostName)),
@@ -30,7 +30,7 @@ export function rankCandidates(known: readonly Named[], cluster: readonly Named[
     .map(({ alias }) => alias);
 }
 
-export function hasAddress({ host }: Connected, addresses: readonly string[]): boolean {
+export function hasAddress({ host }: ConnectedHost, addresses: readonly string[]): boolean {
   return addresses.some((one) => host.addresses.includes(one) || one === host.name);
 }
 
@@ -39,24 +39,24 @@ export function hasAddress({ host }: Connected, addresses: readonly string[]): b
  * their addresses are read. `checked` contains the hosts from earlier calls.
  */
 export async function matchKnownHosts(
-  parts: DiscoverParts,
-  walk: Walk,
+  deps: DiscoveryDeps,
+  walk: DiscoveryWalk,
   seed: Login,
   wanted: readonly (readonly string[])[],
-  checked: Connected[],
-): Promise<readonly Connected[]> {
+  checked: ConnectedHost[],
+): Promise<readonly ConnectedHost[]> {
   const cluster = [...walk.connections].map(([alias, { address }]) => ({ alias, hostName: address }));
-  const candidates = rankCandidates(parts.knownHosts ?? [], cluster).filter((alias) => !walk.tried.has(alias));
+  const candidates = rankCandidates(deps.knownHosts ?? [], cluster).filter((alias) => !walk.tried.has(alias));
   for (;;) {
     const missing = wanted.filter((addresses) => !checked.some((one) => hasAddress(one, addresses)));
-    const batch = candidates.splice(0, Math.min(loginsAtOnce, missing.length));
+    const batch = candidates.splice(0, Math.min(maxConcurrentLogins, missing.length));
     if (batch.length === 0) break;
     const addresses = missing.map((names) => names.at(-1)).join(", ");
     const logins = batch.map(async (node) => {
-      parts.progress(sentence("discover/asking-candidate", { node, addresses }));
-      const result = await connect(parts, walk, chooseTarget(parts, seed, [node]));
+      deps.progress(createMessage("discover/asking-candidate", { node, addresses }));
+      const result = await connectToHost(deps, walk, chooseDiscoveryTarget(deps, seed, [node]));
       // The host may be unrelated to the cluster, so its failure is shown as progress and not as a problem.
-      if ("code" in result) parts.progress(result);
+      if ("code" in result) deps.progress(result);
       else checked.push(result);
     });
     await Promise.all(logins);

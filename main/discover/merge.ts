@@ -1,11 +1,11 @@
 import type { Cluster, DiscoveredCluster, Member, MemberChange, SettingValue } from "../../contract/model/inventory";
-import { sentence, type Sentence } from "../../contract/i18n/message";
+import { createMessage, type Message } from "../../contract/i18n/message";
 import { makeUniqueName } from "./group";
 
-export interface Merged {
+export interface DiscoveryMergeResult {
   readonly cluster: Cluster;
   readonly changes: readonly MemberChange[];
-  readonly problems: readonly Sentence[];
+  readonly problems: readonly Message[];
 }
 
 /**
@@ -18,7 +18,7 @@ const preservedIfEmpty = new Set(["user", "certFile", "keyFile", "caFile", "serv
  * Updates a saved cluster from a new discovery. Members keep their names, because the history and the journal refer to
  * them. Overridden settings and members that were not found are unchanged.
  */
-export function mergeDiscovery(saved: Cluster, discovered: readonly DiscoveredCluster[]): Merged {
+export function mergeDiscovery(saved: Cluster, discovered: readonly DiscoveredCluster[]): DiscoveryMergeResult {
   const [best, second] = discovered
     .filter(({ engine }) => engine === saved.engine)
     .map((cluster) => ({ cluster, pairs: pairMembers(saved.members, cluster.members) }))
@@ -51,7 +51,7 @@ export function mergeDiscovery(saved: Cluster, discovered: readonly DiscoveredCl
     }),
     ...foundNodes.filter(({ node }) => !saved.nodes.some((one) => one.node === node)),
   ];
-  const problems = isSplit ? [sentence("discover/split", { name: saved.name })] : [];
+  const problems = isSplit ? [createMessage("discover/split", { name: saved.name })] : [];
   return { cluster: { ...saved, nodes, members }, changes, problems };
 }
 

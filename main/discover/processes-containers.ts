@@ -1,46 +1,46 @@
-import type { Sentence } from "../../contract/i18n/message";
+import type { Message } from "../../contract/i18n/message";
 import { describeMissingRights, runIfAllowed } from "../engine/shared/control/host-access";
-import { runtimeCommand } from "../engine/shared/control/container";
-import { inspectCommand, parseInspection, type Inspection } from "../engine/shared/control/inspect-container";
+import { buildRuntimeCommand } from "../engine/shared/control/container";
+import { buildInspectCommand, parseInspection, type ContainerInspection } from "../engine/shared/control/inspect-container";
 import { listAncestors } from "../engine/shared/control/process-table";
-import { findCgroupUnit, isGeneralUnit } from "../engine/shared/control/systemd";
-import type { Container, Manager, Unit } from "../engine/shared/service-control";
-import type { Limits, NodeAccess } from "../ssh/access";
-import type { HostFacts } from "./processes-control";
-import type { ListedProcess, Listing } from "./processes-listing";
+import { findCgroupUnit, isGeneralPurposeUnit } from "../engine/shared/control/systemd";
+import type { Container, ExternalManager, SystemdUnit } from "../engine/shared/service-control";
+import type { CommandLimits, NodeAccess } from "../ssh/access";
+import type { HostServiceInfo } from "./processes-control";
+import type { ListedProcess, ProcessListing } from "./processes-listing";
 
-const limits: Limits = { deadlineMs: 30_000, maxBytes: 1 << 20 };
+const limits: CommandLimits = { deadlineMs: 30_000, maxBytes: 1 << 20 };
 
 type Runtime = Pick<Container, "runtime" | "runAs" | "ownerUid">;
 
-interface Inspected {
+interface InspectedContainer {
   readonly runtime: Runtime;
-  readonly inspection: Inspection;
+  readonly inspection: ContainerInspection;
   readonly canUpdatePolicy: boolean;
-  readonly unit: Unit | null;
+  readonly unit: SystemdUnit | null;
 }
 
 /** Inspects the Docker or Podman container of each listed process that runs in one. Throws SshError. */
 export async function inspectContainers(
   access: NodeAccess,
-  listing: Listing,
-): Promise<{ readonly containers: HostFacts["containers"]; readonly problems: readonly Sentence[] }> {
+  listing: ProcessListing,
+): Promise<{ readonly containers: HostServiceInfo["containers"]; readonly problems: readonly Message[] }> {
   const contained = listing.processes.filter(({ isInContainer }) => isInContainer);
   const byId = new Map(contained.map((process) => [process.containerId, process]));
-  const answers = new Map(
-    await Promise.all([...byId].map(async ([id, process]) => [id, await inspect(access, process, listing)] as const)),
+  const results = new Map(
+    await Promise.all([...byId].map(async ([id, process]) => [id, await inspectProcessContainer(access, process, listing)] as const)),
   );
   const entries = contained.map((process) => {
-    const answer = answers.get(process.containerId) ?? null;
-    const inspected = answer !== null && "inspection" in answer ? answer : null;
+    const result = results.get(process.containerId) ?? null;
+    const inspected = result !== null && "inspection" in result ? result : null;
     const manager = findManager(process, inspected?.inspection);
     return [process.pid, { container: describeContainer(process, listing, inspected), manager }] as const;
   });
-  const problems = [...answers.values()].flatMap((answer) => (answer !== null && "code" in answer ? [answer] : []));
+  const problems = [...results.values()].flatMap((result) => (result !== null && "code" in result ? [result] : []));
   return { containers: new Map(entries), problems };
 }
 
-function findManager({ cgroups, all }: ListedProcess, inspection?: Inspection): Manager | null {
+function findManager({ cgroups, all }: ListedProcess, inspection?: ContainerInspection): ExternalManager | null {
   const isPod = [...cgroups, ...all("mount")].some((line) => /kubepods|\/pods\/[\w-]+\/(etc-hosts|volumes)/.test(line));
   if (isPod || inspection?.isPod === true) return "Kubernetes";
   if (inspection?.isSwarmTask === true) return "Docker Swarm";
@@ -49,11 +49,11 @@ function findManager({ cgroups, all }: ListedProcess, inspection?: Inspection): 
 }
 
 /** Returns a message about missing privileges if sudo refuses, or null if no runtime knows the container. */
-async function inspect(
+async function inspectProcessContainer(
   access: NodeAccess,
   process: ListedProcess,
-  listing: Listing,
-): Promise<Inspected | Sentence | null> {
+  listing: ProcessListing,
+): Promise<InspectedContainer | Message | null> {
   if (process.containerId === "") return null;
   const ancestors = listAncestors(listing.table, process.pid);
   const conmon = ancestors.find(({ name }) => name === "conmon");
@@ -67,13 +67,13 @@ async function inspect(
       ? [...(name === "docker" && !isRootLogin(access) ? [""] : []), "root"].map((runAs) => ({ runtime: name, runAs }))
       : [{ runtime: name, runAs: owner.account, ownerUid: owner.uid }];
   for (const runtime of candidates) {
-    const command = inspectCommand(runtime, process.containerId);
+    const command = buildInspectCommand(runtime, process.containerId);
     const output = await runIfAllowed(access, command, limits);
     if (output === null) return describeMissingRights(access, [command]);
     const inspection = parseInspection(output.stdout);
     if (inspection === null) continue;
     const help =
-      name === "podman" ? await access.run({ argv: runtimeCommand(runtime, "update", "--help").argv }, limits) : null;
+      name === "podman" ? await access.run({ argv: buildRuntimeCommand(runtime, "update", "--help").argv }, limits) : null;
     return {
       runtime,
       inspection,
@@ -112,22 +112,22 @@ done 2>/dev/null; exit 0`;
 /** Finds the systemd unit that runs only this container. A unit that runs a whole Compose project does not count. */
 async function findUnit(
   access: NodeAccess,
-  { name, systemdUnit, composeProject }: Inspection,
-  { table }: Listing,
+  { name, systemdUnit, composeProject }: ContainerInspection,
+  { table }: ProcessListing,
   conmonCgroup: string,
   account: string,
-): Promise<Unit | null> {
+): Promise<SystemdUnit | null> {
   if (composeProject !== "") return null;
   const clients = table.filter((row) => /^(docker|podman)$/.test(row.name) && row.cgroup.includes(".service"));
   const argv = ["/bin/sh", "-c", clientScript, "sh", name, ...clients.map(({ pid }) => String(pid))] as const;
   const pids = clients.length === 0 ? [] : (await access.run({ argv }, limits)).stdout.split("\n").map(Number);
   const cgroups = [...clients.filter(({ pid }) => pids.includes(pid)).map(({ cgroup }) => cgroup), conmonCgroup];
   const units = cgroups.flatMap((cgroup) => findCgroupUnit(cgroup, account) ?? []);
-  const isOnlyContainer = ({ unit }: Unit): boolean =>
+  const isOnlyContainer = ({ unit }: SystemdUnit): boolean =>
     ["docker", "conmon"].every(
       (program) => table.filter((row) => row.name === program && `${row.cgroup}/`.includes(`/${unit}/`)).length <= 1,
     );
-  const own = units.find((unit) => !isGeneralUnit(unit.unit) && isOnlyContainer(unit));
+  const own = units.find((unit) => !isGeneralPurposeUnit(unit.unit) && isOnlyContainer(unit));
   return own ?? (systemdUnit !== "" && account === "" && units.length === 0 ? { unit: systemdUnit } : null);
 }
 
@@ -149,7 +149,7 @@ function findInnerUser(process: ListedProcess): string {
   return `${map("Uid")}:${map("Gid")}`;
 }
 
-function describeContainer(process: ListedProcess, listing: Listing, inspected: Inspected | null): Container {
+function describeContainer(process: ListedProcess, listing: ProcessListing, inspected: InspectedContainer | null): Container {
   const marks = listMountMarks(process);
   const hasLookalike = listing.processes.some(
     (other) =>

@@ -1,23 +1,23 @@
 import type { HostProcess } from "../engine/engine";
-import { redactArguments, removedMark } from "../engine/shared/control/launch";
-import { findBystanders, listAncestors, listUnitProcesses } from "../engine/shared/control/process-table";
-import { findCgroupUnit, findUnitManager, hasPacemakerDropIn, isGeneralUnit } from "../engine/shared/control/systemd";
-import type { Container, DirectControl, Manager, Unit } from "../engine/shared/service-control";
-import type { ListedProcess, Listing } from "./processes-listing";
+import { redactArguments, redactedMarker } from "../engine/shared/control/launch";
+import { findUnrelatedProcesses, listAncestors, listUnitProcesses } from "../engine/shared/control/process-table";
+import { findCgroupUnit, findUnitManager, hasPacemakerDropIn, isGeneralPurposeUnit } from "../engine/shared/control/systemd";
+import type { Container, DirectControl, ExternalManager, SystemdUnit } from "../engine/shared/service-control";
+import type { ListedProcess, ProcessListing } from "./processes-listing";
 
 /** What systemd and the container runtimes report about the listed processes. */
-export interface HostFacts {
-  /** The properties of each unit, keyed by `nameUnit`. */
+export interface HostServiceInfo {
+  /** The properties of each unit, keyed by `getUnitKey`. */
   readonly units: ReadonlyMap<string, ReadonlyMap<string, string>>;
   /** The container of each process, keyed by PID. */
-  readonly containers: ReadonlyMap<number, { readonly container: Container; readonly manager: Manager | null }>;
+  readonly containers: ReadonlyMap<number, { readonly container: Container; readonly manager: ExternalManager | null }>;
 }
 
-export function nameUnit({ unit, user }: Unit): string {
+export function getUnitKey({ unit, user }: SystemdUnit): string {
   return `${user?.uid ?? "system"}/${unit}`;
 }
 
-function listUnits({ cgroups, account }: ListedProcess): readonly Unit[] {
+function listUnits({ cgroups, account }: ListedProcess): readonly SystemdUnit[] {
   const tracked = cgroups.filter((line) => /^0::|:name=systemd:/.test(line));
   return tracked.flatMap((line) => findCgroupUnit(line, account) ?? []);
 }
@@ -25,17 +25,17 @@ function listUnits({ cgroups, account }: ListedProcess): readonly Unit[] {
 /**
  * Returns the systemd unit that may belong to the process. `isOwnUnit` decides that from the unit's other processes.
  */
-export function findUnit(process: ListedProcess): Unit | null {
-  return process.isInContainer ? null : (listUnits(process).find(({ unit }) => !isGeneralUnit(unit)) ?? null);
+export function findUnit(process: ListedProcess): SystemdUnit | null {
+  return process.isInContainer ? null : (listUnits(process).find(({ unit }) => !isGeneralPurposeUnit(unit)) ?? null);
 }
 
 /** Describes a process, including how it is stopped and started. */
-export function describeProcess(process: ListedProcess, listing: Listing, facts: HostFacts): HostProcess {
+export function describeProcess(process: ListedProcess, listing: ProcessListing, serviceInfo: HostServiceInfo): HostProcess {
   const { pid, parentPid, name, argv, account, workingDirectory, namespacePid, environment } = process;
-  const contained = facts.containers.get(pid);
+  const contained = serviceInfo.containers.get(pid);
   const found =
-    contained === undefined ? findHostControl(process, listing, facts) : describeContainer(contained.container, facts);
-  const manager = contained === undefined ? findManager(process, listing, facts) : contained.manager;
+    contained === undefined ? findHostControl(process, listing, serviceInfo) : describeContainer(contained.container, serviceInfo);
+  const manager = contained === undefined ? findManager(process, listing, serviceInfo) : contained.manager;
   return {
     pid,
     parentPid,
@@ -60,19 +60,19 @@ function findOutputFile(process: ListedProcess): string {
   return output.startsWith("/") && !output.startsWith("/dev/") && !output.endsWith(" (deleted)") ? output : "";
 }
 
-function completeUnit(unit: Unit, { units }: HostFacts): Unit {
-  return { ...unit, ...(units.get(nameUnit(unit))?.get("RemainAfterExit") === "yes" && { remainsActive: true }) };
+function completeUnit(unit: SystemdUnit, { units }: HostServiceInfo): SystemdUnit {
+  return { ...unit, ...(units.get(getUnitKey(unit))?.get("RemainAfterExit") === "yes" && { remainsActive: true }) };
 }
 
-function describeContainer(container: Container, facts: HostFacts): DirectControl {
+function describeContainer(container: Container, serviceInfo: HostServiceInfo): DirectControl {
   const { unit } = container;
   return {
     kind: "container",
-    container: unit === undefined ? container : { ...container, unit: completeUnit(unit, facts) },
+    container: unit === undefined ? container : { ...container, unit: completeUnit(unit, serviceInfo) },
   };
 }
 
-function findHostControl(process: ListedProcess, listing: Listing, facts: HostFacts): DirectControl {
+function findHostControl(process: ListedProcess, listing: ProcessListing, serviceInfo: HostServiceInfo): DirectControl {
   if (isUnderCloudera(process)) return describeLaunch(process, listing);
   const supervised = (name: string): string | null =>
     process.lines.find((line) => line.startsWith(`SUPERVISOR_${name}_NAME=`))?.split("=")[1] ?? null;
@@ -85,18 +85,18 @@ function findHostControl(process: ListedProcess, listing: Listing, facts: HostFa
   if (process.one("keeper") === "supervisord") return { kind: "supervisor", program: process.one("supervised") };
   if (process.one("keeper") === "runsv") return { kind: "runit", directory: process.one("directory") };
   const unit = findUnit(process);
-  return unit !== null && isOwnUnit(unit, process, listing, facts)
-    ? { kind: "systemd", ...completeUnit(unit, facts) }
+  return unit !== null && isOwnUnit(unit, process, listing, serviceInfo)
+    ? { kind: "systemd", ...completeUnit(unit, serviceInfo) }
     : describeLaunch(process, listing);
 }
 
 /** A unit belongs to a process if stopping the unit stops no other program. */
-function isOwnUnit(unit: Unit, { pid }: ListedProcess, { table }: Listing, { units }: HostFacts): boolean {
+function isOwnUnit(unit: SystemdUnit, { pid }: ListedProcess, { table }: ProcessListing, { units }: HostServiceInfo): boolean {
   const group = listUnitProcesses(table, unit.unit, unit.user?.uid);
-  return findBystanders(group, Number(units.get(nameUnit(unit))?.get("MainPID") ?? 0), pid).length === 0;
+  return findUnrelatedProcesses(group, Number(units.get(getUnitKey(unit))?.get("MainPID") ?? 0), pid).length === 0;
 }
 
-function describeLaunch(process: ListedProcess, listing: Listing): DirectControl {
+function describeLaunch(process: ListedProcess, listing: ProcessListing): DirectControl {
   const { workingDirectory, environment, withheld, required, name } = process;
   const { argv, isRedacted } = redactArguments(process.argv);
   const outputFile = findOutputFile(process);
@@ -109,7 +109,7 @@ function describeLaunch(process: ListedProcess, listing: Listing): DirectControl
     processName: name,
     ...(withheld.length > 0 && { withheld }),
     ...(required.length > 0 && { required }),
-    ...(isRedacted && { isRedacted: true, match: argv.filter((word) => !word.includes(removedMark)) }),
+    ...(isRedacted && { isRedacted: true, match: argv.filter((word) => !word.includes(redactedMarker)) }),
     ...(hasTwin(process, listing) && { hasTwin: true }),
     ...(outputFile !== "" && { outputFile }),
     ...(umask !== "" && { umask }),
@@ -117,7 +117,7 @@ function describeLaunch(process: ListedProcess, listing: Listing): DirectControl
   };
 }
 
-function hasTwin(process: ListedProcess, { processes, table }: Listing): boolean {
+function hasTwin(process: ListedProcess, { processes, table }: ProcessListing): boolean {
   const findMainClass = ({ argv }: ListedProcess) => argv.find((word) => /^([a-z]\w*\.)+[A-Z]\w*$/.test(word));
   return processes.some(
     (other) =>
@@ -134,14 +134,14 @@ function isUnderCloudera({ argv, workingDirectory, environment }: ListedProcess)
   );
 }
 
-function findManager(process: ListedProcess, { table }: Listing, { units }: HostFacts): Manager | null {
+function findManager(process: ListedProcess, { table }: ProcessListing, { units }: HostServiceInfo): ExternalManager | null {
   const own = listUnits(process);
   const byUnit = own.map(({ unit }) => findUnitManager(unit)).find((manager) => manager !== null);
   if (byUnit !== undefined) return byUnit;
   if (isUnderCloudera(process)) return "Cloudera Manager";
   const isResource =
     process.withheld.includes("OCF_RESOURCE_INSTANCE") ||
-    own.some((unit) => hasPacemakerDropIn(units.get(nameUnit(unit))?.get("DropInPaths") ?? "")) ||
+    own.some((unit) => hasPacemakerDropIn(units.get(getUnitKey(unit))?.get("DropInPaths") ?? "")) ||
     listAncestors(table, process.pid).some(({ name }) => name.startsWith("pacemaker"));
   if (isResource) return "Pacemaker";
   // Ambari starts daemons through `su`, which moves them out of its unit; its stacks have fixed directories.

@@ -19,7 +19,7 @@ const secretValues = "*[Pp]assword=*|*PASSWORD=*|*[Pp]asswd=*|*[Ss]ecret=*|*[Tt]
  * program name because Redis and PostgreSQL overwrite their environment with a process title, and another account's
  * environment cannot be read.
  */
-export const listScript = `
+export const listProcessesScript = `
 ${processTableScript}
 above() { line=; read -r line <"/proc/$1/stat"; line=\${line##*) }; line=\${line#* }; echo "\${line%% *}"; }
 program() { { supervisorctl status || sudo -n supervisorctl status; } | while read -r name _ _ pid _; do
@@ -88,7 +88,7 @@ export interface ListedProcess {
   readonly lines: readonly string[];
 }
 
-export interface Listing {
+export interface ProcessListing {
   /** /proc is mounted with `hidepid`, so the login sees only its own processes. */
   readonly isHidden: boolean;
   readonly table: readonly ProcessRow[];
@@ -109,7 +109,7 @@ export interface Listing {
  * ```
  * A process that exited while it was read has no arguments and is left out.
  */
-export function parseListing(text: string): Listing {
+export function parseProcessListing(text: string): ProcessListing {
   const blocks = text.split(/^(?=process \d+ \d+ )/m);
   const head = blocks[0] ?? "";
   const ownCgroups = head.match(/^own-cgroup .*/gm)?.join("\n") ?? "";

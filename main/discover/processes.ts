@@ -1,15 +1,15 @@
-import { sentence, type Sentence } from "../../contract/i18n/message";
+import { createMessage, type Message } from "../../contract/i18n/message";
 import type { HostProcess } from "../engine/engine";
 import { hasSucceeded, runElevated, runIfAllowed } from "../engine/shared/control/host-access";
-import { showUnit } from "../engine/shared/control/systemd";
-import type { Container, Unit } from "../engine/shared/service-control";
-import { pairsOf } from "../probe/parse/key-values";
-import type { Limits, NodeAccess } from "../ssh/access";
+import { buildShowUnitCommand } from "../engine/shared/control/systemd";
+import type { Container, SystemdUnit } from "../engine/shared/service-control";
+import { parseKeyValueLines } from "../probe/parse/key-values";
+import type { CommandLimits, NodeAccess } from "../ssh/access";
 import { inspectContainers } from "./processes-containers";
-import { describeProcess, findUnit, nameUnit, type HostFacts } from "./processes-control";
-import { listScript, parseListing, type Listing } from "./processes-listing";
+import { describeProcess, findUnit, getUnitKey, type HostServiceInfo } from "./processes-control";
+import { listProcessesScript, parseProcessListing, type ProcessListing } from "./processes-listing";
 
-const limits: Limits = { deadlineMs: 20_000, maxBytes: 8 << 20 };
+const limits: CommandLimits = { deadlineMs: 20_000, maxBytes: 8 << 20 };
 
 /** Lists the processes of a host whose name matches one of the shell patterns. Throws SshError. */
 export async function listProcesses(access: NodeAccess, names: readonly string[]): Promise<readonly HostProcess[]> {
@@ -20,7 +20,7 @@ export async function listProcesses(access: NodeAccess, names: readonly string[]
 export async function inspectProcesses(
   access: NodeAccess,
   names: readonly string[],
-): Promise<{ readonly processes: readonly HostProcess[]; readonly problems: readonly Sentence[] }> {
+): Promise<{ readonly processes: readonly HostProcess[]; readonly problems: readonly Message[] }> {
   const { listing, problems } = await readListing(access, names);
   const { containers, problems: containerProblems } = await inspectContainers(access, listing);
   const facts = { containers, units: await showUnits(access, listing, [...containers.values()]) };
@@ -31,14 +31,14 @@ export async function inspectProcesses(
 async function readListing(
   access: NodeAccess,
   names: readonly string[],
-): Promise<{ readonly listing: Listing; readonly problems: readonly Sentence[] }> {
-  const argv = ["/bin/sh", "-c", listScript, "sh", ...names] as const;
-  const listing = parseListing((await access.run({ argv }, limits)).stdout);
+): Promise<{ readonly listing: ProcessListing; readonly problems: readonly Message[] }> {
+  const argv = ["/bin/sh", "-c", listProcessesScript, "sh", ...names] as const;
+  const listing = parseProcessListing((await access.run({ argv }, limits)).stdout);
   if (listing.isHidden) {
     const { output, problem } = await runElevated(access, argv, limits);
     return {
-      listing: parseListing(output.stdout),
-      problems: problem === null ? [] : [sentence("control/hidepid", problem.facts)],
+      listing: parseProcessListing(output.stdout),
+      problems: problem === null ? [] : [createMessage("control/hidepid", problem.facts)],
     };
   }
   const closed = listing.processes.filter(({ workingDirectory }) => workingDirectory === "");
@@ -53,30 +53,30 @@ async function readListing(
   );
   const elevated = await runIfAllowed(access, { argv, runAs: "root" }, limits, mayPrompt);
   return {
-    listing: elevated !== null && hasSucceeded(elevated) ? parseListing(elevated.stdout) : listing,
+    listing: elevated !== null && hasSucceeded(elevated) ? parseProcessListing(elevated.stdout) : listing,
     problems: [],
   };
 }
 
 async function showUnits(
   access: NodeAccess,
-  { processes }: Listing,
+  { processes }: ProcessListing,
   containers: readonly { readonly container: Container }[],
-): Promise<HostFacts["units"]> {
+): Promise<HostServiceInfo["units"]> {
   const found = [...processes.map(findUnit), ...containers.map(({ container }) => container.unit ?? null)];
-  const units = new Map(found.filter((unit): unit is Unit => unit !== null).map((unit) => [nameUnit(unit), unit]));
+  const units = new Map(found.filter((unit): unit is SystemdUnit => unit !== null).map((unit) => [getUnitKey(unit), unit]));
   const shown = [...units].map(async ([name, unit]) => {
-    const command = showUnit(unit, ["MainPID", "RemainAfterExit", "DropInPaths"]);
-    return [name, pairsOf((await runIfAllowed(access, command, limits))?.stdout ?? "")] as const;
+    const command = buildShowUnitCommand(unit, ["MainPID", "RemainAfterExit", "DropInPaths"]);
+    return [name, parseKeyValueLines((await runIfAllowed(access, command, limits))?.stdout ?? "")] as const;
   });
   return new Map(await Promise.all(shown));
 }
 
-function describeAll(listing: Listing, facts: HostFacts): readonly HostProcess[] {
+function describeAll(listing: ProcessListing, facts: HostServiceInfo): readonly HostProcess[] {
   return listing.processes.map((process) => describeProcess(process, listing, facts));
 }
 
 /** Parses the output of the listing script without querying systemd or a container runtime. */
 export function parseProcesses(text: string): readonly HostProcess[] {
-  return describeAll(parseListing(text), { containers: new Map(), units: new Map() });
+  return describeAll(parseProcessListing(text), { containers: new Map(), units: new Map() });
 }

@@ -1,4 +1,4 @@
-import { sentence, type Sentence } from "../../contract/i18n/message";
+import { createMessage, type Message } from "../../contract/i18n/message";
 import type { NodeAccess } from "../ssh/access";
 
 /**
@@ -17,7 +17,7 @@ const commonPrograms = /^(?:\(?systemd.*|\(sd-pam\)|sshd.*|(?:ba|da|z)?sh|sort|s
 const maxListed = 40;
 
 /** Describes the programs and listening ports of a host on which no cluster was found. Throws SshError. */
-export async function surveyHost(access: NodeAccess): Promise<Sentence> {
+export async function surveyHost(access: NodeAccess): Promise<Message> {
   const { stdout } = await access.run(
     { argv: ["/bin/sh", "-c", surveyScript] },
     { deadlineMs: 15_000, maxBytes: 1 << 20 },
@@ -25,7 +25,7 @@ export async function surveyHost(access: NodeAccess): Promise<Sentence> {
   const values = (key: string): readonly string[] =>
     stdout.split("\n").flatMap((line) => (line.startsWith(`${key} `) ? [line.slice(key.length + 1)] : []));
   const ports = [...new Set(values("port").map((hex) => Number.parseInt(hex, 16)))].sort((one, other) => one - other);
-  return sentence("discover/seen", {
+  return createMessage("discover/seen", {
     node: access.node,
     account: values("account")[0] ?? "?",
     programs: formatList(values("program").filter((name) => !commonPrograms.test(name))),

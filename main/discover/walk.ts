@@ -1,10 +1,10 @@
 import type { AddressHosts, KnownHost, Login, Node } from "../../contract/model/inventory";
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import type { AnyEngine, DiscoveryAsk, Discovered } from "../engine/engine";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import type { AnyEngine, DiscoveryContext, HostDiscoveryResult } from "../engine/engine";
 import type { NodeAccess } from "../ssh/access";
-import { lookAtHost, type Host } from "./host";
+import { readHostIdentity, type HostIdentity } from "./host";
 
-export interface DiscoverParts {
+export interface DiscoveryDeps {
   readonly engines: readonly AnyEngine[];
   /** Opens SSH access to a node. The same node name always returns the same access object. */
   readonly reach: (node: Node) => Promise<{ readonly access: NodeAccess; readonly address: string }>;
@@ -16,106 +16,106 @@ export interface DiscoverParts {
    */
   readonly knownHosts?: readonly Pick<KnownHost, "alias" | "hostName">[];
   readonly addressHosts?: AddressHosts;
-  readonly asks: (access: NodeAccess, address: string, host: Host) => DiscoveryAsk;
-  readonly reasonOf: (error: unknown, node: string) => Sentence;
-  readonly progress: (line: Sentence) => void;
+  readonly asks: (access: NodeAccess, address: string, host: HostIdentity) => DiscoveryContext;
+  readonly reasonOf: (error: unknown, node: string) => Message;
+  readonly progress: (line: Message) => void;
 }
 
 /** A host to connect to. */
-export interface Target {
+export interface DiscoveryTarget {
   readonly node: Node;
   /** The login to try if the host rejects the user in `node`. */
   readonly fallback?: Login;
   /** Set if a member reported this host. */
-  readonly peer?: Peer;
+  readonly peer?: ReportedPeer;
 }
 
-export interface Peer {
+export interface ReportedPeer {
   readonly by: string;
   readonly names: readonly string[];
 }
 
-export interface Connected {
+export interface ConnectedHost {
   readonly node: Node;
   readonly access: NodeAccess;
   readonly address: string;
-  readonly host: Host;
+  readonly host: HostIdentity;
 }
 
 /** The state of one discovery. The maps are keyed by node name, and two names may refer to the same host. */
-export interface Walk {
+export interface DiscoveryWalk {
   /** Whether the login succeeded, for every host that was tried. */
   readonly tried: Map<string, boolean>;
   /** The hosts that were searched for members. */
   readonly nodes: Map<string, Node>;
-  readonly hosts: Map<string, Host>;
-  readonly connections: Map<string, Connected>;
-  readonly sighted: { readonly engine: string; readonly node: string; readonly seen: Discovered }[];
-  readonly problems: Sentence[];
+  readonly hosts: Map<string, HostIdentity>;
+  readonly connections: Map<string, ConnectedHost>;
+  readonly sighted: { readonly engine: string; readonly node: string; readonly seen: HostDiscoveryResult }[];
+  readonly problems: Message[];
 }
 
-export function createWalk(): Walk {
+export function createDiscoveryWalk(): DiscoveryWalk {
   return { tried: new Map(), nodes: new Map(), hosts: new Map(), connections: new Map(), sighted: [], problems: [] };
 }
 
 const userRefusals = /^ssh\/(?:login-|password-|account-unusable|certificate-other-accounts)/;
 
 /** Logs in and reads the host's addresses. Returns the reason if that fails. */
-export async function connect(parts: DiscoverParts, walk: Walk, target: Target): Promise<Connected | Sentence> {
+export async function connectToHost(deps: DiscoveryDeps, walk: DiscoveryWalk, target: DiscoveryTarget): Promise<ConnectedHost | Message> {
   const { node, fallback } = target;
   walk.tried.set(node.node, false);
   try {
-    const { access, address } = await parts.reach(node);
+    const { access, address } = await deps.reach(node);
     await access.ready();
-    const host = await lookAtHost(access);
+    const host = await readHostIdentity(access);
     walk.tried.set(node.node, true);
     return { node, access, address, host };
   } catch (error) {
-    const reason = parts.reasonOf(error, node.node);
+    const reason = deps.reasonOf(error, node.node);
     if (fallback === undefined || !userRefusals.test(reason.code)) return reason;
-    parts.progress(sentence("discover/user-fallback", { node: node.node, user: node.login.user ?? "" }));
-    return connect(parts, walk, { node: { ...node, login: fallback } });
+    deps.progress(createMessage("discover/user-fallback", { node: node.node, user: node.login.user ?? "" }));
+    return connectToHost(deps, walk, { node: { ...node, login: fallback } });
   }
 }
 
 /** Lets every engine search one host, and returns the hosts that its members report. */
-export async function searchHost(parts: DiscoverParts, walk: Walk, connected: Connected): Promise<readonly Peer[]> {
+export async function searchHost(deps: DiscoveryDeps, walk: DiscoveryWalk, connected: ConnectedHost): Promise<readonly ReportedPeer[]> {
   const { access, address } = connected;
   const { node } = connected.node;
-  const assigned = Object.entries(parts.addressHosts ?? {})
-    .filter(([, host]) => (parts.aliasOf(host) ?? host) === node)
+  const assigned = Object.entries(deps.addressHosts ?? {})
+    .filter(([, host]) => (deps.aliasOf(host) ?? host) === node)
     .map(([reported]) => reported);
   const host = { ...connected.host, addresses: [...new Set([...connected.host.addresses, ...assigned])] };
   walk.nodes.set(node, { ...connected.node, ...(assigned.length > 0 && { addresses: assigned }) });
   walk.hosts.set(node, host);
   walk.connections.set(node, connected);
   // All engines share one context, so that the host's processes are listed only once.
-  const ask = parts.asks(access, address, host);
-  const sighted = await Promise.all(
-    parts.engines.map(async ({ id: engine, discovery }) => {
-      const nothing: Discovered = { members: [], peers: [], problems: [] };
+  const ask = deps.asks(access, address, host);
+  const engineResults = await Promise.all(
+    deps.engines.map(async ({ id: engine, discovery }) => {
+      const nothing: HostDiscoveryResult = { members: [], peers: [], problems: [] };
       // A failure in one engine must not hide what the others find on this host.
       const seen = await discovery
         ?.look(access, ask)
-        .catch((error: unknown) => ({ ...nothing, problems: [parts.reasonOf(error, node)] }));
+        .catch((error: unknown) => ({ ...nothing, problems: [deps.reasonOf(error, node)] }));
       return { engine, node, seen: seen ?? nothing };
     }),
   );
-  walk.sighted.push(...sighted);
-  walk.problems.push(...sighted.flatMap(({ seen }) => seen.problems));
-  const memberCount = sighted.reduce((sum, { seen }) => sum + seen.members.length, 0);
-  parts.progress(sentence("discover/found", { node, memberCount }));
-  return sighted.flatMap(({ seen }) => seen.peers.map(({ names }) => ({ by: node, names })));
+  walk.sighted.push(...engineResults);
+  walk.problems.push(...engineResults.flatMap(({ seen }) => seen.problems));
+  const memberCount = engineResults.reduce((sum, { seen }) => sum + seen.members.length, 0);
+  deps.progress(createMessage("discover/found", { node, memberCount }));
+  return engineResults.flatMap(({ seen }) => seen.peers.map(({ names }) => ({ by: node, names })));
 }
 
 /**
  * Chooses the login for another host of the cluster. If the host has its own entry, that entry supplies the route, and
  * a user name typed for the seed host is tried first. Any other host inherits the seed host's login settings.
  */
-export function chooseTarget(parts: DiscoverParts, seed: Login, names: readonly string[]): Target {
-  const assigned = Object.entries(parts.addressHosts ?? {}).find(([address]) => names.includes(address))?.[1];
+export function chooseDiscoveryTarget(deps: DiscoveryDeps, seed: Login, names: readonly string[]): DiscoveryTarget {
+  const assigned = Object.entries(deps.addressHosts ?? {}).find(([address]) => names.includes(address))?.[1];
   const choices = assigned === undefined ? names : [assigned];
-  const alias = choices.map(parts.aliasOf).find((found) => found !== null);
+  const alias = choices.map(deps.aliasOf).find((found) => found !== null);
   if (alias === undefined) {
     const host = choices.at(-1) ?? seed.host;
     return { node: { node: host, login: { ...seed, host } } };
@@ -127,7 +127,7 @@ export function chooseTarget(parts: DiscoverParts, seed: Login, names: readonly 
 }
 
 /** Finds the already searched host that has one of these addresses. */
-export function findSearchedHost({ hosts, connections }: Walk, addresses: readonly string[]): string | undefined {
+export function findSearchedHost({ hosts, connections }: DiscoveryWalk, addresses: readonly string[]): string | undefined {
   return [...hosts].find(([node, host]) =>
     addresses.some((one) => host.addresses.includes(one) || connections.get(node)?.address === one),
   )?.[0];

@@ -4,14 +4,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isatty } from "node:tty";
 import { app, utilityProcess } from "electron";
-import type { ToCore, ToShell } from "../core/ipc/link";
+import type { MessageToCore, MessageToElectron } from "../core/ipc/link";
 import { printPdf } from "./print";
 
 /**
  * Without these switches Chromium exits if there is no display, as under cron. Chromium reads them before any
  * application code runs.
  */
-const withoutDisplay = ["--ozone-platform=headless", "--disable-gpu", "--log-level=3"];
+const headlessSwitches = ["--ozone-platform=headless", "--disable-gpu", "--log-level=3"];
 
 const terminalSignals = ["SIGINT", "SIGHUP"] as const;
 const ignore = (): void => undefined;
@@ -22,12 +22,12 @@ export function runWithoutWindow(cliPath: string, command: readonly string[], da
     // Ignore terminal signals here. The terminal sends them to the whole process group, and the child process handles
     // them.
     for (const signal of terminalSignals) process.on(signal, ignore);
-    const { status } = spawnSync(process.execPath, [...withoutDisplay, ...process.argv.slice(1)], { stdio: "inherit" });
+    const { status } = spawnSync(process.execPath, [...headlessSwitches, ...process.argv.slice(1)], { stdio: "inherit" });
     process.exit(status ?? 3);
   }
   // Use a temporary Chromium session directory, because a running app may have locked the default one.
-  const ofChromium = mkdtempSync(join(tmpdir(), "evenkeel-"));
-  app.setPath("sessionData", ofChromium);
+  const sessionDirectory = mkdtempSync(join(tmpdir(), "evenkeel-"));
+  app.setPath("sessionData", sessionDirectory);
   // Do not quit when the hidden window used for PDF printing closes.
   app.on("window-all-closed", () => undefined);
   void app.whenReady().then(() => {
@@ -42,19 +42,19 @@ export function runWithoutWindow(cliPath: string, command: readonly string[], da
       if (child.pid === undefined) app.exit(3);
       else process.kill(child.pid, "SIGTERM");
     });
-    child.on("message", (message: ToShell) => {
+    child.on("message", (message: MessageToElectron) => {
       if (message.kind !== "ask-shell" || message.ask !== "print-pdf") return;
-      const tell = (answer: Extract<ToCore, { kind: "shell-answer" }>["answer"]): void =>
-        child.postMessage({ kind: "shell-answer", id: message.id, answer } satisfies ToCore);
+      const sendResponse = (answer: Extract<MessageToCore, { kind: "shell-answer" }>["answer"]): void =>
+        child.postMessage({ kind: "shell-answer", id: message.id, answer } satisfies MessageToCore);
       printPdf(message.taken as string).then(
-        (value) => tell({ ok: true, value }),
-        (error: unknown) => tell({ ok: false, problem: (error as Error).message }),
+        (value) => sendResponse({ ok: true, value }),
+        (error: unknown) => sendResponse({ ok: false, problem: (error as Error).message }),
       );
     });
     child.once("exit", (code) => {
       // Exit even if the cleanup fails because Chromium is still writing. Leftover temporary files are harmless.
       try {
-        rmSync(ofChromium, { recursive: true, force: true });
+        rmSync(sessionDirectory, { recursive: true, force: true });
       } finally {
         app.exit(code);
       }

@@ -1,16 +1,16 @@
 import { join } from "node:path";
 import { app, dialog, powerMonitor, type BrowserWindow } from "electron";
 import { version } from "../../package.json";
-import { commandIn } from "../cli/commands";
-import { findNewerData } from "../store/newer-data";
-import { leaveDataDirectory, refuseNewerData } from "./newer-data";
+import { findCliCommand } from "../cli/commands";
+import { findNewerFormatFile } from "../store/newer-data";
+import { switchToTemporaryUserData, exitOnNewerData } from "./newer-data";
 import { runWithoutWindow } from "./command-line";
-import { serve } from "./serve";
+import { startCoreHost } from "./serve";
 import { appOrigin, createWindow, lockSession, registerScheme } from "./window";
 import { openWindowStore } from "./window-store";
 
 /** The Electron entry point. It opens one window and starts one core process, and contains no application logic. */
-const output = join(__dirname, "..");
+const buildDirectory = join(__dirname, "..");
 /** In development, `npm run dev` serves the renderer. An installed app loads only its bundled files. */
 const origin = (app.isPackaged ? undefined : process.env.ELECTRON_RENDERER_URL) ?? appOrigin;
 let window: BrowserWindow | null = null;
@@ -28,23 +28,23 @@ app.on("second-instance", () => {
   window?.focus();
 });
 /** An unpackaged app receives its directory (".") as the first argument, so remove that argument. */
-const command = commandIn(
+const command = findCliCommand(
   process.argv.slice(1).filter((one) => app.isPackaged || one !== "."),
   app.isPackaged,
 );
 const dataDirectory = app.getPath("userData");
-const newer = findNewerData(dataDirectory);
-if (newer !== null) leaveDataDirectory();
-if (command !== null) runWithoutWindow(join(output, "main", "cli.cjs"), command, dataDirectory);
-else if (newer !== null) void refuseNewerData(newer.sentence);
-else if (app.requestSingleInstanceLock()) void app.whenReady().then(start);
+const newerDataError = findNewerFormatFile(dataDirectory);
+if (newerDataError !== null) switchToTemporaryUserData();
+if (command !== null) runWithoutWindow(join(buildDirectory, "main", "cli.cjs"), command, dataDirectory);
+else if (newerDataError !== null) void exitOnNewerData(newerDataError.sentence);
+else if (app.requestSingleInstanceLock()) void app.whenReady().then(startApp);
 else app.quit();
 
-function start(): void {
+function startApp(): void {
   app.on("window-all-closed", () => app.quit());
-  lockSession(join(output, "renderer"));
-  const served = serve({
-    corePath: join(output, "main", "core-process.cjs"),
+  lockSession(join(buildDirectory, "renderer"));
+  const coreHost = startCoreHost({
+    corePath: join(buildDirectory, "main", "core-process.cjs"),
     origin,
     window: () => window,
     chooseSavePath,
@@ -59,15 +59,15 @@ function start(): void {
       mayRecover: true,
     },
   });
-  powerMonitor.on("suspend", () => served.power("suspended"));
-  powerMonitor.on("resume", () => served.power("resumed"));
+  powerMonitor.on("suspend", () => coreHost.power("suspended"));
+  powerMonitor.on("resume", () => coreHost.power("resumed"));
   app.once("will-quit", (event) => {
     event.preventDefault();
     // Defer the quit: if no core is running, stop() resolves immediately, and Electron ignores app.quit() during this
     // event.
-    void served.stop().finally(() => setImmediate(() => app.quit()));
+    void coreHost.stop().finally(() => setImmediate(() => app.quit()));
   });
-  window = createWindow(join(output, "preload", "index.cjs"), openWindowStore(app.getPath("userData")), origin);
+  window = createWindow(join(buildDirectory, "preload", "index.cjs"), openWindowStore(app.getPath("userData")), origin);
   window.once("closed", () => (window = null));
 }
 

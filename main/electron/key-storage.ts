@@ -1,16 +1,16 @@
 /* oxlint-disable typescript/no-deprecated -- the asynchronous calls came after the runtime that the tests can have (D8) */
 import { safeStorage } from "electron";
 import type { KeyStorageState } from "../../contract/model/secrets";
-import type { ShellActs } from "../core/ipc/link";
+import type { ElectronHandlers } from "../core/ipc/link";
 
-const ofPlatform: Readonly<Record<string, string>> = { darwin: "Keychain", win32: "DPAPI" };
+const backendByPlatform: Readonly<Record<string, string>> = { darwin: "Keychain", win32: "DPAPI" };
 
 /**
  * Returns whether Electron's safeStorage provides real encryption on this system. Must not be called before the app is
  * ready.
  */
-function keyStorageState(): KeyStorageState {
-  const backend = backendName();
+function getKeyStorageState(): KeyStorageState {
+  const backend = getBackendName();
   // `basic_text` means that Electron encrypts with a hard-coded key, which gives no protection.
   if (backend === "basic_text") return { kind: "none", why: "plain-text" };
   if (backend === "unknown" || !safeStorage.isEncryptionAvailable()) return { kind: "none", why: "unavailable" };
@@ -21,19 +21,19 @@ function keyStorageState(): KeyStorageState {
  * Returns the name of the key storage backend. Electron before version 26 cannot name its Linux backend, but it reports
  * the hard-coded key fallback as unavailable.
  */
-function backendName(): string {
-  if (process.platform !== "linux") return ofPlatform[process.platform] ?? process.platform;
+function getBackendName(): string {
+  if (process.platform !== "linux") return backendByPlatform[process.platform] ?? process.platform;
   return "getSelectedStorageBackend" in safeStorage ? safeStorage.getSelectedStorageBackend() : "Secret Service";
 }
 
 /**
  * Handlers for the operating system's key storage. safeStorage encrypts only strings, so bytes are encoded as base64.
  */
-export const keyStorageActs: Pick<ShellActs, "key-storage" | "protect" | "unprotect"> = {
-  "key-storage": () => Promise.resolve(keyStorageState()),
+export const keyStorageHandlers: Pick<ElectronHandlers, "key-storage" | "protect" | "unprotect"> = {
+  "key-storage": () => Promise.resolve(getKeyStorageState()),
   protect: (plain) => {
-    if (keyStorageState().kind === "none") return Promise.reject(new Error("there is no key storage"));
+    if (getKeyStorageState().kind === "none") return Promise.reject(new Error("there is no key storage"));
     return Promise.resolve(safeStorage.encryptString(Buffer.from(plain).toString("base64")));
   },
-  unprotect: (sealed) => Promise.resolve(Buffer.from(safeStorage.decryptString(Buffer.from(sealed)), "base64")),
+  unprotect: (encrypted) => Promise.resolve(Buffer.from(safeStorage.decryptString(Buffer.from(encrypted)), "base64")),
 };

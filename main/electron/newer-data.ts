@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { app, dialog } from "electron";
-import { say } from "../../contract/i18n/format-message";
-import type { Sentence } from "../../contract/i18n/message";
+import { formatMessage } from "../../contract/i18n/format-message";
+import type { Message } from "../../contract/i18n/message";
 import en from "../store/messages.en.json";
 import zhCN from "../store/messages.zh-CN.json";
 
@@ -11,7 +11,7 @@ import zhCN from "../store/messages.zh-CN.json";
  * Moves Chromium's caches and locks to a temporary directory, so that a data directory written by a newer version is
  * left unmodified.
  */
-export function leaveDataDirectory(): void {
+export function switchToTemporaryUserData(): void {
   const scratch = mkdtempSync(join(tmpdir(), "evenkeel-"));
   app.setPath("userData", scratch);
   process.once("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));
@@ -21,10 +21,10 @@ export function leaveDataDirectory(): void {
  * Shows why the app cannot open, then exits. Uses the system language, because the saved preference cannot be read from
  * a newer data format.
  */
-export async function refuseNewerData(reason: Sentence): Promise<void> {
+export async function exitOnNewerData(reason: Message): Promise<void> {
   await app.whenReady();
   const [catalogue, language] = app.getLocale().startsWith("zh") ? ([zhCN, "zh-CN"] as const) : ([en, "en"] as const);
-  const detail = say(catalogue, language, reason);
+  const detail = formatMessage(catalogue, language, reason);
   console.error(detail);
   await dialog.showMessageBox({ type: "warning", title: "Evenkeel", message: catalogue["store/newer.title"], detail });
   app.exit(3);

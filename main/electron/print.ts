@@ -1,20 +1,20 @@
 import { randomUUID } from "node:crypto";
 import { BrowserWindow, session, type Session } from "electron";
-import { appScheme, locked } from "./window";
+import { appScheme, secureWebPreferences } from "./window";
 
 /** The HTML of the pages being printed, keyed by URL. The print session serves only these pages. */
 const pages = new Map<string, string>();
-let own: Session | null = null;
+let printSession: Session | null = null;
 
 /** Renders HTML to PDF in a hidden window with JavaScript disabled. */
 export async function printPdf(html: string): Promise<Uint8Array> {
-  own ??= sessionOfPages();
+  printSession ??= createPrintSession();
   const address = `${appScheme}://print/${randomUUID()}`;
   pages.set(address, html);
   // Offscreen rendering works without a display, for example under cron.
   const window = new BrowserWindow({
     show: false,
-    webPreferences: { ...locked, session: own, javascript: false, offscreen: true },
+    webPreferences: { ...secureWebPreferences, session: printSession, javascript: false, offscreen: true },
   });
   try {
     await window.loadURL(address);
@@ -24,7 +24,7 @@ export async function printPdf(html: string): Promise<Uint8Array> {
       generateDocumentOutline: true,
       displayHeaderFooter: true,
       headerTemplate: "<span></span>",
-      footerTemplate: pageNumbers,
+      footerTemplate: pageNumberFooter,
     });
   } finally {
     pages.delete(address);
@@ -32,16 +32,16 @@ export async function printPdf(html: string): Promise<Uint8Array> {
   }
 }
 
-const pageNumbers =
+const pageNumberFooter =
   '<p style="width:100%;margin:0;font-size:8px;text-align:center"><span class="pageNumber"></span> / <span class="totalPages"></span></p>';
 
-function sessionOfPages(): Session {
-  const made = session.fromPartition("print");
-  made.protocol.handle(appScheme, ({ url }) => {
+function createPrintSession(): Session {
+  const created = session.fromPartition("print");
+  created.protocol.handle(appScheme, ({ url }) => {
     const page = pages.get(url);
     if (page === undefined) return new Response(null, { status: 404 });
     return new Response(page, { headers: { "content-type": "text/html; charset=utf-8" } });
   });
-  made.setPermissionRequestHandler((_contents, _permission, answer) => answer(false));
-  return made;
+  created.setPermissionRequestHandler((_contents, _permission, answer) => answer(false));
+  return created;
 }

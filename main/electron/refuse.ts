@@ -1,8 +1,8 @@
-import { requests, type Failure, type RequestName } from "../../contract/ipc/channels";
-import { sentence, type Code } from "../../contract/i18n/message";
+import { requests, type RequestFailure, type RequestName } from "../../contract/ipc/channels";
+import { createMessage, type MessageCode } from "../../contract/i18n/message";
 
 /** The sender of an IPC request, as reported by Electron. */
-export interface Sender {
+export interface IpcSender {
   /** Whether the sender is the main frame of the app's window. */
   readonly isWindow: boolean;
   readonly url: string;
@@ -12,7 +12,7 @@ export interface Sender {
  * Returns the scheme and host of a URL, such as `app://evenkeel`, or null if it has no host. `URL.origin` cannot be
  * used because it is "null" for every custom scheme.
  */
-export function originOf(address: string): string | null {
+export function parseOrigin(address: string): string | null {
   try {
     const { protocol, host } = new URL(address);
     return host === "" ? null : `${protocol}//${host}`;
@@ -25,20 +25,20 @@ export function originOf(address: string): string | null {
  * Validates an IPC request. Returns null if it comes from the app's window and origin and has a known name and a valid
  * argument; otherwise returns a failure.
  */
-export function refuse(origin: string, sender: Sender, name: unknown, argument: unknown): Failure | null {
-  if (!sender.isWindow || originOf(sender.url) !== origin) return refused("", "the sender is not the window");
+export function validateIpcRequest(origin: string, sender: IpcSender, name: unknown, argument: unknown): RequestFailure | null {
+  if (!sender.isWindow || parseOrigin(sender.url) !== origin) return createRejection("", "the sender is not the window");
   if (typeof name !== "string" || !Object.hasOwn(requests, name))
-    return refused(typeof name === "string" ? name : typeof name, "no such request");
+    return createRejection(typeof name === "string" ? name : typeof name, "no such request");
   const checked = requests[name as RequestName].takes.safeParse(argument);
   if (checked.success) return null;
-  return refused(name, checked.error.issues.map((issue) => `${issue.path.join(".")}: ${issue.message}`).join("; "));
+  return createRejection(name, checked.error.issues.map((issue) => `${issue.path.join(".")}: ${issue.message}`).join("; "));
 }
 
-function refused(request: string, problem: string): Failure {
+function createRejection(request: string, problem: string): RequestFailure {
   const facts = { request: request.slice(0, 80), problem: problem.slice(0, 500) };
-  return failure("argument-refused", "request/argument-refused", facts);
+  return createFailure("argument-refused", "request/argument-refused", facts);
 }
 
-export function failure(kind: Failure["kind"], code: Code, facts: Record<string, string>): Failure {
-  return { ok: false, kind, sentence: sentence(code, facts) };
+export function createFailure(kind: RequestFailure["kind"], code: MessageCode, facts: Record<string, string>): RequestFailure {
+  return { ok: false, kind, sentence: createMessage(code, facts) };
 }

@@ -1,19 +1,19 @@
 import { utilityProcess, ipcMain, type BrowserWindow, type IpcMainInvokeEvent, type UtilityProcess } from "electron";
 import { eventChannel, requestChannel } from "../../contract/ipc/channel-names";
-import type { EventName, EventPayload, Failure, Reply, RequestName } from "../../contract/ipc/channels";
+import type { EventName, EventPayload, RequestFailure, RequestReply, RequestName } from "../../contract/ipc/channels";
 import type { Language } from "../../contract/i18n/message";
-import type { ShellActs, ShellAnswer, ToCore, ToShell } from "../core/ipc/link";
-import type { CoreParts } from "../core/ipc/port";
-import { keyStorageActs } from "./key-storage";
+import type { ElectronHandlers, ElectronResponse, MessageToCore, MessageToElectron } from "../core/ipc/link";
+import type { CoreDeps } from "../core/ipc/port";
+import { keyStorageHandlers } from "./key-storage";
 import { showMenu } from "./menu";
-import { notify } from "./notify";
+import { showNotification } from "./notify";
 import { printPdf } from "./print";
 import { createTray } from "./tray";
-import { failure, refuse, type Sender } from "./refuse";
+import { createFailure, validateIpcRequest, type IpcSender } from "./refuse";
 
-export interface ServeParts {
+export interface CoreHostDeps {
   readonly corePath: string;
-  readonly core: Omit<CoreParts, "shell">;
+  readonly core: Omit<CoreDeps, "shell">;
   /** The only origin from which requests are accepted. */
   readonly origin: string;
   readonly window: () => BrowserWindow | null;
@@ -23,20 +23,20 @@ export interface ServeParts {
 
 /** A crashed core is restarted with exponential backoff, to avoid a tight restart loop. */
 const firstRestartMs = 500;
-const longestRestartMs = 30_000;
+const maxRestartMs = 30_000;
 /** The maximum time to wait for the core to shut down when the user quits. */
-const closeWithinMs = 5_000;
+const shutdownTimeoutMs = 5_000;
 
 /**
  * Limits heap growth. On a machine with a lot of memory, V8 otherwise lets the heap reach four times its live size
  * before collecting.
  */
-const frugalHeap = "--js-flags=--heap-growing-percent=30";
+const heapGrowthFlag = "--js-flags=--heap-growing-percent=30";
 
 /**
  * Starts the core process and relays requests and events between it and the renderer, after validating each request.
  */
-export function serve(parts: ServeParts): {
+export function startCoreHost(parts: CoreHostDeps): {
   readonly power: (state: "suspended" | "resumed") => void;
   /**
    * Resolves when the core has exited. The core normally flushes its data and releases its lock, but is killed if that
@@ -50,48 +50,48 @@ export function serve(parts: ServeParts): {
   let restartMs = firstRestartMs;
   let stopped = false;
   /** The error that prevented the core from starting. Null after a successful start. */
-  let notStarted: string | null = null;
+  let startupError: string | null = null;
 
   const send = (name: EventName, payload: unknown): void =>
     parts.window()?.webContents.send(eventChannel, name, payload);
-  const toCore = (message: ToCore): void => core?.postMessage(message);
-  const unavailable = (): Failure =>
-    notStarted === null
-      ? failure("unavailable", "request/core-stopped", {})
-      : failure("unavailable", "request/core-not-started", { problem: notStarted });
+  const postToCore = (message: MessageToCore): void => core?.postMessage(message);
+  const createUnavailableFailure = (): RequestFailure =>
+    startupError === null
+      ? createFailure("unavailable", "request/core-stopped", {})
+      : createFailure("unavailable", "request/core-not-started", { problem: startupError });
 
-  function askCore(name: RequestName, argument: unknown): Promise<unknown> {
-    if (core === null) return Promise.resolve(unavailable());
+  function sendCoreRequest(name: RequestName, argument: unknown): Promise<unknown> {
+    if (core === null) return Promise.resolve(createUnavailableFailure());
     return new Promise((resolve) => {
       nextId += 1;
       waiting.set(nextId, resolve);
-      toCore({ kind: "request", id: nextId, name, argument });
+      postToCore({ kind: "request", id: nextId, name, argument });
     });
   }
 
-  const menuIn = (language: Language): void => showMenu(language, (item) => send("menu:chosen", { item }));
+  const updateMenu = (language: Language): void => showMenu(language, (item) => send("menu:chosen", { item }));
   async function translateMenu(): Promise<void> {
-    const reply = (await askCore("preferences:read", undefined)) as Reply<"preferences:read">;
-    if (reply.ok) menuIn(reply.value.language);
+    const reply = (await sendCoreRequest("preferences:read", undefined)) as RequestReply<"preferences:read">;
+    if (reply.ok) updateMenu(reply.value.language);
   }
 
   function start(): void {
-    const child = utilityProcess.fork(parts.corePath, [], { serviceName: "Evenkeel core", execArgv: [frugalHeap] });
+    const child = utilityProcess.fork(parts.corePath, [], { serviceName: "Evenkeel core", execArgv: [heapGrowthFlag] });
     core = child;
-    child.on("message", (message: ToShell) => void hear(message));
+    child.on("message", (message: MessageToElectron) => void handleCoreMessage(message));
     child.once("exit", () => {
       if (core === child) core = null;
       for (const [id, settle] of waiting) {
         waiting.delete(id);
-        settle(unavailable());
+        settle(createUnavailableFailure());
       }
       if (stopped) return;
       tray.doubt();
       send("core:state", { state: "stopped" });
       setTimeout(() => !stopped && start(), restartMs);
-      restartMs = Math.min(longestRestartMs, restartMs * 2);
+      restartMs = Math.min(maxRestartMs, restartMs * 2);
     });
-    child.postMessage({ kind: "start", parts: parts.core } satisfies ToCore);
+    child.postMessage({ kind: "start", parts: parts.core } satisfies MessageToCore);
   }
 
   const open = (): void => {
@@ -102,23 +102,23 @@ export function serve(parts: ServeParts): {
   const tray = createTray(open);
 
   /** Shows a notification even if the window has focus, because the user may be away or viewing another cluster. */
-  function call(alarm: EventPayload<"alarm:raised">): void {
-    notify(alarm, () => {
+  function notifyUser(alarm: EventPayload<"alarm:raised">): void {
+    showNotification(alarm, () => {
       open();
       send("cluster:wanted", { clusterId: alarm.clusterId });
     });
   }
 
-  async function hear(message: ToShell): Promise<void> {
+  async function handleCoreMessage(message: MessageToElectron): Promise<void> {
     switch (message.kind) {
       case "started":
         restartMs = firstRestartMs;
-        notStarted = null;
+        startupError = null;
         send("core:state", { state: "running" });
         return translateMenu();
       case "failed":
         console.error(message.problem);
-        notStarted = message.problem;
+        startupError = message.problem;
         core?.kill();
         return;
       case "reply":
@@ -126,27 +126,27 @@ export function serve(parts: ServeParts): {
         waiting.delete(message.id);
         return;
       case "event":
-        if (message.name === "alarm:raised") call(message.payload as EventPayload<"alarm:raised">);
+        if (message.name === "alarm:raised") notifyUser(message.payload as EventPayload<"alarm:raised">);
         if (message.name === "attention:changed") tray.show(message.payload as EventPayload<"attention:changed">);
         if (message.name === "preferences:changed")
-          menuIn((message.payload as EventPayload<"preferences:changed">).language);
+          updateMenu((message.payload as EventPayload<"preferences:changed">).language);
         send(message.name, message.payload);
         return;
       case "ask-shell":
-        toCore({ kind: "shell-answer", id: message.id, answer: await actFor(message) });
+        postToCore({ kind: "shell-answer", id: message.id, answer: await handleShellRequest(message) });
         return;
     }
   }
 
-  const acts: ShellActs = {
-    ...keyStorageActs,
+  const shellHandlers: ElectronHandlers = {
+    ...keyStorageHandlers,
     "choose-save-path": parts.chooseSavePath,
     "choose-open-path": parts.chooseOpenPath,
     "print-pdf": printPdf,
   };
-  async function actFor({ ask, taken }: Extract<ToShell, { kind: "ask-shell" }>): Promise<ShellAnswer> {
+  async function handleShellRequest({ ask, taken }: Extract<MessageToElectron, { kind: "ask-shell" }>): Promise<ElectronResponse> {
     try {
-      const act: (given: never) => Promise<unknown> = acts[ask];
+      const act: (given: never) => Promise<unknown> = shellHandlers[ask];
       return { ok: true, value: await act(taken as never) };
     } catch (error) {
       return { ok: false, problem: (error as Error).message };
@@ -154,28 +154,28 @@ export function serve(parts: ServeParts): {
   }
 
   // A destroyed frame has no URL and is treated as an unknown sender.
-  const senderOf = ({ senderFrame }: IpcMainInvokeEvent): Sender => ({
+  const getSender = ({ senderFrame }: IpcMainInvokeEvent): IpcSender => ({
     isWindow: senderFrame !== null && senderFrame === parts.window()?.webContents.mainFrame,
     url: senderFrame?.url ?? "",
   });
   ipcMain.handle(requestChannel, (event, name: unknown, argument: unknown) => {
-    const refused = refuse(parts.origin, senderOf(event), name, argument);
-    if (refused !== null) return refused;
-    return askCore(name as RequestName, argument);
+    const rejection = validateIpcRequest(parts.origin, getSender(event), name, argument);
+    if (rejection !== null) return rejection;
+    return sendCoreRequest(name as RequestName, argument);
   });
   start();
-  menuIn("en");
+  updateMenu("en");
   return {
-    power: (state) => toCore({ kind: "power", state }),
+    power: (state) => postToCore({ kind: "power", state }),
     stop: async () => {
       stopped = true;
       const child = core;
       if (child === null) return;
       const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
-      const tooLong = setTimeout(() => child.kill(), closeWithinMs);
-      toCore({ kind: "close" });
+      const killTimer = setTimeout(() => child.kill(), shutdownTimeoutMs);
+      postToCore({ kind: "close" });
       await ended;
-      clearTimeout(tooLong);
+      clearTimeout(killTimer);
     },
   };
 }

@@ -1,10 +1,10 @@
-import type { Level } from "../../contract/model/health";
+import type { HealthLevel } from "../../contract/model/health";
 
 /** The icon's width and height in pixels. The operating system scales it down. */
 export const iconSize = 32;
 
 /** The colour of each health level, in the bitmap's blue, green, red order. */
-const colours: Readonly<Record<Level, readonly [number, number, number]>> = {
+const colours: Readonly<Record<HealthLevel, readonly [number, number, number]>> = {
   critical: [43, 43, 217],
   degraded: [12, 89, 232],
   watch: [0, 122, 184],
@@ -31,7 +31,7 @@ const glyphs: Readonly<Record<string, string>> = {
  * Draws the tray icon as premultiplied BGRA pixels: a disc in the level's colour showing the count, or a ring if the
  * count is zero.
  */
-export function trayIcon(level: Level, count: number): Buffer {
+export function drawTrayIcon(level: HealthLevel, count: number): Buffer {
   const pixels = Buffer.alloc(iconSize * iconSize * 4);
   const centre = (iconSize - 1) / 2;
   const paint = (x: number, y: number, colour: readonly [number, number, number], opacity: number): void =>
@@ -39,23 +39,23 @@ export function trayIcon(level: Level, count: number): Buffer {
       [...colour.map((part) => Math.round(part * opacity)), Math.round(255 * opacity)],
       (y * iconSize + x) * 4,
     );
-  const within = (distance: number, radius: number): number => Math.min(1, Math.max(0, radius - distance + 0.5));
+  const computeCoverage = (distance: number, radius: number): number => Math.min(1, Math.max(0, radius - distance + 0.5));
   for (let y = 0; y < iconSize; y += 1)
     for (let x = 0; x < iconSize; x += 1) {
       const distance = Math.hypot(x - centre, y - centre);
-      const hole = count === 0 ? within(distance, 9) : 0;
-      paint(x, y, colours[level], within(distance, 15) - hole);
+      const hole = count === 0 ? computeCoverage(distance, 9) : 0;
+      paint(x, y, colours[level], computeCoverage(distance, 15) - hole);
     }
   const text = count === 0 ? "" : count > 9 ? "9+" : String(count);
   const dot = text.length > 1 ? 3 : 4;
   const left = Math.round((iconSize - (text.length * 4 - 1) * dot) / 2);
   const top = Math.round((iconSize - 5 * dot) / 2);
   for (const [at, character] of text.split("").entries())
-    for (const [place, isSet] of (glyphs[character] ?? "").split("").entries())
+    for (const [dotIndex, isSet] of (glyphs[character] ?? "").split("").entries())
       for (let part = 0; isSet === "1" && part < dot * dot; part += 1)
         paint(
-          left + (at * 4 + (place % 3)) * dot + (part % dot),
-          top + Math.floor(place / 3) * dot + Math.floor(part / dot),
+          left + (at * 4 + (dotIndex % 3)) * dot + (part % dot),
+          top + Math.floor(dotIndex / 3) * dot + Math.floor(part / dot),
           [255, 255, 255],
           1,
         );

@@ -1,21 +1,21 @@
 import { app, Menu, nativeImage, Tray } from "electron";
 import type { EventPayload } from "../../contract/ipc/channels";
-import { iconSize, trayIcon } from "./tray-icon";
+import { iconSize, drawTrayIcon } from "./tray-icon";
 
-type Attention = EventPayload<"attention:changed">;
+type TrayStatus = EventPayload<"attention:changed">;
 
 /** Creates the tray icon, which shows how many clusters need attention. Does nothing if the system has no tray. */
 export function createTray(open: () => void): {
-  readonly show: (attention: Attention) => void;
+  readonly show: (attention: TrayStatus) => void;
   /** Shows the state as unknown, because monitoring has stopped and the last state may be out of date. */
   readonly doubt: () => void;
 } {
   let tray: Tray | null = null;
-  let last: Attention | null = null;
-  const show = (attention: Attention): void => {
+  let last: TrayStatus | null = null;
+  const show = (attention: TrayStatus): void => {
     last = attention;
     const { level, count, title, open: openLabel, quit } = attention;
-    const image = nativeImage.createFromBitmap(trayIcon(level, count), { width: iconSize, height: iconSize });
+    const image = nativeImage.createFromBitmap(drawTrayIcon(level, count), { width: iconSize, height: iconSize });
     try {
       if (tray === null) {
         tray = new Tray(image);

@@ -1,13 +1,13 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import Store from "electron-store";
-import { currentFormat, isRecord, readFormat } from "../files/format-version";
-import type { WindowPlace } from "./window-place";
+import { currentFormatVersion, isRecord, readFormatVersion } from "../files/format-version";
+import type { WindowBounds } from "./window-place";
 
 /** Persists the window's size and position across restarts. */
 export interface WindowStore {
   read(): unknown;
-  write(place: WindowPlace): void;
+  write(place: WindowBounds): void;
 }
 
 /**
@@ -31,9 +31,9 @@ export function openWindowStore(directory: string): WindowStore {
       try {
         const store = open();
         const stored = store.store;
-        if (readFormat(stored) > currentFormat) return;
+        if (readFormatVersion(stored) > currentFormatVersion) return;
         const { place: before } = stored;
-        store.set({ format: currentFormat, place: { ...(isRecord(before) && before), ...place } });
+        store.set({ format: currentFormatVersion, place: { ...(isRecord(before) && before), ...place } });
       } catch (error) {
         console.error(`The window's place is not kept: ${(error as Error).message}`);
       }

@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { extname, join, normalize, sep } from "node:path";
 import { BrowserWindow, protocol, screen, session, type Input } from "electron";
-import { originOf } from "./refuse";
-import { fittingPlace, smallestWindow } from "./window-place";
+import { parseOrigin } from "./refuse";
+import { restoreWindowBounds, minWindowSize } from "./window-place";
 import type { WindowStore } from "./window-store";
 
 export const appScheme = "app";
@@ -29,7 +29,7 @@ const contentSecurityPolicy = [
   "frame-ancestors 'none'",
 ].join("; ");
 
-const types: Readonly<Record<string, string>> = {
+const contentTypes: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
   ".js": "text/javascript",
   ".css": "text/css",
@@ -43,9 +43,9 @@ const allowedPermission = "clipboard-sanitized-write";
 
 /** Restricts the session to serving the renderer's files, and denies all permissions except clipboard writes. */
 export function lockSession(rendererDirectory: string): void {
-  protocol.handle(appScheme, async (asked) => {
-    const path = pathOf(rendererDirectory, asked.url);
-    const type = path === null ? undefined : types[extname(path)];
+  protocol.handle(appScheme, async (request) => {
+    const path = resolveAssetPath(rendererDirectory, request.url);
+    const type = path === null ? undefined : contentTypes[extname(path)];
     if (path === null || type === undefined) return new Response(null, { status: 404 });
     try {
       const bytes = await readFile(path);
@@ -68,8 +68,8 @@ export function lockSession(rendererDirectory: string): void {
 }
 
 /** Maps an app URL to a file path. Returns null if the path would be outside the directory. */
-export function pathOf(directory: string, address: string): string | null {
-  if (originOf(address) !== appOrigin) return null;
+export function resolveAssetPath(directory: string, address: string): string | null {
+  if (parseOrigin(address) !== appOrigin) return null;
   const { pathname } = new URL(address);
   let name: string;
   try {
@@ -83,7 +83,7 @@ export function pathOf(directory: string, address: string): string | null {
 }
 
 /** Security settings for every window, including hidden ones. */
-export const locked = {
+export const secureWebPreferences = {
   sandbox: true,
   contextIsolation: true,
   nodeIntegration: false,
@@ -92,34 +92,34 @@ export const locked = {
 } as const;
 
 /** The delay before reloading a crashed renderer, which prevents a tight crash loop. */
-const redrawAfterMs = 500;
+const reloadDelayMs = 500;
 
 const zoomStep = 0.5;
-const mostZoom = 4;
+const maxZoomLevel = 4;
 
 /**
  * Returns the zoom level after a zoom shortcut, or null for any other key. Needed because menu accelerators cover
  * neither Ctrl+= nor the numeric keypad.
  */
-function zoomAfter(level: number, { type, control, meta, alt, key }: Input): number | null {
+function getNextZoomLevel(level: number, { type, control, meta, alt, key }: Input): number | null {
   if (type !== "keyDown" || alt || !(control || meta)) return null;
   if (key === "0") return 0;
-  if (key === "+" || key === "=") return Math.min(mostZoom, level + zoomStep);
-  return key === "-" ? Math.max(-mostZoom, level - zoomStep) : null;
+  if (key === "+" || key === "=") return Math.min(maxZoomLevel, level + zoomStep);
+  return key === "-" ? Math.max(-maxZoomLevel, level - zoomStep) : null;
 }
 
 /** Creates the main window, which is the app's only visible window. */
 export function createWindow(preloadPath: string, store: WindowStore, origin: string): BrowserWindow {
   const areas = screen.getAllDisplays().map(({ workArea }) => workArea);
-  const { isMaximized, ...place } = fittingPlace(store.read(), areas);
+  const { isMaximized, ...bounds } = restoreWindowBounds(store.read(), areas);
   const window = new BrowserWindow({
-    ...place,
-    minWidth: smallestWindow.width,
-    minHeight: smallestWindow.height,
+    ...bounds,
+    minWidth: minWindowSize.width,
+    minHeight: minWindowSize.height,
     show: false,
     autoHideMenuBar: true,
     title: "Evenkeel",
-    webPreferences: { ...locked, preload: preloadPath, spellcheck: false },
+    webPreferences: { ...secureWebPreferences, preload: preloadPath, spellcheck: false },
   });
   const { webContents } = window;
   webContents.setWindowOpenHandler(() => ({ action: "deny" }));
@@ -128,7 +128,7 @@ export function createWindow(preloadPath: string, store: WindowStore, origin: st
   webContents.on("will-frame-navigate", (event) => event.preventDefault());
   webContents.on("will-attach-webview", (event) => event.preventDefault());
   webContents.on("before-input-event", (event, input) => {
-    const next = zoomAfter(webContents.getZoomLevel(), input);
+    const next = getNextZoomLevel(webContents.getZoomLevel(), input);
     if (next === null) return;
     event.preventDefault();
     webContents.setZoomLevel(next);
@@ -138,7 +138,7 @@ export function createWindow(preloadPath: string, store: WindowStore, origin: st
   window.once("ready-to-show", () => window.show());
   const load = (): void => void window.loadURL(`${origin}/index.html`);
   // Reload the page if the renderer process exits. The core keeps running and supplies the state again.
-  webContents.on("render-process-gone", () => setTimeout(() => !window.isDestroyed() && load(), redrawAfterMs));
+  webContents.on("render-process-gone", () => setTimeout(() => !window.isDestroyed() && load(), reloadDelayMs));
   // Chromium opens about:blank without a will-navigate event. That page cannot send requests, so just reload the app.
   webContents.on("did-navigate", (_event, url) => !url.startsWith(`${origin}/`) && load());
   load();

@@ -1,22 +1,22 @@
-import type { AutomaticKind } from "../../contract/model/automatic";
+import type { AutoRecoveryKind } from "../../contract/model/automatic";
 import type { Balance } from "../../contract/model/balance";
 import type { Consistency } from "../../contract/model/consistency";
-import type { EvidenceId, Figure } from "../../contract/model/figure";
-import type { FindingCode, Level, NamedFigure, Reachability, Subject } from "../../contract/model/health";
+import type { EvidenceId, ObservedMetric } from "../../contract/model/figure";
+import type { FindingCode, HealthLevel, NamedMetric, Reachability, FindingSubject } from "../../contract/model/health";
 import type { Member, ServiceAccess, SettingValue } from "../../contract/model/inventory";
 import type { Risk } from "../../contract/model/recovery";
 import {
-  sentence,
+  createMessage,
   type Catalogue,
-  type Code,
-  type Fact,
+  type MessageCode,
+  type MessageParam,
   type Language,
-  type Sentence,
+  type Message,
 } from "../../contract/i18n/message";
-import type { IfGone, Tolerance } from "../../contract/model/tolerance";
-import type { Drawing } from "../../contract/model/topology";
+import type { FailureImpact, FaultTolerance } from "../../contract/model/tolerance";
+import type { TopologyLayout } from "../../contract/model/topology";
 import type {
-  Call,
+  ForwardedCall,
   HadoopCall,
   HttpCall,
   KafkaCall,
@@ -25,7 +25,7 @@ import type {
   Reading,
   Readings,
   RedisCall,
-  SeenCertificate,
+  ServiceCertificate,
 } from "../probe/probe";
 import type { Command, NodeAccess } from "../ssh/access";
 import { commandSettings, type Container, type ServiceControl } from "./shared/service-control";
@@ -46,7 +46,7 @@ export interface SettingField {
 export type SettingFields = Readonly<Record<string, SettingField>>;
 
 /** A member with its settings, validated against the engine's setting fields. */
-export interface Site<F extends SettingFields> {
+export interface MemberConfig<F extends SettingFields> {
   readonly member: string;
   readonly node: string;
   readonly settings: {
@@ -56,7 +56,7 @@ export interface Site<F extends SettingFields> {
 
 /** One member with its readings from this polling cycle. */
 export interface MemberReadings<F extends SettingFields, P extends Probes> {
-  readonly site: Site<F>;
+  readonly site: MemberConfig<F>;
   readonly reachability: Reachability;
   readonly readings: Readings<P>;
   /**
@@ -65,7 +65,7 @@ export interface MemberReadings<F extends SettingFields, P extends Probes> {
    */
   readonly previous?: Readings<P>;
   /** The certificates of the services that are queried over TLS. */
-  readonly certificates?: readonly Reading<SeenCertificate>[];
+  readonly certificates?: readonly Reading<ServiceCertificate>[];
 }
 
 /**
@@ -77,10 +77,10 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   readonly settings: F;
   readonly messages: Readonly<Record<Language, Catalogue>>;
   /** Null for engines that are not discovered as clusters, such as the host itself. */
-  readonly discovery: Discovery | null;
+  readonly discovery: EngineDiscovery | null;
   /** The supported versions. Every engine in the registry declares them; the host engine does not. */
   readonly versions?: VersionSupport<S>;
-  probes(site: Site<F>): P;
+  probes(site: MemberConfig<F>): P;
   /**
    * Builds the snapshot without side effects. A failed reading stays missing with its reason and never becomes zero.
    */
@@ -90,22 +90,22 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   /**
    * Returns layout hints for the topology diagram. Omit it if the tables in `consistency` fully describe replication.
    */
-  drawing?(snapshot: S): Drawing;
+  drawing?(snapshot: S): TopologyLayout;
   readonly health: readonly HealthRule<S>[];
   balance(snapshot: S): readonly Balance[];
   consistency(snapshot: S): Consistency;
-  tolerance(snapshot: S): readonly Tolerance[];
+  tolerance(snapshot: S): readonly FaultTolerance[];
   /**
    * Predicts the impact of each member failing together with the `ended` members, such as those on the same host.
    * Members that are already down, or whose impact is unknown, are omitted.
    */
-  ifGone(snapshot: S, ended: ReadonlySet<string>): readonly IfGone[];
+  ifGone(snapshot: S, ended: ReadonlySet<string>): readonly FailureImpact[];
   /** Null if the engine has no useful logs. */
   readonly logs: EngineLogs<F> | null;
   readonly recoveries: readonly RecoveryAction<S>[];
   readonly preflight?: PreflightSupport<S>;
-  /** Evaluates a recovery condition against a snapshot, without side effects. Create it with `checkBy`. */
-  judge(snapshot: S, claim: Condition): Sentence | null;
+  /** Evaluates a recovery condition against a snapshot, without side effects. Create it with `createConditionEvaluator`. */
+  judge(snapshot: S, claim: Condition): Message | null;
 }
 
 /**
@@ -114,7 +114,7 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
  */
 export interface EngineLogs<F extends SettingFields> {
   /** Returns the log sources, which are tried in order until one can be read. */
-  sources(site: Site<F>): readonly LogSource[];
+  sources(site: MemberConfig<F>): readonly LogSource[];
   /**
    * Extracts a line's timestamp as written, such as `2026-11-24T10:58:12.345Z`, or null if it has none. The zone may
    * also be `+08` or `CST`; without a zone, the host's local time is assumed.
@@ -139,7 +139,7 @@ export type LogSource =
 export interface LogPattern {
   /** The message code, in the form `<engine>/log.<name>`. That message and its `.remedy` explain the line. */
   readonly code: string;
-  readonly level: Level;
+  readonly level: HealthLevel;
   readonly pattern: RegExp;
   /**
    * Set if the line shows that the member has detected the loss of the leader. If a lock simply expires, mark the line
@@ -152,13 +152,13 @@ export interface LogPattern {
 export interface EngineMember {
   readonly member: string;
   readonly node: string;
-  readonly role: Figure;
-  readonly figures: readonly NamedFigure[];
+  readonly role: ObservedMetric;
+  readonly figures: readonly NamedMetric[];
 }
 
-type SeenLevel = Exclude<Level, "ok" | "unknown">;
+type ConfirmedLevel = Exclude<HealthLevel, "ok" | "unknown">;
 
-interface RuleOf<S, Seen> {
+interface BaseRule<S, D> {
   /** The codes of findings that this finding causes. The UI nests them under it. */
   readonly explains?: readonly FindingCode[];
   /** Set by `shared/unmonitored.ts`. */
@@ -167,26 +167,26 @@ interface RuleOf<S, Seen> {
    * Returns the occurrences of the problem, without side effects. An empty list means that the problem was checked for
    * and is absent.
    */
-  find(snapshot: S): readonly Seen[];
+  find(snapshot: S): readonly D[];
 }
 
 /** A rule that reports only confirmed findings. */
-interface CertainRule<S> extends RuleOf<S, Detection> {
+interface ConfirmedRule<S> extends BaseRule<S, Detection> {
   readonly code: FindingCode;
-  readonly level: SeenLevel;
+  readonly level: ConfirmedLevel;
 }
 
 /**
  * A rule that may lack the readings to confirm its finding. Its `.doubt` messages then explain this and give a
  * read-only remedy.
  */
-interface DoubtfulRule<S> extends RuleOf<S, DoubtfulDetection> {
-  readonly code: DoubtfulCode;
-  readonly level: SeenLevel;
+interface PossiblyUnconfirmedRule<S> extends BaseRule<S, TentativeDetection> {
+  readonly code: UnconfirmedFindingCode;
+  readonly level: ConfirmedLevel;
 }
 
 /** A rule that only reports what could not be read. */
-interface UnreadRule<S> extends RuleOf<S, Doubt> {
+interface MissingReadingRule<S> extends BaseRule<S, UnconfirmedDetection> {
   readonly code: FindingCode;
   readonly level: "unknown";
 }
@@ -195,38 +195,38 @@ interface UnreadRule<S> extends RuleOf<S, Doubt> {
  * A rule that detects one kind of problem. A rule that can be unconfirmed does not compile without its `.doubt`
  * messages.
  */
-export type HealthRule<S> = CertainRule<S> | DoubtfulRule<S> | UnreadRule<S>;
+export type HealthRule<S> = ConfirmedRule<S> | PossiblyUnconfirmedRule<S> | MissingReadingRule<S>;
 
 /** The codes of findings that have messages for the unconfirmed case: `<code>.doubt` and `<code>.doubt.remedy`. */
-export type DoubtfulCode = {
-  [C in Code]: [`${C}.doubt`, `${C}.doubt.remedy`] extends readonly Code[] ? C : never;
-}[Code];
+export type UnconfirmedFindingCode = {
+  [C in MessageCode]: [`${C}.doubt`, `${C}.doubt.remedy`] extends readonly MessageCode[] ? C : never;
+}[MessageCode];
 
 /** A confirmed occurrence of a problem. */
 export interface Detection {
-  readonly subject: Subject;
-  readonly facts: Readonly<Record<string, Fact>>;
+  readonly subject: FindingSubject;
+  readonly facts: Readonly<Record<string, MessageParam>>;
   readonly evidence: readonly EvidenceId[];
   /** Overrides the rule's level for this detection, based on the rule's thresholds. */
-  readonly level?: SeenLevel;
+  readonly level?: ConfirmedLevel;
   readonly cannotTell?: never;
 }
 
 /** A detection that may lack the readings needed to confirm it. */
-export interface DoubtfulDetection extends Omit<Detection, "cannotTell"> {
+export interface TentativeDetection extends Omit<Detection, "cannotTell"> {
   /**
    * Describes the missing readings. If set, the finding has the level unknown and suggests no changes to the cluster.
    */
-  readonly cannotTell?: Sentence;
+  readonly cannotTell?: Message;
 }
-export type Doubt = DoubtfulDetection & { readonly cannotTell: Sentence };
+export type UnconfirmedDetection = TentativeDetection & { readonly cannotTell: Message };
 
 /** `kill` terminates a hung server so that it can be restarted; `fence` prevents a replaced server from running. */
-export type ControlAct = "start" | "stop" | "kill" | "fence";
+export type ServiceControlAction = "start" | "stop" | "kill" | "fence";
 
-/** Marks a command as stopping or starting a member, so that the planner verifies it. Created by `controlEffect`. */
+/** Marks a command as stopping or starting a member, so that the planner verifies it. Created by `createControlEffect`. */
 export interface ControlTag {
-  readonly act: ControlAct;
+  readonly act: ServiceControlAction;
   /** The member's serialized `control` setting. */
   readonly control: string;
   readonly account: string;
@@ -235,16 +235,16 @@ export interface ControlTag {
 }
 
 /** The command or service call that a recovery step sends. */
-export type Effect =
+export type StepEffect =
   | {
       readonly kind: "run";
       readonly command: Command;
       readonly controls?: ControlTag;
       readonly secretInput?: SecretInput;
     }
-  | SentCall
+  | StepServiceCall
   /** Calls that are sent in order, each only after the previous one has succeeded. */
-  | { readonly kind: "calls"; readonly calls: readonly [SentCall, ...SentCall[]] };
+  | { readonly kind: "calls"; readonly calls: readonly [StepServiceCall, ...StepServiceCall[]] };
 /**
  * A secret that a command needs but that must not appear in a plan or the journal. The query runs just before the
  * command is sent and returns one row with the column `secret`, which is prepended to the command's standard input.
@@ -253,26 +253,26 @@ export interface SecretInput {
   readonly node: string;
   readonly call: PostgresCall;
 }
-export type SentCall = PostgresCall | RedisCall | HttpCall | KafkaCall | HadoopCall;
+export type StepServiceCall = PostgresCall | RedisCall | HttpCall | KafkaCall | HadoopCall;
 
 /**
  * A condition on a snapshot. Its code selects both the engine's check and the message for the user. Because its
  * parameters are plain data, it can be shown before a run, stored in the journal and evaluated again later.
  */
-export type Condition = Sentence;
+export type Condition = Message;
 
 /**
  * Returns null if the snapshot satisfies the condition, or otherwise a message that describes the actual state. A
  * missing reading never satisfies a condition.
  */
-export type Check<S> = (snapshot: S, facts: Readonly<Record<string, Fact>>) => Sentence | null;
+export type ConditionCheck<S> = (snapshot: S, facts: Readonly<Record<string, MessageParam>>) => Message | null;
 
 /** Creates an evaluator that selects the check by condition code. A condition with an unknown code never passes. */
-export function checkBy<S>(judges: Readonly<Record<string, Check<S>>>): Engine<SettingFields, Probes, S>["judge"] {
+export function createConditionEvaluator<S>(checks: Readonly<Record<string, ConditionCheck<S>>>): Engine<SettingFields, Probes, S>["judge"] {
   return (snapshot, claim) => {
-    const judge = Object.hasOwn(judges, claim.code) ? judges[claim.code] : undefined;
+    const judge = Object.hasOwn(checks, claim.code) ? checks[claim.code] : undefined;
     return judge === undefined
-      ? sentence("recovery/claim-unknown", { claim: claim.code })
+      ? createMessage("recovery/claim-unknown", { claim: claim.code })
       : judge(snapshot, claim.facts);
   };
 }
@@ -282,9 +282,9 @@ export function checkBy<S>(judges: Readonly<Record<string, Check<S>>>): Engine<S
  * postconditions is always sent.
  */
 export interface Operation {
-  readonly title: Sentence;
+  readonly title: Message;
   readonly node: string;
-  readonly effect: Effect;
+  readonly effect: StepEffect;
   readonly deadlineMs: number;
   readonly preconditions: readonly Condition[];
   /**
@@ -319,7 +319,7 @@ export interface Step extends Operation {
 }
 
 /** The conditions that govern the immediate rollback of a step. */
-export interface WayBack {
+export interface RollbackConditions {
   /**
    * Replaces the preconditions in an immediate rollback, because they may need readings that are unavailable. Also
    * applies to a later rollback if the operator takes responsibility for what cannot be read.
@@ -333,14 +333,14 @@ export interface WayBack {
 }
 
 export type Undo =
-  | ({ readonly kind: "by" } & Operation & WayBack)
+  | ({ readonly kind: "by" } & Operation & RollbackConditions)
   /** The step needs no rollback. */
-  | { readonly kind: "needless"; readonly reason: Sentence }
+  | { readonly kind: "needless"; readonly reason: Message }
   /**
    * The step cannot be rolled back, which also prevents rolling back earlier steps. A response that contains
    * `unlessSaid` proves that the step changed nothing.
    */
-  | { readonly kind: "none"; readonly reason: Sentence; readonly unlessSaid?: string };
+  | { readonly kind: "none"; readonly reason: Message; readonly unlessSaid?: string };
 
 export interface RecoveryAction<S> {
   /** The recovery's ID, in the form `<engine>/<action-name>`. */
@@ -353,11 +353,11 @@ export interface RecoveryAction<S> {
    */
   targets(snapshot: S): readonly {
     readonly target: string;
-    readonly objections: readonly Sentence[];
+    readonly objections: readonly Message[];
     /** The member that gives up its leader role through this recovery, as is needed before stopping it. */
     readonly relieves?: string | undefined;
   }[];
-  objections(snapshot: S): readonly Sentence[];
+  objections(snapshot: S): readonly Message[];
   /** Builds the steps; the same snapshot must always give the same steps. Called only if there are no blockers. */
   plan(snapshot: S, target: string): PlannedSteps;
   /** How long to wait for fresh readings to show that the goal was reached. */
@@ -366,18 +366,18 @@ export interface RecoveryAction<S> {
    * The findings that can trigger this recovery automatically if its kind is enabled. Absent if it can only be started
    * manually.
    */
-  readonly byItself?: { readonly kind: AutomaticKind; readonly answers: readonly FindingCode[] };
+  readonly byItself?: { readonly kind: AutoRecoveryKind; readonly answers: readonly FindingCode[] };
 }
 
 export interface PlannedSteps {
   readonly steps: readonly Step[];
-  readonly warnings: readonly Sentence[];
+  readonly warnings: readonly Message[];
   /** Conditions in the snapshot that the plan depends on. A rollback must restore them. */
   readonly assumptions: readonly Condition[];
   /** Conditions that must hold when the plan has finished. */
   readonly goal: readonly Condition[];
   /** Blockers that only became apparent while the plan was being built. */
-  readonly objections?: readonly Sentence[];
+  readonly objections?: readonly Message[];
   /** Set if this target makes the recovery riskier than usual. */
   readonly risk?: Risk;
   /** How long the goal must hold before the run is done. The default is two consecutive polls. */
@@ -385,18 +385,18 @@ export interface PlannedSteps {
 }
 
 /** Finds an engine's members on one host, and further hosts to search, using processes, files and service calls. */
-export interface Discovery {
+export interface EngineDiscovery {
   /** Names of processes, as shell patterns over /proc/<pid>/comm, that `processes` must list for this engine. */
   readonly processNames: readonly string[];
   /** Searches the host. Throws SshError only if the connection fails; anything unreadable is reported in `problems`. */
-  look(access: NodeAccess, ask: DiscoveryAsk): Promise<Discovered>;
+  look(access: NodeAccess, ask: DiscoveryContext): Promise<HostDiscoveryResult>;
 }
 
 /**
  * The host information and service calls available to discovery. They are injected so that engines do not depend on
  * client libraries.
  */
-export interface DiscoveryAsk {
+export interface DiscoveryContext {
   /** The address at which this computer reaches the host. */
   readonly address: string;
   /** All of the host's own addresses. They include `address` unless the host is behind a gateway. */
@@ -405,10 +405,10 @@ export interface DiscoveryAsk {
   readonly given: ServiceAccess;
   /** Returns the host's processes, listed once for all engines. Processes of other accounts may have fewer details. */
   processes(): Promise<readonly HostProcess[]>;
-  /** Makes a service call and returns the raw response, in the format documented on `Call`. */
-  call(call: Call): Promise<string>;
+  /** Makes a service call and returns the raw response, in the format documented on `ForwardedCall`. */
+  call(call: ForwardedCall): Promise<string>;
   /** Converts the error of a failed call into a message for the user. */
-  reasonOf(error: unknown): Sentence;
+  reasonOf(error: unknown): Message;
 }
 
 /** One process on a host. Fields that the login user cannot read are empty. */
@@ -434,7 +434,7 @@ export interface HostProcess {
   readonly container?: Container | null;
 }
 
-export interface Discovered {
+export interface HostDiscoveryResult {
   /**
    * The members found on this host. Members that share one of their `clusterKeys`, directly or through other members,
    * form one cluster.
@@ -460,7 +460,7 @@ export interface Discovered {
    * knows is preferred.
    */
   readonly peers: readonly { readonly names: readonly string[] }[];
-  readonly problems: readonly Sentence[];
+  readonly problems: readonly Message[];
 }
 
 /** An engine with its type parameters hidden. `open` passes the fully typed engine to generic code. */
@@ -468,7 +468,7 @@ export interface AnyEngine {
   readonly id: string;
   readonly settings: SettingFields;
   readonly messages: Readonly<Record<Language, Catalogue>>;
-  readonly discovery: Discovery | null;
+  readonly discovery: EngineDiscovery | null;
   readonly findings: readonly FindingCode[];
   readonly logCodes: readonly string[];
   readonly recoveries: readonly string[];

@@ -3,17 +3,17 @@ import { cassandra } from "./cassandra";
 import { etcd } from "./etcd";
 import { kafka } from "./kafka";
 import { hdfs } from "./hdfs";
-import { linux } from "./linux";
+import { linuxEngine } from "./linux";
 import { patroni } from "./patroni";
 import { postgresql } from "./postgresql";
-import { redisCluster } from "./redis-cluster";
-import { redisReplication } from "./redis-replication";
-import { redisSentinel } from "./redis-sentinel";
+import { redisClusterEngine } from "./redis-cluster";
+import { redisReplicationEngine } from "./redis-replication";
+import { redisSentinelEngine } from "./redis-sentinel";
 import { yarn } from "./yarn";
 import { zookeeper } from "./zookeeper";
 
 /** The engine that monitors the hosts themselves. It runs alongside every cluster's own engine. */
-export const hostEngine: AnyEngine = linux;
+export const hostEngine: AnyEngine = linuxEngine;
 
 /**
  * All engines that Evenkeel can discover, in discovery order. To register a new engine, import it and add it to this
@@ -28,7 +28,7 @@ export const engines: readonly AnyEngine[] = [
   yarn,
   cassandra,
   zookeeper,
-  redisCluster,
-  redisSentinel,
-  redisReplication,
+  redisClusterEngine,
+  redisSentinelEngine,
+  redisReplicationEngine,
 ];

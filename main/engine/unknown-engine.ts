@@ -1,13 +1,13 @@
-import { sentence } from "../../contract/i18n/message";
-import { defineEngine, checkBy, type AnyEngine, type MemberReadings, type SettingFields } from "./engine";
-import { missing } from "./shared/figure-of";
+import { createMessage } from "../../contract/i18n/message";
+import { defineEngine, createConditionEvaluator, type AnyEngine, type MemberReadings, type SettingFields } from "./engine";
+import { createMissingMetric } from "./shared/figure-of";
 
 /**
  * Creates a placeholder for an engine that this version does not support, such as one saved by a newer version. Its
  * servers are not probed and their state is unknown, but their hosts are still monitored.
  */
-export function unknownEngine(id: string): AnyEngine {
-  const reason = sentence("request/engine-unknown", { engine: id });
+export function createUnknownEngine(id: string): AnyEngine {
+  const reason = createMessage("request/engine-unknown", { engine: id });
   return defineEngine({
     id,
     settings: {},
@@ -16,7 +16,7 @@ export function unknownEngine(id: string): AnyEngine {
     probes: () => ({}),
     snapshot: (members: readonly MemberReadings<SettingFields, Record<string, never>>[]) => members,
     members: (members) =>
-      members.map(({ site: { member, node } }) => ({ member, node, role: missing(reason, null), figures: [] })),
+      members.map(({ site: { member, node } }) => ({ member, node, role: createMissingMetric(reason, null), figures: [] })),
     health: [
       {
         code: "assess/EngineUnknown",
@@ -30,6 +30,6 @@ export function unknownEngine(id: string): AnyEngine {
     ifGone: () => [],
     logs: null,
     recoveries: [],
-    judge: checkBy({}),
+    judge: createConditionEvaluator({}),
   });
 }

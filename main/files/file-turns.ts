@@ -4,23 +4,23 @@ import { dirname } from "node:path";
  * Thrown when the file system does not respond. A network mount whose server is down blocks every call until the server
  * returns.
  */
-export class SilentFile extends Error {
+export class FileTimeoutError extends Error {
   constructor() {
     super("files/silent");
     this.name = "SilentFile";
   }
 }
 
-const answerMs = 5_000;
+const fileTimeoutMs = 5_000;
 
-interface Turn {
+interface QueuedOperation {
   readonly begin: () => Promise<void>;
   readonly giveUp: () => void;
 }
 
 /** Runs the file operations for one directory one at a time. */
-class Turns {
-  readonly #waiting: Turn[] = [];
+class DirectoryQueue {
+  readonly #waiting: QueuedOperation[] = [];
   #isBusy = false;
   #isSilent = false;
 
@@ -30,7 +30,7 @@ class Turns {
 
   take<T>(work: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const giveUp = (): void => reject(new SilentFile());
+      const giveUp = (): void => reject(new FileTimeoutError());
       if (this.#isSilent) giveUp();
       else this.#waiting.push({ begin: () => work().then(resolve, reject), giveUp });
       if (!this.#isBusy) void this.#next();
@@ -38,17 +38,17 @@ class Turns {
   }
 
   async #next(): Promise<void> {
-    for (let turn = this.#waiting.shift(); turn !== undefined; turn = this.#waiting.shift()) {
-      const { begin, giveUp } = turn;
+    for (let operation = this.#waiting.shift(); operation !== undefined; operation = this.#waiting.shift()) {
+      const { begin, giveUp } = operation;
       this.#isBusy = true;
-      const silent = (): void => {
+      const markUnresponsive = (): void => {
         this.#isSilent = true;
         for (const one of [{ giveUp }, ...this.#waiting.splice(0)]) one.giveUp();
       };
       // If the event loop was blocked, the result may have arrived without being handled yet. Deferring the timeout
       // with `setImmediate` lets the result be handled first.
       const late = { look: null as NodeJS.Immediate | null };
-      const timer = setTimeout(() => (late.look = setImmediate(silent)), answerMs);
+      const timer = setTimeout(() => (late.look = setImmediate(markUnresponsive)), fileTimeoutMs);
       await begin();
       clearTimeout(timer);
       if (late.look !== null) clearImmediate(late.look);
@@ -58,20 +58,20 @@ class Turns {
   }
 }
 
-const directories = new Map<string, Turns>();
+const queuesByDirectory = new Map<string, DirectoryQueue>();
 
 /**
  * Runs an operation on a user-supplied path, and rejects with `SilentFile` on timeout. Node has four threads for all
  * file and DNS calls, and a hung mount blocks every thread that touches it. Each directory therefore gets one operation
  * at a time, and none while it is unresponsive.
  */
-export async function inTurn<T>(path: string, work: () => Promise<T>): Promise<T> {
+export async function runFileOperation<T>(path: string, work: () => Promise<T>): Promise<T> {
   const directory = dirname(path);
-  const turns = directories.get(directory) ?? new Turns();
-  directories.set(directory, turns);
+  const queue = queuesByDirectory.get(directory) ?? new DirectoryQueue();
+  queuesByDirectory.set(directory, queue);
   try {
-    return await turns.take(work);
+    return await queue.take(work);
   } finally {
-    if (turns.isIdle) directories.delete(directory);
+    if (queue.isIdle) queuesByDirectory.delete(directory);
   }
 }

@@ -3,13 +3,13 @@
  * change that an older release would misread. A new optional key needs no new format, because unknown keys survive a
  * rewrite. See docs/upgrades.md.
  */
-export const currentFormat = 3;
+export const currentFormatVersion = 3;
 
 /**
  * Returns the `format` of a JSON object, or the highest `format` among the entries of a list. Returns 0 if there is
  * none.
  */
-export function readFormat(value: unknown): number {
+export function readFormatVersion(value: unknown): number {
   const entries: readonly unknown[] = Array.isArray(value) ? value : [value];
   return entries.reduce<number>(
     (highest, entry) =>
@@ -19,7 +19,7 @@ export function readFormat(value: unknown): number {
 }
 
 /** Adds `format` to an object, or to each entry of a list. A list stays a list, so that the previous release can still read it. */
-export function stampFormat(value: unknown, format: number): unknown {
+export function addFormatVersion(value: unknown, format: number): unknown {
   // Spread twice: `format` comes first in the file, and replaces an older number.
   const stamp = (entry: unknown): unknown => (isRecord(entry) ? { ...{ format }, ...entry, ...{ format } } : entry);
   return Array.isArray(value) ? value.map(stamp) : stamp(value);

@@ -3,10 +3,10 @@ import { closeSync, fsyncSync, openSync, writeSync } from "node:fs";
 /**
  * Creates a file with the given bytes and flushes it to disk. Throws if the path already exists or the disk is full.
  */
-export function writeSynced(path: string, bytes: Buffer): void {
+export function createFileDurably(path: string, bytes: Buffer): void {
   const handle = openSync(path, "wx", 0o600);
   try {
-    writeWhole(handle, bytes);
+    writeAllBytes(handle, bytes);
     fsyncSync(handle);
   } finally {
     closeSync(handle);
@@ -14,7 +14,7 @@ export function writeSynced(path: string, bytes: Buffer): void {
 }
 
 /** Writes the entire buffer. `writeSync` may write only part of it, and reports that only through its return value. */
-export function writeWhole(handle: number, bytes: Buffer): void {
+export function writeAllBytes(handle: number, bytes: Buffer): void {
   for (let at = 0; at < bytes.length;) {
     const written = writeSync(handle, bytes, at);
     if (written === 0) throw new Error("files/took-part");

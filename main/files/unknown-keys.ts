@@ -1,7 +1,7 @@
 import { isRecord } from "./format-version";
 
 /** The part of a zod schema that is used here. */
-export interface Parser<T> {
+export interface SchemaParser<T> {
   safeParse(
     value: unknown,
   ):
@@ -19,7 +19,7 @@ interface Issue {
  * Parses stored data, ignoring keys that are not in the schema. Returns null if the data is invalid for another reason.
  * zod strips unknown keys from plain objects, but rejects them in strict objects and in records with fixed keys.
  */
-export function parseKnown<T>(schema: Parser<T>, stored: unknown): { readonly value: T } | null {
+export function parseKnownKeys<T>(schema: SchemaParser<T>, stored: unknown): { readonly value: T } | null {
   const first = schema.safeParse(stored);
   if (first.success) return { value: first.data };
   const unknownPaths = first.error.issues.flatMap(({ code, path, keys = [] }) =>
@@ -59,7 +59,7 @@ export function restoreUnknownKeys(stored: unknown, known: unknown, next: unknow
  */
 const identityKeys = ["clusterId", "member", "node", "service", "target", "fromMs", "code"];
 
-function identify(entry: unknown): string {
+function getEntryIdentity(entry: unknown): string {
   if (!isRecord(entry)) return "";
   const keys = identityKeys.filter((key) => key in entry);
   return JSON.stringify(keys.length > 0 ? keys.map((key) => entry[key]) : (entry["name"] ?? null));
@@ -71,7 +71,7 @@ function identify(entry: unknown): string {
  */
 function matchEntries(known: readonly unknown[], next: readonly unknown[]): readonly (number | undefined)[] {
   const sources: (number | undefined)[] = next.map(() => undefined);
-  for (const describe of [(entry: unknown): string => JSON.stringify(entry), identify]) {
+  for (const describe of [(entry: unknown): string => JSON.stringify(entry), getEntryIdentity]) {
     const taken = new Set(sources);
     const free = new Map<string, number[]>();
     // Iterate backwards, so that pop() returns the lowest index.

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 
-export interface Address {
+export interface SshAddress {
   readonly host: string;
   readonly user: string | null;
   readonly port: string | null;
@@ -18,19 +18,19 @@ export function normalizeCell(text: string): string {
     .trim();
 }
 
-const placeholder = /^(?:n\.?a\.?|none|null|nil|tbd|todo|unknown|dhcp|无|暂无|待定|未知|未分配)$/i;
-const label = /^[\p{L}\p{N}_][\p{L}\p{N}_-]{0,62}$/u;
+const placeholderPattern = /^(?:n\.?a\.?|none|null|nil|tbd|todo|unknown|dhcp|无|暂无|待定|未知|未分配)$/i;
+const dnsLabelPattern = /^[\p{L}\p{N}_][\p{L}\p{N}_-]{0,62}$/u;
 
 export function isHostAddress(text: string): boolean {
   if (isIP(text) !== 0) return true;
   const labels = text.replace(/\.$/, "").split(".");
   // A host name never ends in a numeric label. Such text is a mistyped IPv4 address, an address range or a total.
   const isNumeric = /^[\d-]+$/.test(labels.at(-1) ?? "") || /^(?:\d+\.){3}[^.]*$/.test(text);
-  return text.length <= 253 && !isNumeric && !placeholder.test(text) && labels.every((one) => label.test(one));
+  return text.length <= 253 && !isNumeric && !placeholderPattern.test(text) && labels.every((one) => dnsLabelPattern.test(one));
 }
 
 /** Parses `[ssh://][user@]host[:port]`, where the host may be an IPv6 address in brackets. Returns null for anything else. */
-export function parseAddress(cell: string): Address | null {
+export function parseAddress(cell: string): SshAddress | null {
   if (cell.length > 400) return null;
   const text = normalizeCell(cell).replace(/^ssh:\/\//, "");
   const at = text.lastIndexOf("@");

@@ -1,28 +1,28 @@
 import { stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
-import { inTurn } from "../files/file-turns";
-import { bytesOf } from "../files/plain-file";
-import type { Value, Variables } from "./ansible-value";
+import { runFileOperation } from "../files/file-turns";
+import { readFileBytes } from "../files/plain-file";
+import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
 
 /** The settings in an ansible.cfg that affect SSH logins. */
 export interface AnsibleConfig {
   readonly file: string;
   /** Default values for variables that the inventory does not set. */
-  readonly variables: Variables;
+  readonly variables: AnsibleVariables;
   /** The absolute paths of the inventories that Ansible would read. Empty if the file lists none. */
   readonly inventories: readonly string[];
 }
 
-const mostBytes = 2 ** 20;
+const maxConfigBytes = 2 ** 20;
 /**
  * How many parent directories are searched for ansible.cfg. Ansible runs in the directory of that file, and the
  * inventory is often a few levels below it.
  */
-const mostFoldersUp = 4;
+const maxParentLevels = 4;
 
 /** Maps "section setting" names in ansible.cfg to the host variables for which they provide defaults. */
-const asVariables: Readonly<Record<string, string>> = {
+const variablesBySetting: Readonly<Record<string, string>> = {
   "defaults remote_user": "ansible_user",
   "defaults remote_port": "ansible_port",
   "defaults private_key_file": "ansible_ssh_private_key_file",
@@ -36,27 +36,27 @@ const asVariables: Readonly<Record<string, string>> = {
  * then the system's. World-writable directories are skipped, as in Ansible. Returns null if there is none, and rejects
  * if the file cannot be read.
  */
-export async function configFor(inventory: string): Promise<AnsibleConfig | null> {
+export async function findAnsibleConfig(inventory: string): Promise<AnsibleConfig | null> {
   const above = [dirname(inventory)];
-  while (above.length <= mostFoldersUp && dirname(above.at(-1) ?? "") !== above.at(-1))
+  while (above.length <= maxParentLevels && dirname(above.at(-1) ?? "") !== above.at(-1))
     above.push(dirname(above.at(-1) ?? ""));
   for (const directory of above) {
     const file = join(directory, "ansible.cfg");
-    if ((await isThere(file)) && !(await isOpenToAll(directory))) return readAnsibleConfig(file);
+    if ((await isExistingFile(file)) && !(await isWorldWritable(directory))) return readAnsibleConfig(file);
   }
   for (const file of [join(homedir(), ".ansible.cfg"), "/etc/ansible/ansible.cfg"])
-    if (await isThere(file)) return readAnsibleConfig(file);
+    if (await isExistingFile(file)) return readAnsibleConfig(file);
   return null;
 }
 
 /** Reads an ansible.cfg. Rejects if the file cannot be read. */
 export async function readAnsibleConfig(file: string): Promise<AnsibleConfig> {
-  const settings = settingsIn((await bytesOf(file, mostBytes)).toString("utf8"));
-  const variables = new Map<string, Value>();
-  for (const [name, variable] of Object.entries(asVariables)) {
+  const settings = parseSettings((await readFileBytes(file, maxConfigBytes)).toString("utf8"));
+  const variables = new Map<string, AnsibleValue>();
+  for (const [name, variable] of Object.entries(variablesBySetting)) {
     const found = settings.get(name);
     if (found === undefined || found.text === "") continue;
-    const value = variable === "ansible_ssh_private_key_file" ? pathFrom(file, found.text) : found.text;
+    const value = variable === "ansible_ssh_private_key_file" ? resolveConfigPath(file, found.text) : found.text;
     variables.set(variable, { kind: "plain", value, at: { file, line: found.line } });
   }
   const named = settings.get("defaults inventory")?.text ?? "";
@@ -64,7 +64,7 @@ export async function readAnsibleConfig(file: string): Promise<AnsibleConfig> {
     .split(",")
     .map((one) => one.trim())
     .filter((one) => one !== "")
-    .map((one) => pathFrom(file, one.replace(/^~(?=\/)/, homedir())));
+    .map((one) => resolveConfigPath(file, one.replace(/^~(?=\/)/, homedir())));
   return { file, variables, inventories };
 }
 
@@ -72,7 +72,7 @@ export async function readAnsibleConfig(file: string): Promise<AnsibleConfig> {
  * Resolves a path relative to the config file's directory. A path that starts with `~/` is left for the SSH login to
  * expand.
  */
-function pathFrom(file: string, path: string): string {
+function resolveConfigPath(file: string, path: string): string {
   return isAbsolute(path) || path.startsWith("~/") ? path : join(dirname(file), path);
 }
 
@@ -89,7 +89,7 @@ interface Setting {
  * private_key_file: ~/.ssh/ops
  * ```
  */
-function settingsIn(text: string): ReadonlyMap<string, Setting> {
+function parseSettings(text: string): ReadonlyMap<string, Setting> {
   const found = new Map<string, Setting>();
   let section = "";
   for (const [index, raw] of text
@@ -107,8 +107,8 @@ function settingsIn(text: string): ReadonlyMap<string, Setting> {
   return found;
 }
 
-function isThere(path: string): Promise<boolean> {
-  return inTurn(path, () =>
+function isExistingFile(path: string): Promise<boolean> {
+  return runFileOperation(path, () =>
     stat(path).then(
       (about) => about.isFile(),
       () => false,
@@ -116,6 +116,6 @@ function isThere(path: string): Promise<boolean> {
   );
 }
 
-function isOpenToAll(directory: string): Promise<boolean> {
-  return inTurn(join(directory, "."), async () => ((await stat(directory)).mode & 0o002) !== 0);
+function isWorldWritable(directory: string): Promise<boolean> {
+  return runFileOperation(join(directory, "."), async () => ((await stat(directory)).mode & 0o002) !== 0);
 }

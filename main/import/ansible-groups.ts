@@ -2,12 +2,12 @@
 // --list`.
 import { parse, TomlError } from "smol-toml";
 import { isRecord } from "../files/format-version";
-import { addChild, addHosts, addProblem, groupOf, setGroupVariable, type Inventory } from "./ansible-inventory";
-import type { Value } from "./ansible-value";
-import type { Position } from "./found";
-import { hostsOf } from "./host-pattern";
+import { addChildGroup, addHosts, addProblem, getOrCreateGroup, setGroupVariable, type AnsibleInventory } from "./ansible-inventory";
+import type { AnsibleValue } from "./ansible-value";
+import type { FilePosition } from "./found";
+import { expandHostPattern } from "./host-pattern";
 
-export function readAnsibleToml(text: string, file: string, inventory: Inventory): void {
+export function readAnsibleToml(text: string, file: string, inventory: AnsibleInventory): void {
   try {
     readGroups(parse(text), { file, line: null }, inventory);
   } catch (error) {
@@ -20,7 +20,7 @@ export function readAnsibleToml(text: string, file: string, inventory: Inventory
  * Reads the output of `ansible-inventory --list` or of an inventory script. Returns false, without changing the
  * inventory, if the text is in another format.
  */
-export function readAnsibleList(text: string, file: string, inventory: Inventory): boolean {
+export function readAnsibleList(text: string, file: string, inventory: AnsibleInventory): boolean {
   if (!text.trimStart().startsWith("{")) return false;
   let json: unknown;
   try {
@@ -39,9 +39,9 @@ export function readAnsibleList(text: string, file: string, inventory: Inventory
   return true;
 }
 
-function readGroups(groups: object, at: Position, inventory: Inventory, hostVariables?: unknown): void {
+function readGroups(groups: object, at: FilePosition, inventory: AnsibleInventory, hostVariables?: unknown): void {
   for (const [group, body] of listEntries(groups)) {
-    groupOf(inventory, group);
+    getOrCreateGroup(inventory, group);
     if (!isRecord(body) && !Array.isArray(body)) addProblem(inventory, at, "import/yaml-no-group", { group });
     for (const [section, content] of Array.isArray(body) ? [["hosts", body] as const] : listEntries(body)) {
       if (typeof content !== "object" || !["vars", "hosts", "children"].includes(section))
@@ -51,15 +51,15 @@ function readGroups(groups: object, at: Position, inventory: Inventory, hostVari
           if (section === "vars") setGroupVariable(inventory, group, name, toValue(value, at), at);
           else if (section === "hosts")
             addHost(inventory, group, name, value ?? (isRecord(hostVariables) ? hostVariables[name] : null), at);
-          else if (!addChild(inventory, group, name))
+          else if (!addChildGroup(inventory, group, name))
             addProblem(inventory, at, "import/group-in-itself", { group, child: name });
         }
     }
   }
 }
 
-function addHost(inventory: Inventory, group: string, pattern: string, variables: unknown, at: Position): void {
-  const found = hostsOf(pattern);
+function addHost(inventory: AnsibleInventory, group: string, pattern: string, variables: unknown, at: FilePosition): void {
+  const found = expandHostPattern(pattern);
   if (found === null) return addProblem(inventory, at, "import/host-pattern-broken", { pattern });
   const values = listEntries(variables).map(([name, value]) => [name, toValue(value, at)] as const);
   addHosts(inventory, group, { ...found, variables: new Map(values), at });
@@ -71,7 +71,7 @@ function listEntries(value: unknown): readonly (readonly [string, unknown])[] {
   return isRecord(value) ? Object.entries(value) : [];
 }
 
-function toValue(value: unknown, at: Position): Value {
+function toValue(value: unknown, at: FilePosition): AnsibleValue {
   if (value === null || typeof value === "string" || typeof value === "number" || typeof value === "boolean")
     return { kind: "plain", value, at };
   if (isRecord(value) && "__ansible_unsafe" in value) return toValue(value["__ansible_unsafe"], at);

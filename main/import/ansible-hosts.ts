@@ -1,40 +1,40 @@
-import type { Code } from "../../contract/i18n/message";
+import type { MessageCode } from "../../contract/i18n/message";
 import type { ImportedHost, ImportProblem } from "../../contract/model/hosts";
 import { loginSchema, type Login } from "../../contract/model/inventory";
-import { createLookup, type FolderVariables, type Inventory } from "./ansible-inventory";
-import type { Value, Variables } from "./ansible-value";
-import { namesOf, problem, type FoundHosts, type Position } from "./found";
+import { createInventoryLookup, type FolderVariables, type AnsibleInventory } from "./ansible-inventory";
+import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
+import { formatHostNames, createImportProblem, type ParsedHosts, type FilePosition } from "./found";
 import { readSshArguments, type SshArguments } from "./ssh-arguments";
 
 /**
  * The variables that define the SSH login. If several aliases of a variable are set, Ansible uses the last one in its
  * list.
  */
-const hostNames = ["ansible_host", "ansible_ssh_host"];
-const userNames = ["ansible_user", "ansible_ssh_user"];
-const portNames = ["ansible_port", "ansible_ssh_port"];
-const keyNames = ["ansible_private_key_file", "ansible_ssh_private_key_file"];
-const passwordNames = ["ansible_password", "ansible_ssh_pass", "ansible_ssh_password"];
-const overSsh = new Set(["ssh", "smart", "paramiko", "paramiko_ssh", "ansible.builtin.ssh"]);
+const hostVariableNames = ["ansible_host", "ansible_ssh_host"];
+const userVariableNames = ["ansible_user", "ansible_ssh_user"];
+const portVariableNames = ["ansible_port", "ansible_ssh_port"];
+const keyVariableNames = ["ansible_private_key_file", "ansible_ssh_private_key_file"];
+const passwordVariableNames = ["ansible_password", "ansible_ssh_pass", "ansible_ssh_password"];
+const sshConnectionTypes = new Set(["ssh", "smart", "paramiko", "paramiko_ssh", "ansible.builtin.ssh"]);
 
 /**
  * Builds SSH logins from each host's merged variables. A host is skipped if a login variable is vault-encrypted, a
  * template or invalid.
  */
-export function ansibleHosts(
-  inventory: Inventory,
+export function resolveAnsibleHosts(
+  inventory: AnsibleInventory,
   folders: FolderVariables,
   file: string,
   /** Default values for variables that the inventory does not set. */
-  standard: Variables = new Map(),
-): FoundHosts {
+  defaults: AnsibleVariables = new Map(),
+): ParsedHosts {
   const hosts: ImportedHost[] = [];
   const unreadHosts: string[] = [];
-  const unreadable = new Gathered();
-  const notTaken = new Gathered();
-  const lookup = createLookup(inventory, folders);
+  const unreadable = new ProblemCollector();
+  const notTaken = new ProblemCollector();
+  const lookup = createInventoryLookup(inventory, folders);
   for (const name of inventory.hosts.keys()) {
-    const read = loginOf(name, lookup.variablesOf(name), standard, file);
+    const read = resolveLogin(name, lookup.variablesOf(name), defaults, file);
     for (const { at, code, facts } of read.notTaken) notTaken.add(name, at, code, facts);
     for (const { at, code, facts } of read.unread) unreadable.add(name, at, code, facts);
     if (read.unread.length > 0) unreadHosts.push(name);
@@ -50,50 +50,50 @@ export function ansibleHosts(
   };
 }
 
-interface Said {
-  readonly at: Position;
-  readonly code: Code;
+interface HostProblem {
+  readonly at: FilePosition;
+  readonly code: MessageCode;
   readonly facts: Readonly<Record<string, string>>;
 }
 
-interface ReadLogin {
+interface LoginResult {
   /** Null if the host does not use SSH or its login settings are invalid. */
   readonly login: Login | null;
-  readonly unread: readonly Said[];
-  readonly notTaken: readonly Said[];
+  readonly unread: readonly HostProblem[];
+  readonly notTaken: readonly HostProblem[];
 }
 
-function loginOf(name: string, variables: Variables, standard: Variables, file: string): ReadLogin {
-  const unread: Said[] = [];
-  const notTaken: Said[] = [];
-  const lookUp = (names: readonly string[]): Text | null =>
-    names.some((one) => isSaid(variables.get(one)))
-      ? textOf(names, variables, unread)
-      : textOf(names, standard, unread);
+function resolveLogin(name: string, variables: AnsibleVariables, defaults: AnsibleVariables, file: string): LoginResult {
+  const unread: HostProblem[] = [];
+  const notTaken: HostProblem[] = [];
+  const lookUp = (names: readonly string[]): PositionedText | null =>
+    names.some((one) => isSet(variables.get(one)))
+      ? readVariableText(names, variables, unread)
+      : readVariableText(names, defaults, unread);
   const connection = lookUp(["ansible_connection"]);
-  if (connection !== null && !overSsh.has(connection.text)) {
-    const said: Said = { at: connection.at, code: "import/not-ssh", facts: { connection: connection.text } };
+  if (connection !== null && !sshConnectionTypes.has(connection.text)) {
+    const said: HostProblem = { at: connection.at, code: "import/not-ssh", facts: { connection: connection.text } };
     return { login: null, unread, notTaken: [said] };
   }
-  const host = lookUp(hostNames);
-  const user = lookUp(userNames);
-  const port = lookUp(portNames);
-  const key = lookUp(keyNames);
+  const host = lookUp(hostVariableNames);
+  const user = lookUp(userVariableNames);
+  const port = lookUp(portVariableNames);
+  const key = lookUp(keyVariableNames);
   const given = ["ansible_ssh_args", "ansible_ssh_common_args", "ansible_ssh_extra_args"].map((one) => ({
     text: lookUp([one]),
     variable: one,
   }));
-  const read = given.map(({ text, variable }) => argumentsOf(text, variable, unread, notTaken));
+  const read = given.map(({ text, variable }) => readArgumentsVariable(text, variable, unread, notTaken));
   const first = (pick: (one: SshArguments) => string | null): string | null =>
     read.map((one) => (one === null ? null : pick(one))).find((one) => one !== null) ?? null;
-  for (const variable of passwordNames) {
+  for (const variable of passwordVariableNames) {
     const at = variables.get(variable)?.at;
     if (at !== undefined) notTaken.push({ at, code: "import/password", facts: { variable } });
   }
   // On the ssh command line, ansible_ssh_args comes before the login variables and the other arguments come after them.
   // The first value wins.
   const before = read[0];
-  const keys = [...(before?.identityFiles ?? []), ...(key === null ? [] : [key.text]), ...restKeys(read)];
+  const keys = [...(before?.identityFiles ?? []), ...(key === null ? [] : [key.text]), ...listExtraKeyFiles(read)];
   const about = [key, host, port, user, ...given.map(({ text }) => text)].find((one) => one !== null);
   const at = about?.at ?? { file, line: null };
   if (new Set(keys).size > 1) unread.push({ at, code: "import/several-keys", facts: { keys: keys.join(", ") } });
@@ -118,7 +118,7 @@ function loginOf(name: string, variables: Variables, standard: Variables, file: 
     identityFile: keys[0] ?? null,
     jump: isJumpUnclear ? null : (jump?.replaceAll("%r", loginUser ?? "") ?? null),
   };
-  const login = isHostName(name) ? loginFrom(draft) : null;
+  const login = isHostName(name) ? buildLogin(draft) : null;
   if (!isHostName(name)) unread.push({ at, code: "import/name-wrong", facts: {} });
   else if (login === null)
     unread.push({
@@ -129,7 +129,7 @@ function loginOf(name: string, variables: Variables, standard: Variables, file: 
   return { login, unread, notTaken };
 }
 
-function restKeys(read: readonly (SshArguments | null)[]): readonly string[] {
+function listExtraKeyFiles(read: readonly (SshArguments | null)[]): readonly string[] {
   return read.slice(1).flatMap((one) => one?.identityFiles ?? []);
 }
 
@@ -138,7 +138,7 @@ export function isHostName(name: string): boolean {
   return name !== "" && name.length <= 255 && !/\p{Cc}/u.test(name);
 }
 
-interface Draft {
+interface LoginDraft {
   readonly host: string;
   readonly user: string | null;
   readonly port: string | null;
@@ -147,16 +147,16 @@ interface Draft {
 }
 
 /** Matches one jump host: `ops@bastion:2222`, `ssh://bastion`, `[2001:db8::1]:22`, or `none`. */
-const jumpHop = /^(?:ssh:\/\/)?(?:[^\s@,-][^\s@,]*@)?(?:\[[\da-fA-F:.%]+\]|[^\s:@,[\]-][^\s:@,[\]]*)(?::\d{1,5})?$/;
+const jumpHopPattern = /^(?:ssh:\/\/)?(?:[^\s@,-][^\s@,]*@)?(?:\[[\da-fA-F:.%]+\]|[^\s:@,[\]-][^\s:@,[\]]*)(?::\d{1,5})?$/;
 
 /**
  * Builds a login. Returns null if a field is invalid, such as a port out of range or a name with a leading hyphen,
  * which ssh would read as an option.
  */
-export function loginFrom({ host, user, port, identityFile, jump }: Draft): Login | null {
+export function buildLogin({ host, user, port, identityFile, jump }: LoginDraft): Login | null {
   const isName = (text: string): boolean => /^[^\s\p{Cc}-][^\s\p{Cc}]*$/u.test(text);
   if (!isName(host) || (user !== null && !isName(user)) || (port !== null && !/^\s*\d+\s*$/.test(port))) return null;
-  if (jump !== null && !jump.split(",").every((hop) => jumpHop.test(hop))) return null;
+  if (jump !== null && !jump.split(",").every((hop) => jumpHopPattern.test(hop))) return null;
   const parsed = loginSchema.safeParse({
     host,
     ...(user !== null && { user }),
@@ -167,12 +167,12 @@ export function loginFrom({ host, user, port, identityFile, jump }: Draft): Logi
   return parsed.success ? parsed.data : null;
 }
 
-interface Text {
+interface PositionedText {
   readonly text: string;
-  readonly at: Position;
+  readonly at: FilePosition;
 }
 
-function isSaid(value: Value | undefined): value is Value {
+function isSet(value: AnsibleValue | undefined): value is AnsibleValue {
   return value !== undefined && !(value.kind === "plain" && value.value === null);
 }
 
@@ -180,11 +180,11 @@ function isSaid(value: Value | undefined): value is Value {
  * Returns the text of the last of these variables that is set. If the value is vault-encrypted, a template or not a
  * scalar, records a problem and returns null.
  */
-function textOf(names: readonly string[], variables: Variables, unread: Said[]): Text | null {
-  let found: { readonly name: string; readonly value: Value } | null = null;
+function readVariableText(names: readonly string[], variables: AnsibleVariables, unread: HostProblem[]): PositionedText | null {
+  let found: { readonly name: string; readonly value: AnsibleValue } | null = null;
   for (const name of names) {
     const value = variables.get(name);
-    if (isSaid(value)) found = { name, value };
+    if (isSet(value)) found = { name, value };
   }
   if (found === null) return null;
   const { name: variable, value } = found;
@@ -198,10 +198,10 @@ function textOf(names: readonly string[], variables: Variables, unread: Said[]):
     unread.push({ at: value.at, code: "import/variable-template", facts: { variable } });
     return null;
   }
-  return text === "" && !hostNames.includes(variable) ? null : { text, at: value.at };
+  return text === "" && !hostVariableNames.includes(variable) ? null : { text, at: value.at };
 }
 
-function argumentsOf(text: Text | null, variable: string, unread: Said[], notTaken: Said[]): SshArguments | null {
+function readArgumentsVariable(text: PositionedText | null, variable: string, unread: HostProblem[], notTaken: HostProblem[]): SshArguments | null {
   if (text === null) return null;
   const read = readSshArguments(text.text);
   if (read === null) {
@@ -216,10 +216,10 @@ function argumentsOf(text: Text | null, variable: string, unread: Said[], notTak
 }
 
 /** Merges identical problems from the same line into one problem that lists the affected hosts. */
-class Gathered {
-  readonly #said = new Map<string, Said & { readonly hosts: string[] }>();
+class ProblemCollector {
+  readonly #said = new Map<string, HostProblem & { readonly hosts: string[] }>();
 
-  add(host: string, at: Position, code: Code, facts: Readonly<Record<string, string>>): void {
+  add(host: string, at: FilePosition, code: MessageCode, facts: Readonly<Record<string, string>>): void {
     const key = JSON.stringify([at, code, facts]);
     const known = this.#said.get(key);
     if (known === undefined) this.#said.set(key, { at, code, facts, hosts: [host] });
@@ -228,7 +228,7 @@ class Gathered {
 
   problems(): ImportProblem[] {
     return [...this.#said.values()].map(({ at, code, facts, hosts }) =>
-      problem(at, code, { ...facts, hosts: namesOf(hosts) }),
+      createImportProblem(at, code, { ...facts, hosts: formatHostNames(hosts) }),
     );
   }
 }

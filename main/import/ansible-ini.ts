@@ -1,24 +1,24 @@
 import {
-  addChild,
+  addChildGroup,
   addHosts,
   addProblem,
-  emptyInventory,
-  groupOf,
+  createAnsibleInventory,
+  getOrCreateGroup,
   setGroupVariable,
-  type Inventory,
+  type AnsibleInventory,
 } from "./ansible-inventory";
-import { iniValue, type Value } from "./ansible-value";
-import type { Position } from "./found";
-import { hostsOf } from "./host-pattern";
-import { shellWords } from "./shell-words";
+import { parseIniValue, type AnsibleValue } from "./ansible-value";
+import type { FilePosition } from "./found";
+import { expandHostPattern } from "./host-pattern";
+import { splitShellWords } from "./shell-words";
 
-type State = "hosts" | "children" | "vars";
+type SectionType = "hosts" | "children" | "vars";
 
 /** A reference to a group that may not have been declared yet, with the position and section type of the reference. */
-interface Pending {
+interface GroupReference {
   readonly name: string;
   readonly state: "children" | "vars";
-  readonly at: Position;
+  readonly at: FilePosition;
 }
 
 /**
@@ -33,11 +33,11 @@ interface Pending {
  * db
  * ```
  */
-export function readAnsibleIni(text: string, file: string, inventory = emptyInventory()): Inventory {
+export function readAnsibleIni(text: string, file: string, inventory = createAnsibleInventory()): AnsibleInventory {
   const declared = new Set(inventory.groups.keys());
-  const pending: Pending[] = [];
+  const pending: GroupReference[] = [];
   let group = "ungrouped";
-  let state: State = "hosts";
+  let state: SectionType = "hosts";
   for (const [index, raw] of text.split(/\r\n|[\n\r\v\f\u0085\u2028\u2029]/).entries()) {
     const line = raw.trim();
     const at = { file, line: index + 1 };
@@ -45,11 +45,11 @@ export function readAnsibleIni(text: string, file: string, inventory = emptyInve
     const section = /^\[([^:\]\s]+)(?::(\w+))?\]\s*(?:#.*)?$/.exec(line);
     if (section !== null) {
       group = section[1] ?? "";
-      const found = stateOf(section[2]);
+      const found = parseSectionType(section[2]);
       // Lines in a section of unknown type are not treated as hosts.
       if (found === null) addProblem(inventory, at, "import/section-unknown", { section: section[2] ?? "" });
       state = found ?? "vars";
-      groupOf(inventory, group);
+      getOrCreateGroup(inventory, group);
       if (state === "vars") pending.push({ name: group, state, at });
       else declared.add(group);
     } else if (line.startsWith("[") && line.endsWith("]")) addProblem(inventory, at, "import/section-broken");
@@ -59,7 +59,7 @@ export function readAnsibleIni(text: string, file: string, inventory = emptyInve
       const child = /^([^:\]\s]+)\s*(?:#.*)?$/.exec(line)?.[1];
       if (child === undefined) addProblem(inventory, at, "import/group-name-broken");
       else {
-        if (!addChild(inventory, group, child)) addProblem(inventory, at, "import/group-in-itself", { group, child });
+        if (!addChildGroup(inventory, group, child)) addProblem(inventory, at, "import/group-in-itself", { group, child });
         pending.push({ name: child, state, at });
       }
     }
@@ -69,42 +69,42 @@ export function readAnsibleIni(text: string, file: string, inventory = emptyInve
   return inventory;
 }
 
-function stateOf(written: string | undefined): State | null {
+function parseSectionType(written: string | undefined): SectionType | null {
   if (written === undefined) return "hosts";
   return written === "hosts" || written === "children" || written === "vars" ? written : null;
 }
 
-function readVariable(inventory: Inventory, group: string, line: string, at: Position): void {
+function readVariable(inventory: AnsibleInventory, group: string, line: string, at: FilePosition): void {
   const middle = line.indexOf("=");
   if (middle < 0) addProblem(inventory, at, "import/variable-broken");
   else {
-    const value = iniValue(line.slice(middle + 1).trim(), at);
+    const value = parseIniValue(line.slice(middle + 1).trim(), at);
     setGroupVariable(inventory, group, line.slice(0, middle).trim(), value, at);
   }
 }
 
-function readHost(inventory: Inventory, group: string, line: string, at: Position): void {
-  const words = shellWords(line, true);
+function readHost(inventory: AnsibleInventory, group: string, line: string, at: FilePosition): void {
+  const words = splitShellWords(line, true);
   const [written, ...assignments] = words ?? [];
   if (written === undefined) {
     addProblem(inventory, at, "import/quote-open");
     return;
   }
-  const found = hostsOf(written);
+  const found = expandHostPattern(written);
   const isBroken =
     found === null || (written.endsWith(":") && found.port === null) || written === "---" || /[,;]/.test(written);
   if (isBroken) {
     addProblem(inventory, at, "import/host-pattern-broken", { pattern: written });
     return;
   }
-  const variables = new Map<string, Value>();
+  const variables = new Map<string, AnsibleValue>();
   for (const assignment of assignments) {
     const middle = assignment.indexOf("=");
     if (middle < 0) {
       addProblem(inventory, at, "import/assignment-broken", { host: written });
       return;
     }
-    variables.set(assignment.slice(0, middle), iniValue(assignment.slice(middle + 1), at));
+    variables.set(assignment.slice(0, middle), parseIniValue(assignment.slice(middle + 1), at));
   }
   addHosts(inventory, group, { ...found, variables, at });
 }

@@ -1,38 +1,38 @@
 import type { ImportProblem } from "../../contract/model/hosts";
-import type { Fact, Code } from "../../contract/i18n/message";
-import type { Value, Variables } from "./ansible-value";
-import { problem, type Position } from "./found";
+import type { MessageParam, MessageCode } from "../../contract/i18n/message";
+import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
+import { createImportProblem, type FilePosition } from "./found";
 import {
-  createBudget,
-  stepsOfEdge,
-  stepsOfGroup,
-  stepsOfHost,
-  stepsOfProblem,
-  stepsOfVariable,
-  type Budget,
+  createImportBudget,
+  budgetCostPerGroupLink,
+  budgetCostPerGroup,
+  budgetCostPerHost,
+  budgetCostPerProblem,
+  budgetCostPerVariable,
+  type ImportBudget,
 } from "./too-much";
 
-export interface Group {
+export interface AnsibleGroup {
   readonly name: string;
   readonly hosts: Set<string>;
   readonly children: Set<string>;
-  readonly variables: Map<string, Value>;
+  readonly variables: Map<string, AnsibleValue>;
   priority: number;
 }
 
 /** An Ansible inventory as written, before host and group variables are merged. */
-export interface Inventory {
-  readonly groups: Map<string, Group>;
+export interface AnsibleInventory {
+  readonly groups: Map<string, AnsibleGroup>;
   /** Each host's own variables. */
-  readonly hosts: Map<string, Map<string, Value>>;
+  readonly hosts: Map<string, Map<string, AnsibleValue>>;
   readonly problems: ImportProblem[];
-  readonly budget: Budget;
+  readonly budget: ImportBudget;
 }
 
-export function emptyInventory(): Inventory {
-  const inventory: Inventory = { groups: new Map(), hosts: new Map(), problems: [], budget: createBudget() };
-  groupOf(inventory, "all");
-  groupOf(inventory, "ungrouped");
+export function createAnsibleInventory(): AnsibleInventory {
+  const inventory: AnsibleInventory = { groups: new Map(), hosts: new Map(), problems: [], budget: createImportBudget() };
+  getOrCreateGroup(inventory, "all");
+  getOrCreateGroup(inventory, "ungrouped");
   return inventory;
 }
 
@@ -41,20 +41,20 @@ export function emptyInventory(): Inventory {
  * number of times.
  */
 export function addProblem(
-  inventory: Inventory,
-  at: Position,
-  code: Code,
-  facts: Readonly<Record<string, Fact>> = {},
+  inventory: AnsibleInventory,
+  at: FilePosition,
+  code: MessageCode,
+  facts: Readonly<Record<string, MessageParam>> = {},
 ): void {
-  inventory.budget.spend(stepsOfProblem, at);
-  inventory.problems.push(problem(at, code, facts));
+  inventory.budget.spend(budgetCostPerProblem, at);
+  inventory.problems.push(createImportProblem(at, code, facts));
 }
 
-export function groupOf(inventory: Inventory, name: string): Group {
+export function getOrCreateGroup(inventory: AnsibleInventory, name: string): AnsibleGroup {
   const known = inventory.groups.get(name);
   if (known !== undefined) return known;
-  inventory.budget.spend(stepsOfGroup);
-  const group: Group = { name, hosts: new Set(), children: new Set(), variables: new Map(), priority: 1 };
+  inventory.budget.spend(budgetCostPerGroup);
+  const group: AnsibleGroup = { name, hosts: new Set(), children: new Set(), variables: new Map(), priority: 1 };
   inventory.groups.set(name, group);
   return group;
 }
@@ -63,72 +63,72 @@ export function groupOf(inventory: Inventory, name: string): Group {
  * Sets a group variable. As in Ansible, `ansible_group_priority` sets the group's priority instead, and must be an
  * integer.
  */
-export function setGroupVariable(inventory: Inventory, group: string, name: string, value: Value, at: Position): void {
-  const { variables } = groupOf(inventory, group);
-  inventory.budget.spend(stepsOfVariable, at);
+export function setGroupVariable(inventory: AnsibleInventory, group: string, name: string, value: AnsibleValue, at: FilePosition): void {
+  const { variables } = getOrCreateGroup(inventory, group);
+  inventory.budget.spend(budgetCostPerVariable, at);
   if (name !== "ansible_group_priority") {
     variables.set(name, value);
     return;
   }
-  const priority = value.kind === "plain" ? wholeNumber(value.value) : null;
+  const priority = value.kind === "plain" ? parseInteger(value.value) : null;
   if (priority === null) addProblem(inventory, value.at, "import/priority-no-number", { group });
-  else groupOf(inventory, group).priority = priority;
+  else getOrCreateGroup(inventory, group).priority = priority;
 }
 
-function wholeNumber(value: string | number | boolean | null): number | null {
+function parseInteger(value: string | number | boolean | null): number | null {
   if (typeof value === "string")
     return /^\s*[+-]?\d+(?:_\d+)*\s*$/.test(value) ? Number(value.replaceAll("_", "")) : null;
   return value === null ? null : Math.trunc(Number(value));
 }
 
 /** The hosts defined by one inventory entry. */
-export interface WrittenHosts {
+export interface InventoryHostEntry {
   readonly names: readonly string[];
   /** The port written after the host name, if any. */
   readonly port: number | null;
-  readonly variables: Variables;
-  readonly at: Position;
+  readonly variables: AnsibleVariables;
+  readonly at: FilePosition;
 }
 
 /** Adds hosts to a group. As in Ansible, a port after the name applies only the first time the host appears. */
-export function addHosts(inventory: Inventory, group: string, { names, port, variables, at }: WrittenHosts): void {
-  inventory.budget.spend(names.length * (stepsOfHost + variables.size * stepsOfVariable), at);
+export function addHosts(inventory: AnsibleInventory, group: string, { names, port, variables, at }: InventoryHostEntry): void {
+  inventory.budget.spend(names.length * (budgetCostPerHost + variables.size * budgetCostPerVariable), at);
   for (const name of names) {
     const known = inventory.hosts.get(name);
-    const own = known ?? new Map<string, Value>();
+    const own = known ?? new Map<string, AnsibleValue>();
     if (known === undefined && port !== null) own.set("ansible_port", { kind: "plain", value: port, at });
     for (const [key, value] of variables) own.set(key, value);
     inventory.hosts.set(name, own);
-    groupOf(inventory, group).hosts.add(name);
+    getOrCreateGroup(inventory, group).hosts.add(name);
   }
 }
 
 /** Adds a child group. Returns false if that would create a cycle. */
-export function addChild(inventory: Inventory, parent: string, child: string): boolean {
+export function addChildGroup(inventory: AnsibleInventory, parent: string, child: string): boolean {
   const below = (name: string): Iterable<string> => inventory.groups.get(name)?.children ?? [];
-  if (child === "all" || child === parent || reachedFrom([child], below, inventory.budget).has(parent)) return false;
-  groupOf(inventory, parent).children.add(child);
+  if (child === "all" || child === parent || findReachable([child], below, inventory.budget).has(parent)) return false;
+  getOrCreateGroup(inventory, parent).children.add(child);
   return true;
 }
 
 /** Returns the given names and all names reachable from them through `next`. */
-function reachedFrom(
+function findReachable(
   names: Iterable<string>,
   next: (name: string) => Iterable<string>,
-  budget: Budget,
+  budget: ImportBudget,
 ): ReadonlySet<string> {
   const reached = new Set(names);
   // Iterating over a Set also visits the items added during the iteration.
   for (const name of reached)
     for (const one of next(name)) {
-      budget.spend(stepsOfEdge);
+      budget.spend(budgetCostPerGroupLink);
       reached.add(one);
     }
   return reached;
 }
 
 /** Looks up the groups and variables of each host in a fully parsed inventory. */
-export interface Lookup {
+export interface InventoryLookup {
   /** Returns the sorted names of the host's direct and inherited groups, excluding `all` and `ungrouped`. */
   groupsOf(host: string): readonly string[];
   /**
@@ -136,13 +136,13 @@ export interface Lookup {
    * inventory file, the same in group_vars, the host in the inventory file, then host_vars. Groups are ordered by
    * depth, then by `ansible_group_priority`, then by name.
    */
-  variablesOf(host: string): Variables;
+  variablesOf(host: string): AnsibleVariables;
 }
 
-export function createLookup(inventory: Inventory, folders: FolderVariables): Lookup {
+export function createInventoryLookup(inventory: AnsibleInventory, folders: FolderVariables): InventoryLookup {
   const { budget } = inventory;
-  const parents = parentsOf(inventory);
-  const depths = depthsOf(inventory, parents);
+  const parents = mapGroupParents(inventory);
+  const depths = computeGroupDepths(inventory, parents);
   const direct = new Map<string, string[]>();
   for (const { name, hosts } of inventory.groups.values())
     if (name !== "all") for (const host of hosts) direct.set(host, [...(direct.get(host) ?? []), name]);
@@ -151,11 +151,11 @@ export function createLookup(inventory: Inventory, folders: FolderVariables): Lo
    * Returns all groups of a host. A host listed in any other group is not in `ungrouped`, even if it is also listed
    * there.
    */
-  function everyGroupOf(host: string): readonly string[] {
+  function listAllGroups(host: string): readonly string[] {
     const named = direct.get(host) ?? [];
     const grouped = named.filter((name) => name !== "ungrouped");
     const from = grouped.length === 0 ? ["ungrouped"] : grouped;
-    const found = new Set(reachedFrom(from, (name) => parents.get(name) ?? [], budget));
+    const found = new Set(findReachable(from, (name) => parents.get(name) ?? [], budget));
     // Ansible removes such a host from `ungrouped` even if one of its groups is a child of `ungrouped`.
     if (grouped.length > 0 && grouped.length < named.length) found.delete("ungrouped");
     found.delete("all");
@@ -164,11 +164,11 @@ export function createLookup(inventory: Inventory, folders: FolderVariables): Lo
   }
 
   const priority = (name: string): number => inventory.groups.get(name)?.priority ?? 1;
-  const own = (name: string): Variables => inventory.groups.get(name)?.variables ?? new Map<string, Value>();
+  const own = (name: string): AnsibleVariables => inventory.groups.get(name)?.variables ?? new Map<string, AnsibleValue>();
   return {
-    groupsOf: (host) => everyGroupOf(host).filter((name) => name !== "ungrouped"),
+    groupsOf: (host) => listAllGroups(host).filter((name) => name !== "ungrouped"),
     variablesOf: (host) => {
-      const ordered = [...everyGroupOf(host)].sort(
+      const ordered = [...listAllGroups(host)].sort(
         (one, other) =>
           (depths.get(one) ?? 1) - (depths.get(other) ?? 1) ||
           priority(one) - priority(other) ||
@@ -179,10 +179,10 @@ export function createLookup(inventory: Inventory, folders: FolderVariables): Lo
         ...ordered.map(own),
         folders.group("all"),
         ...ordered.map((name) => folders.group(name)),
-        inventory.hosts.get(host) ?? new Map<string, Value>(),
+        inventory.hosts.get(host) ?? new Map<string, AnsibleValue>(),
         folders.host(host),
       ];
-      const joined = new Map<string, Value>();
+      const joined = new Map<string, AnsibleValue>();
       for (const layer of layers) {
         budget.spend(layer.size);
         for (const [name, value] of layer) joined.set(name, value);
@@ -192,7 +192,7 @@ export function createLookup(inventory: Inventory, folders: FolderVariables): Lo
   };
 }
 
-function parentsOf(inventory: Inventory): ReadonlyMap<string, readonly string[]> {
+function mapGroupParents(inventory: AnsibleInventory): ReadonlyMap<string, readonly string[]> {
   const parents = new Map<string, string[]>();
   for (const { name, children } of inventory.groups.values())
     for (const child of children) {
@@ -207,7 +207,7 @@ function parentsOf(inventory: Inventory): ReadonlyMap<string, readonly string[]>
  * Computes each group's depth as the longest path from `all`. Groups without a parent have depth 1. There are no
  * cycles, so each group is processed after its last parent.
  */
-function depthsOf(inventory: Inventory, parents: ReadonlyMap<string, readonly string[]>): ReadonlyMap<string, number> {
+function computeGroupDepths(inventory: AnsibleInventory, parents: ReadonlyMap<string, readonly string[]>): ReadonlyMap<string, number> {
   const depths = new Map<string, number>();
   const waitsFor = new Map([...parents].map(([name, above]) => [name, above.length]));
   const ready = [...inventory.groups.keys()].filter((name) => !parents.has(name));
@@ -226,6 +226,6 @@ function depthsOf(inventory: Inventory, parents: ReadonlyMap<string, readonly st
 
 /** Variables from `group_vars/<name>` and `host_vars/<name>` next to the inventory. */
 export interface FolderVariables {
-  readonly group: (name: string) => Variables;
-  readonly host: (name: string) => Variables;
+  readonly group: (name: string) => AnsibleVariables;
+  readonly host: (name: string) => AnsibleVariables;
 }

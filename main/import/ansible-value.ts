@@ -1,15 +1,15 @@
-import type { Position } from "./found";
+import type { FilePosition } from "./found";
 
 /**
  * The value of an inventory variable. Vault-encrypted and structured values are only marked as such; their content is
  * never guessed.
  */
-export type Value =
-  | { readonly kind: "plain"; readonly value: string | number | boolean | null; readonly at: Position }
-  | { readonly kind: "vault"; readonly at: Position }
-  | { readonly kind: "structure"; readonly at: Position };
+export type AnsibleValue =
+  | { readonly kind: "plain"; readonly value: string | number | boolean | null; readonly at: FilePosition }
+  | { readonly kind: "vault"; readonly at: FilePosition }
+  | { readonly kind: "structure"; readonly at: FilePosition };
 
-export type Variables = ReadonlyMap<string, Value>;
+export type AnsibleVariables = ReadonlyMap<string, AnsibleValue>;
 
 const escapes: Readonly<Record<string, string>> = {
   n: "\n",
@@ -31,16 +31,16 @@ const escapes: Readonly<Record<string, string>> = {
  * 22  "a b"  'x'  True  None  [1, 2]  022 (text)  yes (text)
  * ```
  */
-export function iniValue(text: string, at: Position): Value {
-  const plain = (value: string | number | boolean | null): Value => ({ kind: "plain", value, at });
+export function parseIniValue(text: string, at: FilePosition): AnsibleValue {
+  const plain = (value: string | number | boolean | null): AnsibleValue => ({ kind: "plain", value, at });
   // Python's ast.literal_eval strips leading spaces and tabs, and allows a comment after the literal.
   const literal = text.replace(/^[ \t]+/, "").trimEnd();
   if (literal === "True") return plain(true);
   if (literal === "False") return plain(false);
   if (literal === "None") return plain(null);
-  const number = numberOf(literal);
+  const number = parsePythonNumber(literal);
   if (number !== null) return plain(number);
-  const quoted = quotedText(literal);
+  const quoted = parsePythonString(literal);
   if (quoted !== null) return plain(quoted);
   // Text that looks like a list, dictionary or bytes is not validated further, because such values cannot be login
   // settings. A template counts as text.
@@ -49,7 +49,7 @@ export function iniValue(text: string, at: Position): Value {
   return plain(text);
 }
 
-function numberOf(literal: string): number | null {
+function parsePythonNumber(literal: string): number | null {
   // A literal may be followed by a Python comment: `22 # the port`.
   const [before = ""] = literal.split("#", 1);
   const bare = before.trimEnd().replace(/^([+-])\s*/, "$1");
@@ -61,7 +61,7 @@ function numberOf(literal: string): number | null {
   return null;
 }
 
-function quotedText(literal: string): string | null {
+function parsePythonString(literal: string): string | null {
   const quoted = /^(["'])((?:\\[\s\S]|(?!\1)[^\\\n])*)\1(?:\s*#.*)?$/.exec(literal);
   if (quoted === null) return null;
   return (quoted[2] ?? "").replace(

@@ -1,15 +1,15 @@
 import {
-  addChild,
+  addChildGroup,
   addHosts,
   addProblem,
-  emptyInventory,
-  groupOf,
+  createAnsibleInventory,
+  getOrCreateGroup,
   setGroupVariable,
-  type Inventory,
+  type AnsibleInventory,
 } from "./ansible-inventory";
-import type { Value } from "./ansible-value";
-import { hostsOf } from "./host-pattern";
-import { stepsOfGroup } from "./too-much";
+import type { AnsibleValue } from "./ansible-value";
+import { expandHostPattern } from "./host-pattern";
+import { budgetCostPerGroup } from "./too-much";
 import { readYaml, type YamlFile } from "./yaml-reader";
 
 /**
@@ -25,7 +25,7 @@ import { readYaml, type YamlFile } from "./yaml-reader";
  *         ansible_user: ops
  * ```
  */
-export function readAnsibleYaml(text: string, file: string, inventory = emptyInventory()): Inventory {
+export function readAnsibleYaml(text: string, file: string, inventory = createAnsibleInventory()): AnsibleInventory {
   const yaml = readYaml(text, file, inventory.budget);
   if ("what" in yaml) {
     inventory.problems.push(yaml);
@@ -42,11 +42,11 @@ export function readAnsibleYaml(text: string, file: string, inventory = emptyInv
   return inventory;
 }
 
-const deepestGroups = 100;
+const maxGroupDepth = 100;
 
 /** Reads one group and returns its name, or null if the node is not a valid group. */
 function readGroup(
-  inventory: Inventory,
+  inventory: AnsibleInventory,
   yaml: YamlFile,
   name: string,
   body: unknown,
@@ -55,17 +55,17 @@ function readGroup(
 ): string | null {
   // Every visit counts against the budget, because YAML aliases can repeat the same group under many parents.
   const at = yaml.positionOf(keyNode);
-  inventory.budget.spend(stepsOfGroup, at);
+  inventory.budget.spend(budgetCostPerGroup, at);
   const sections = yaml.entries(body);
-  const isEmpty = isNothing(yaml, body);
-  if ((sections === null && !isEmpty) || depth > deepestGroups) {
+  const isEmpty = isNullNode(yaml, body);
+  if ((sections === null && !isEmpty) || depth > maxGroupDepth) {
     addProblem(inventory, at, "import/yaml-no-group", { group: name });
     return null;
   }
-  groupOf(inventory, name);
+  getOrCreateGroup(inventory, name);
   for (const { key, keyNode: sectionKey, value } of sections ?? []) {
-    if (isNothing(yaml, value)) continue;
-    const entries = yaml.entries(value) ?? soleName(yaml, value, key);
+    if (isNullNode(yaml, value)) continue;
+    const entries = yaml.entries(value) ?? readSingleName(yaml, value, key);
     if (entries === null || (key !== "vars" && key !== "children" && key !== "hosts"))
       addProblem(inventory, yaml.positionOf(sectionKey), "import/yaml-section", { section: key ?? "?", group: name });
     else
@@ -79,13 +79,13 @@ function readGroup(
   return name;
 }
 
-function isNothing(yaml: YamlFile, node: unknown): boolean {
+function isNullNode(yaml: YamlFile, node: unknown): boolean {
   const value = yaml.value(node);
   return value.kind === "plain" && value.value === null;
 }
 
 /** Handles the shorthand `hosts: db01`, which defines a single host. */
-function soleName(
+function readSingleName(
   yaml: YamlFile,
   node: unknown,
   section: string | null,
@@ -96,19 +96,19 @@ function soleName(
 }
 
 function readChild(
-  inventory: Inventory,
+  inventory: AnsibleInventory,
   yaml: YamlFile,
   group: string,
   { key, keyNode, value }: { readonly key: string; readonly keyNode: unknown; readonly value: unknown },
   depth: number,
 ): void {
   const child = readGroup(inventory, yaml, key, value, keyNode, depth + 1);
-  if (child !== null && !addChild(inventory, group, child))
+  if (child !== null && !addChildGroup(inventory, group, child))
     addProblem(inventory, yaml.positionOf(keyNode), "import/group-in-itself", { group, child });
 }
 
 function readHost(
-  inventory: Inventory,
+  inventory: AnsibleInventory,
   yaml: YamlFile,
   group: string,
   written: string,
@@ -116,14 +116,14 @@ function readHost(
   keyNode: unknown,
 ): void {
   const at = yaml.positionOf(keyNode);
-  const found = hostsOf(written);
-  const entries = isNothing(yaml, body) ? [] : yaml.entries(body);
+  const found = expandHostPattern(written);
+  const entries = isNullNode(yaml, body) ? [] : yaml.entries(body);
   if (found === null) addProblem(inventory, at, "import/host-pattern-broken", { pattern: written });
   else if (entries === null) addProblem(inventory, at, "import/yaml-host", { host: written });
   else {
     // Charge the budget even if the range expands to no hosts.
     inventory.budget.spend(entries.length, at);
-    const variables = new Map<string, Value>(entries.map(({ key, value }) => [key ?? "", yaml.value(value)]));
+    const variables = new Map<string, AnsibleValue>(entries.map(({ key, value }) => [key ?? "", yaml.value(value)]));
     addHosts(inventory, group, { ...found, variables, at });
   }
 }

@@ -1,6 +1,6 @@
-import type { GoneHost, HostChange, ImportedHost, ImportPreview } from "../../contract/model/hosts";
-import { sentence } from "../../contract/i18n/message";
-import type { FoundHosts } from "./found";
+import type { RemovedHost, HostChange, ImportedHost, ImportPreview } from "../../contract/model/hosts";
+import { createMessage } from "../../contract/i18n/message";
+import type { ParsedHosts } from "./found";
 
 export type HostDifference = Pick<ImportPreview, "added" | "changed" | "gone" | "unchangedCount">;
 
@@ -9,48 +9,48 @@ export type HostDifference = Pick<ImportPreview, "added" | "changed" | "gone" | 
  * imported from that file, the file was read completely, and no cluster uses the host.
  */
 export function compareHosts(
-  kept: readonly ImportedHost[],
-  found: FoundHosts,
+  savedHosts: readonly ImportedHost[],
+  found: ParsedHosts,
   source: string,
-  clustersOf: (name: string) => readonly string[],
+  listClustersUsing: (name: string) => readonly string[],
 ): HostDifference {
-  const known = new Map(kept.map((host) => [host.name, host]));
+  const known = new Map(savedHosts.map((host) => [host.name, host]));
   const named = new Set([...found.hosts.map(({ name }) => name), ...found.unreadHosts]);
   const added: ImportedHost[] = [];
   const changed: ImportPreview["changed"] = [];
   let unchangedCount = 0;
-  for (const host of [...found.hosts].sort(byName)) {
+  for (const host of [...found.hosts].sort(compareByName)) {
     const before = known.get(host.name);
-    const changes = before === undefined ? [] : changesBetween(before, host);
+    const changes = before === undefined ? [] : listHostChanges(before, host);
     if (before === undefined) added.push(host);
     else if (changes.length > 0) changed.push({ host, changes });
     else unchangedCount += 1;
   }
-  const gone = kept
+  const gone = savedHosts
     .filter((host) => host.source === source && !named.has(host.name))
-    .map((host): GoneHost => ({ host, kept: reasonToKeep(host.name, found.isPartial, clustersOf(host.name)) }));
+    .map((host): RemovedHost => ({ host, kept: findReasonToKeep(host.name, found.isPartial, listClustersUsing(host.name)) }));
   return { added, changed, gone, unchangedCount };
 }
 
 /** Returns the host list with the difference applied. */
-export function acceptHosts(kept: readonly ImportedHost[], { added, changed, gone }: HostDifference): ImportedHost[] {
-  const after = new Map(kept.map((host) => [host.name, host]));
+export function applyHostDifference(savedHosts: readonly ImportedHost[], { added, changed, gone }: HostDifference): ImportedHost[] {
+  const after = new Map(savedHosts.map((host) => [host.name, host]));
   for (const one of gone) if (one.kept === null) after.delete(one.host.name);
   for (const { host } of changed) after.set(host.name, host);
   for (const host of added) after.set(host.name, host);
-  return [...after.values()].sort(byName);
+  return [...after.values()].sort(compareByName);
 }
 
-function byName(one: ImportedHost, other: ImportedHost): number {
+function compareByName(one: ImportedHost, other: ImportedHost): number {
   return one.name < other.name ? -1 : one.name > other.name ? 1 : 0;
 }
 
-function reasonToKeep(name: string, isPartial: boolean, clusters: readonly string[]): GoneHost["kept"] {
-  if (isPartial) return sentence("import/kept-unread");
-  return clusters.length > 0 ? sentence("import/kept-used", { name, clusters: clusters.join(", ") }) : null;
+function findReasonToKeep(name: string, isPartial: boolean, clusters: readonly string[]): RemovedHost["kept"] {
+  if (isPartial) return createMessage("import/kept-unread");
+  return clusters.length > 0 ? createMessage("import/kept-used", { name, clusters: clusters.join(", ") }) : null;
 }
 
-function changesBetween(before: ImportedHost, after: ImportedHost): HostChange[] {
+function listHostChanges(before: ImportedHost, after: ImportedHost): HostChange[] {
   const fields = ["host", "user", "port", "identityFile", "jump"] as const;
   const shown = (value: string | number | undefined): string | null => (value === undefined ? null : String(value));
   const all: HostChange[] = [

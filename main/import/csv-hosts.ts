@@ -1,24 +1,24 @@
 import { parse } from "csv-parse/sync";
 import type { ColumnChoice, ImportProblem } from "../../contract/model/hosts";
-import { problem, type FoundHosts } from "./found";
+import { createImportProblem, type ParsedHosts } from "./found";
 import { countHeadings, maxRowsBeforeHeadings } from "./table-columns";
-import { maxHostRows, readTable, type Row } from "./table-hosts";
-import { TooMuch } from "./too-much";
+import { maxHostRows, readHostTable, type TableRow } from "./table-hosts";
+import { ImportLimitError } from "./too-much";
 
 const maxRows = maxHostRows + maxRowsBeforeHeadings + 1;
 /** The space separator matches any run of spaces or tabs, as in a table with aligned columns. */
 const separators = [",", ";", "\t", "|", "，", " "];
 
 /**
- * Reads hosts from a delimited text file with RFC 4180 quoting. Throws `TooMuch` if the file has too many rows.
+ * Reads hosts from a delimited text file with RFC 4180 quoting. Throws `ImportLimitError` if the file has too many rows.
  * ```
  * name;address;user;port;jump;groups
  * db01;10.0.0.1;ops;2222;bastion;"db, prod"
  * ```
  */
-export function readCsvHosts(text: string, file: string, choices: readonly ColumnChoice[]): FoundHosts {
+export function readCsvHosts(text: string, file: string, choices: readonly ColumnChoice[]): ParsedHosts {
   const brokenRows: ImportProblem[] = [];
-  return readTable(splitRows(text, file, brokenRows), file, choices, brokenRows);
+  return readHostTable(splitRows(text, file, brokenRows), file, choices, brokenRows);
 }
 
 /**
@@ -46,7 +46,7 @@ export function detectSeparator(text: string): { readonly separator: string; rea
   );
 }
 
-function quoteProblem(code: string | undefined): string {
+function getQuoteErrorCode(code: string | undefined): string {
   switch (code) {
     case "CSV_QUOTE_NOT_CLOSED":
       return "import/csv.quote-open";
@@ -57,7 +57,7 @@ function quoteProblem(code: string | undefined): string {
   }
 }
 
-function splitRows(written: string, file: string, brokenRows: ImportProblem[]): readonly Row[] {
+function splitRows(written: string, file: string, brokenRows: ImportProblem[]): readonly TableRow[] {
   let skipped = 0;
   // Excel may declare the separator on the first line: `sep=;`
   const declared = /^sep=(.)(?=\r?\n)/i.exec(written);
@@ -78,11 +78,11 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
     skip_records_with_error: true,
     on_skip: (error) => {
       skipped += 1;
-      if (skipped > maxRows) throw new TooMuch();
+      if (skipped > maxRows) throw new ImportLimitError();
       const line = typeof error?.lines === "number" ? error.lines : null;
       // Only the first error of a row is informative.
       if (brokenRows.at(-1)?.line !== line || line === null)
-        brokenRows.push(problem({ file, line }, "import/csv-broken", { problem: quoteProblem(error?.code) }));
+        brokenRows.push(createImportProblem({ file, line }, "import/csv-broken", { problem: getQuoteErrorCode(error?.code) }));
       return undefined;
     },
   });
@@ -90,7 +90,7 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
     readonly record: readonly string[];
     readonly info: { readonly lines: number };
   }[];
-  if (records.length > maxRows) throw new TooMuch();
+  if (records.length > maxRows) throw new ImportLimitError();
   // Matches a comment or the separator row of a Markdown table. Comments that contain headings are kept, because some
   // tools write the header row as a comment.
   const isDecoration = (cells: readonly string[]): boolean =>

@@ -1,19 +1,19 @@
 import { isUtf8 } from "node:buffer";
 import iconv from "iconv-lite";
 
-export interface Decoded {
+export interface DecodedText {
   readonly text: string;
   readonly encoding: "UTF-8" | "UTF-16LE" | "UTF-16BE" | "GBK" | "Windows-1252";
 }
 
 /** Decodes a file in one of the encodings that spreadsheets and Windows editors save. Returns null if it is not text. */
-export function decodeText(bytes: Buffer): Decoded | null {
+export function decodeText(bytes: Buffer): DecodedText | null {
   const encoding = detectEncoding(bytes);
   const text = iconv.decode(bytes, encoding === "GBK" ? "gb18030" : encoding);
   return text.includes("\0") ? null : { text, encoding };
 }
 
-function detectEncoding(bytes: Buffer): Decoded["encoding"] {
+function detectEncoding(bytes: Buffer): DecodedText["encoding"] {
   const start = bytes.toString("hex", 0, 4);
   // Without a byte order mark, UTF-16 is recognized by the zero bytes in its ASCII characters.
   if (/^fffe|^(?!00)..00(?!00)..00/.test(start)) return "UTF-16LE";

@@ -4,7 +4,7 @@ import type { ImportFormat } from "../../contract/model/hosts";
 import { parseAddress } from "./address";
 import { detectSeparator } from "./csv-hosts";
 import { splitNodeSets } from "./node-set";
-import { listLines, psshLine } from "./plain-lists";
+import { listContentLines, psshLinePattern } from "./plain-lists";
 
 const sampleBytes = 64 << 10;
 const sampleLineCount = 200;
@@ -13,7 +13,7 @@ const sampleLineCount = 200;
 export function detectFormat(path: string, text: string): Exclude<ImportFormat, "xlsx"> {
   const extension = extname(path).toLowerCase();
   const sample = text.slice(0, sampleBytes);
-  const lines = listLines(sample)
+  const lines = listContentLines(sample)
     .slice(0, sampleLineCount)
     .map((line) => line.text);
   const [first = ""] = lines;
@@ -32,7 +32,7 @@ export function detectFormat(path: string, text: string): Exclude<ImportFormat, 
   if (lines.length === 0 || lines.some((line) => line.includes("="))) return "ansible-ini";
   if (lines.filter(isEtcHostsLine).length > lines.length / 2) return "etc-hosts";
   if (isClushGroups(lines)) return "clush-groups";
-  if (lines.some((line) => psshLine.test(line))) return "host-list";
+  if (lines.some((line) => psshLinePattern.test(line))) return "host-list";
   if (lines.some((line) => line.includes(separator)) && lines.some(mixesColumns)) return "csv";
   // A plain list of names is also a valid Ansible inventory. Reading it as one picks up the group_vars and host_vars
   // next to it.

@@ -1,7 +1,7 @@
 /** A pattern that expands to more hosts than this is treated as a typo. */
-const mostHosts = 10_000;
+const maxHostsPerPattern = 10_000;
 /** The maximum number of ranges in one host pattern. */
-const mostRanges = 100;
+const maxRangesPerPattern = 100;
 const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 export interface HostPattern {
@@ -15,9 +15,9 @@ export interface HostPattern {
  * db[01:12].example.org  web[a:c]:2222  r[1:2]n[0:9:3]  [2001:db8::5]:22  10.0.0.[1:9]
  * ```
  */
-export function hostsOf(written: string): HostPattern | null {
+export function expandHostPattern(written: string): HostPattern | null {
   const { address, port } = splitPort(written);
-  const names = expand(address);
+  const names = expandRanges(address);
   return names === null ? null : { names, port };
 }
 
@@ -43,20 +43,20 @@ function isAddress(text: string): boolean {
   return hostName.test(text) || ipv4.test(text) || ipv6.test(text);
 }
 
-function expand(pattern: string, ranges = 0): readonly string[] | null {
+function expandRanges(pattern: string, ranges = 0): readonly string[] | null {
   if (!pattern.includes("[")) return [pattern];
-  if (ranges === mostRanges) return null;
+  if (ranges === maxRangesPerPattern) return null;
   const parts = /^([^[|]*)\[([^\][|]*)\]([^|]*)$/.exec(pattern);
   if (parts === null) return null;
   const [, head = "", range = "", tail = ""] = parts;
-  const sequence = sequenceOf(range);
-  const rest = expand(tail, ranges + 1);
-  if (sequence === null || rest === null || sequence.length * rest.length > mostHosts) return null;
+  const sequence = expandRange(range);
+  const rest = expandRanges(tail, ranges + 1);
+  if (sequence === null || rest === null || sequence.length * rest.length > maxHostsPerPattern) return null;
   return sequence.flatMap((one) => rest.map((more) => `${head}${one}${more}`));
 }
 
 /** Expands a range such as `1:10`, `01:10:2`, `a:f` or `:5`. Letter ranges continue from lower case into upper case. */
-function sequenceOf(range: string): readonly string[] | null {
+function expandRange(range: string): readonly string[] | null {
   const [first = "", last = "", step = "1", ...more] = range.split(":");
   const begin = first === "" ? "0" : first;
   if (!range.includes(":") || more.length > 0 || last === "" || !/^\d+$/.test(step) || Number(step) === 0) return null;
@@ -65,15 +65,15 @@ function sequenceOf(range: string): readonly string[] | null {
   const from = letters.indexOf(begin);
   const to = letters.indexOf(last);
   if (begin.length === 1 && last.length === 1 && from >= 0 && to >= 0)
-    return from > to ? null : counted(from, to, Number(step), (at) => letters[at] ?? "");
+    return from > to ? null : buildSequence(from, to, Number(step), (at) => letters[at] ?? "");
   if (!/^\d+$/.test(begin) || !/^\d+$/.test(last)) return null;
-  return counted(Number(begin), Number(last), Number(step), (at) =>
+  return buildSequence(Number(begin), Number(last), Number(step), (at) =>
     isPadded ? String(at).padStart(begin.length, "0") : String(at),
   );
 }
 
-function counted(from: number, to: number, step: number, name: (at: number) => string): readonly string[] | null {
+function buildSequence(from: number, to: number, step: number, name: (at: number) => string): readonly string[] | null {
   const count = to < from ? 0 : Math.floor((to - from) / step) + 1;
-  if (count > mostHosts) return null;
+  if (count > maxHostsPerPattern) return null;
   return Array.from({ length: count }, (_, at) => name(from + at * step));
 }

@@ -2,58 +2,58 @@
 import { isIP } from "node:net";
 import type { ImportedHost, ImportProblem } from "../../contract/model/hosts";
 import { isHostAddress, parseAddress } from "./address";
-import { loginFrom } from "./ansible-hosts";
-import { problem, type FoundHosts, type Position } from "./found";
+import { buildLogin } from "./ansible-hosts";
+import { createImportProblem, type ParsedHosts, type FilePosition } from "./found";
 import { expandNodeSet, splitNodeSets } from "./node-set";
-import { collectHosts, hidePassword, maxHostRows, type ReadRow } from "./table-hosts";
-import { TooMuch } from "./too-much";
+import { collectHosts, hidePassword, maxHostRows, type ParsedHostRow } from "./table-hosts";
+import { ImportLimitError } from "./too-much";
 
-export interface Line {
+export interface NumberedLine {
   readonly text: string;
   readonly number: number;
 }
 
 /** Returns the non-empty lines, with comments removed. */
-export function listLines(text: string): readonly Line[] {
+export function listContentLines(text: string): readonly NumberedLine[] {
   return text
     .split(/\r\n|[\r\n]/)
     .map((line, index) => ({ text: (line.split("#", 1)[0] ?? "").trim(), number: index + 1 }))
     .filter((line) => line.text !== "" && !line.text.startsWith(";"));
 }
 
-function readEntry(written: string, at: Position): ReadRow {
+function readEntry(written: string, at: FilePosition): ParsedHostRow {
   const address = parseAddress(written);
-  const login = address && loginFrom({ ...address, identityFile: null, jump: null });
+  const login = address && buildLogin({ ...address, identityFile: null, jump: null });
   if (login === null)
-    return { at, name: "", problem: problem(at, "import/address-invalid", { address: hidePassword(written) }) };
+    return { at, name: "", problem: createImportProblem(at, "import/address-invalid", { address: hidePassword(written) }) };
   return { at, name: login.host, host: { name: login.host, login, groups: [], source: at.file } };
 }
 
 /**
  * Creates a node set expander that limits the total number of hosts, because one short line can expand to thousands.
  */
-function createExpander(): (sets: readonly string[], at: Position) => readonly ReadRow[] {
+function createExpander(): (sets: readonly string[], at: FilePosition) => readonly ParsedHostRow[] {
   let count = 0;
   return (sets, at) =>
     sets.flatMap((set) => {
       const names = expandNodeSet(set);
       count += names?.length ?? 1;
-      if (count > 2 * maxHostRows) throw new TooMuch(at);
+      if (count > 2 * maxHostRows) throw new ImportLimitError(at);
       return (names ?? [set]).map((name) => readEntry(name, at));
     });
 }
 
 /** Matches pssh's older format, `host:port user`. Without the port, the two words are read as two hosts. */
-export const psshLine = /^([^\s@,;]+:\d+)\s+([A-Za-z_][\w-]*)$/;
+export const psshLinePattern = /^([^\s@,;]+:\d+)\s+([A-Za-z_][\w-]*)$/;
 
 /**
  * Reads a list with one or more entries per line, such as `ops@db01:2222` or `db[01-03],web1`. Exact duplicates are
  * ignored.
  */
-export function readHostList(text: string, file: string): FoundHosts {
+export function readHostList(text: string, file: string): ParsedHosts {
   const expand = createExpander();
-  const rows = listLines(text).flatMap((line) => {
-    const [, address, user] = psshLine.exec(line.text) ?? [];
+  const rows = listContentLines(text).flatMap((line) => {
+    const [, address, user] = psshLinePattern.exec(line.text) ?? [];
     return expand(user === undefined ? splitNodeSets(line.text) : [`${user}@${address}`], { file, line: line.number });
   });
   return collectHosts([...new Map(rows.map((row) => [JSON.stringify("host" in row ? row.host : row), row])).values()]);
@@ -63,30 +63,30 @@ export function readHostList(text: string, file: string): FoundHosts {
  * Reads /etc/hosts, using the first name on each line. Loopback, multicast and blocklist entries are skipped. If a name
  * is repeated, the first line wins, as in the resolver.
  */
-export function readEtcHosts(text: string, file: string): FoundHosts {
-  const lines = listLines(text);
-  if (lines.length > maxHostRows) throw new TooMuch();
+export function readEtcHosts(text: string, file: string): ParsedHosts {
+  const lines = listContentLines(text);
+  if (lines.length > maxHostRows) throw new ImportLimitError();
   const hosts = new Map<string, ImportedHost>();
   const unreadable: ImportProblem[] = [];
   for (const line of lines) {
     const [host = "", name = ""] = line.text.split(/\s+/);
     if (/^(?:127\.|0\.0\.0\.0$|255\.255\.255\.255$|::1?$|f[ef]\w\w:)/i.test(host)) continue;
     if (isIP(host) === 0 || !isHostAddress(name))
-      unreadable.push(problem({ file, line: line.number }, "import/etc-hosts-line"));
+      unreadable.push(createImportProblem({ file, line: line.number }, "import/etc-hosts-line"));
     else if (!hosts.has(name)) hosts.set(name, { name, login: { host }, groups: [], source: file });
   }
   return { hosts: [...hosts.values()], unreadHosts: [], isPartial: unreadable.length > 0, unreadable, notTaken: [] };
 }
 
 /** Reads a ClusterShell group file with lines such as `db: db[01-03]`. `@other` includes the hosts of another group. */
-export function readClushGroups(text: string, file: string): FoundHosts {
+export function readClushGroups(text: string, file: string): ParsedHosts {
   const expand = createExpander();
   const unreadable: ImportProblem[] = [];
-  const definitions = new Map<string, { readonly sets: readonly string[]; readonly at: Position }>();
-  for (const line of listLines(text)) {
+  const definitions = new Map<string, { readonly sets: readonly string[]; readonly at: FilePosition }>();
+  for (const line of listContentLines(text)) {
     const at = { file, line: line.number };
     const [, group, sets = ""] = /^([\w.-]+):(.*)$/.exec(line.text) ?? [];
-    if (group === undefined || /[!&^]/.test(sets)) unreadable.push(problem(at, "import/clush-line"));
+    if (group === undefined || /[!&^]/.test(sets)) unreadable.push(createImportProblem(at, "import/clush-line"));
     else definitions.set(group, { sets: splitNodeSets(sets), at });
   }
   const hosts = new Map<string, ImportedHost>();
@@ -98,7 +98,7 @@ export function readClushGroups(text: string, file: string): FoundHosts {
       const report = (found: ImportProblem): void => void (name === group && unreadable.push(found));
       for (const reference of sets.filter((set) => set.startsWith("@")))
         if (definitions.has(reference.slice(1))) included.add(reference.slice(1));
-        else report(problem(at, "import/clush-group-unknown", { group: reference }));
+        else report(createImportProblem(at, "import/clush-group-unknown", { group: reference }));
       for (const row of expand(
         sets.filter((set) => !set.startsWith("@")),
         at,

@@ -1,13 +1,13 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { ImportProblem } from "../../contract/model/hosts";
-import { readPlainFile } from "../files/plain-file";
-import { decodeText, type Decoded } from "./decode";
-import { problem } from "./found";
-import { TooMuch } from "./too-much";
+import { readRegularFile } from "../files/plain-file";
+import { decodeText, type DecodedText } from "./decode";
+import { createImportProblem } from "./found";
+import { ImportLimitError } from "./too-much";
 
-export type Content =
-  | ({ readonly kind: "text" } & Decoded)
+export type ImportFileContent =
+  | ({ readonly kind: "text" } & DecodedText)
   | { readonly kind: "workbook"; readonly bytes: Buffer }
   | { readonly kind: "directory" }
   | { readonly kind: "refused"; readonly problem: ImportProblem };
@@ -18,24 +18,24 @@ const maxDirectoryFiles = 1_000;
 /**
  * Reads a file to import. Never throws: if the file cannot be read, the result is `refused` and contains the reason.
  */
-export async function readContent(path: string): Promise<Content> {
-  const whole = { file: path, line: null };
-  const refuse = (found: ImportProblem): Content => ({ kind: "refused", problem: found });
+export async function readImportFile(path: string): Promise<ImportFileContent> {
+  const filePosition = { file: path, line: null };
+  const refuse = (found: ImportProblem): ImportFileContent => ({ kind: "refused", problem: found });
   try {
-    const file = await readPlainFile(path, maxFileBytes);
+    const file = await readRegularFile(path, maxFileBytes);
     if (file.kind === "directory") return file;
-    if (file.kind === "no-plain-file") return refuse(problem(whole, "import/no-plain-file"));
-    if (file.kind === "too-large") return refuse(problem(whole, "import/too-large", { mostBytes: maxFileBytes }));
+    if (file.kind === "no-plain-file") return refuse(createImportProblem(filePosition, "import/no-plain-file"));
+    if (file.kind === "too-large") return refuse(createImportProblem(filePosition, "import/too-large", { mostBytes: maxFileBytes }));
     const { bytes, about } = file;
     const signature = bytes.toString("hex", 0, 4);
     if (signature === "504b0304") return { kind: "workbook", bytes };
     // This signature identifies the container format of .xls files and password-protected workbooks.
-    if (signature === "d0cf11e0") return refuse(problem(whole, "import/workbook-old"));
-    if ((about.mode & 0o111) !== 0 && signature.startsWith("2321")) return refuse(problem(whole, "import/is-program"));
+    if (signature === "d0cf11e0") return refuse(createImportProblem(filePosition, "import/workbook-old"));
+    if ((about.mode & 0o111) !== 0 && signature.startsWith("2321")) return refuse(createImportProblem(filePosition, "import/is-program"));
     const decoded = decodeText(bytes);
-    if (decoded === null) return refuse(problem(whole, "import/not-text"));
+    if (decoded === null) return refuse(createImportProblem(filePosition, "import/not-text"));
     return decoded.text.startsWith("$ANSIBLE_VAULT;")
-      ? refuse(problem(whole, "import/file-sealed"))
+      ? refuse(createImportProblem(filePosition, "import/file-sealed"))
       : { kind: "text", ...decoded };
   } catch (error) {
     return refuse(describeReadError(path, error));
@@ -44,19 +44,19 @@ export async function readContent(path: string): Promise<Content> {
 
 export function describeReadError(path: string, error: unknown): ImportProblem {
   const { code, message } = error as NodeJS.ErrnoException;
-  const whole = { file: path, line: null };
-  if (code === "ERR_ENCODING_INVALID_ENCODED_DATA") return problem(whole, "import/not-text");
+  const filePosition = { file: path, line: null };
+  if (code === "ERR_ENCODING_INVALID_ENCODED_DATA") return createImportProblem(filePosition, "import/not-text");
   return code === "ENOENT"
-    ? problem(whole, "import/no-file")
-    : problem(whole, "import/unreadable", { problem: message });
+    ? createImportProblem(filePosition, "import/no-file")
+    : createImportProblem(filePosition, "import/unreadable", { problem: message });
 }
 
 /** Matches the names that Ansible skips in an inventory directory. Releases before 2.19 also skip `.ini` files. */
-const skippedName =
+const skippedNamePattern =
   /^\.|^(?:group_vars|host_vars|vars_plugins)$|(?:~|\.(?:pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry))$/;
 
 /**
- * Lists the inventory files below a directory in the order in which Ansible reads them. Throws `TooMuch` if there are
+ * Lists the inventory files below a directory in the order in which Ansible reads them. Throws `ImportLimitError` if there are
  * too many.
  */
 export async function listInventoryFiles(
@@ -64,9 +64,9 @@ export async function listInventoryFiles(
   files: string[] = [],
   seen = { count: 0 },
 ): Promise<readonly string[]> {
-  const entries = (await readdir(directory, { withFileTypes: true })).filter(({ name }) => !skippedName.test(name));
+  const entries = (await readdir(directory, { withFileTypes: true })).filter(({ name }) => !skippedNamePattern.test(name));
   seen.count += entries.length;
-  if (seen.count > maxDirectoryFiles) throw new TooMuch();
+  if (seen.count > maxDirectoryFiles) throw new ImportLimitError();
   for (const entry of entries.sort((one, other) => (one.name < other.name ? -1 : 1)))
     if (entry.isDirectory()) await listInventoryFiles(join(directory, entry.name), files, seen);
     else files.push(join(directory, entry.name));

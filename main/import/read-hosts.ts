@@ -3,25 +3,25 @@ import type { ColumnChoice, ImportFormat, ImportProblem } from "../../contract/m
 import { readAnsibleConfig } from "./ansible-config";
 import { readCsvHosts } from "./csv-hosts";
 import { detectFormat } from "./detect-format";
-import { nothingRead, problem, type FoundHosts } from "./found";
+import { createFailedImport, createImportProblem, type ParsedHosts } from "./found";
 import { readClushGroups, readEtcHosts, readHostList } from "./plain-lists";
-import { describeReadError, readContent } from "./read-file";
+import { describeReadError, readImportFile } from "./read-file";
 import { readInventories, readInventoryFile } from "./read-inventories";
-import { sshConfigHosts, type OwnHosts } from "./ssh-config-hosts";
-import { TooMuch } from "./too-much";
+import { importSshConfigHosts, type SshConfigHosts } from "./ssh-config-hosts";
+import { ImportLimitError } from "./too-much";
 import { readWorkbookHosts } from "./workbook-hosts";
 
-export interface ReadFile {
+export interface HostFileResult {
   readonly format: ImportFormat;
   /** Set only for text files. */
   readonly encoding?: string;
-  readonly found: FoundHosts;
+  readonly found: ParsedHosts;
 }
 
 /** The ssh_config file that Evenkeel uses for its connections. */
-export interface OwnConfig {
+export interface ActiveSshConfig {
   readonly path: string;
-  readonly read: () => Promise<OwnHosts>;
+  readonly read: () => Promise<SshConfigHosts>;
 }
 
 const maxProblems = 500;
@@ -29,24 +29,24 @@ const maxProblems = 500;
 /** Reads the hosts listed in a file. Invalid content and read errors are returned as problems, never thrown. */
 export async function readHosts(
   path: string,
-  asked: ImportFormat | null,
-  own: OwnConfig,
+  requestedFormat: ImportFormat | null,
+  own: ActiveSshConfig,
   columns: readonly ColumnChoice[] = [],
-): Promise<ReadFile> {
-  if (basename(path) === "ansible.cfg" && asked === null) return readConfiguredInventories(path, own);
-  const content = await readContent(path);
+): Promise<HostFileResult> {
+  if (basename(path) === "ansible.cfg" && requestedFormat === null) return readConfiguredInventories(path, own);
+  const content = await readImportFile(path);
   switch (content.kind) {
     case "refused":
-      return { format: asked ?? detectFormat(path, ""), found: nothingRead(content.problem) };
+      return { format: requestedFormat ?? detectFormat(path, ""), found: createFailedImport(content.problem) };
     case "directory":
-      return { format: "ansible-ini", found: await withinLimits(path, () => readInventories([path], path)) };
+      return { format: "ansible-ini", found: await readWithLimits(path, () => readInventories([path], path)) };
     case "workbook":
-      return { format: "xlsx", found: await withinLimits(path, () => readWorkbookHosts(content.bytes, path, columns)) };
+      return { format: "xlsx", found: await readWithLimits(path, () => readWorkbookHosts(content.bytes, path, columns)) };
     case "text": {
       const { text, encoding } = content;
       // Some systems export delimited text with a workbook extension.
-      const format = asked === "xlsx" ? "csv" : (asked ?? (columns.length > 0 ? "csv" : detectFormat(path, text)));
-      return { format, encoding, found: await withinLimits(path, () => readText(text, path, format, own, columns)) };
+      const format = requestedFormat === "xlsx" ? "csv" : (requestedFormat ?? (columns.length > 0 ? "csv" : detectFormat(path, text)));
+      return { format, encoding, found: await readWithLimits(path, () => readText(text, path, format, own, columns)) };
     }
   }
 }
@@ -55,9 +55,9 @@ async function readText(
   text: string,
   path: string,
   format: Exclude<ImportFormat, "xlsx">,
-  own: OwnConfig,
+  own: ActiveSshConfig,
   columns: readonly ColumnChoice[],
-): Promise<FoundHosts> {
+): Promise<ParsedHosts> {
   switch (format) {
     case "csv":
       return readCsvHosts(text, path, columns);
@@ -71,8 +71,8 @@ async function readText(
       // Only the active ssh_config can be imported, because aliases from another file would not resolve when Evenkeel
       // connects.
       return resolve(path) === resolve(own.path)
-        ? sshConfigHosts(await own.read(), path)
-        : nothingRead(problem({ file: path, line: null }, "import/ssh-config-elsewhere", { own: resolve(own.path) }));
+        ? importSshConfigHosts(await own.read(), path)
+        : createFailedImport(createImportProblem({ file: path, line: null }, "import/ssh-config-elsewhere", { own: resolve(own.path) }));
     case "ansible-ini":
     case "ansible-yaml":
     case "ansible-toml":
@@ -81,34 +81,34 @@ async function readText(
 }
 
 /** Reads the inventories listed in an ansible.cfg. */
-async function readConfiguredInventories(path: string, own: OwnConfig): Promise<ReadFile> {
+async function readConfiguredInventories(path: string, own: ActiveSshConfig): Promise<HostFileResult> {
   const format = "ansible-ini";
   try {
     const config = await readAnsibleConfig(path);
     const [inventory, ...more] = config.inventories;
     if (inventory === undefined)
-      return { format, found: nothingRead(problem({ file: path, line: null }, "import/config-no-inventory")) };
+      return { format, found: createFailedImport(createImportProblem({ file: path, line: null }, "import/config-no-inventory")) };
     if (more.length === 0) return await readHosts(inventory, null, own);
-    return { format, found: await withinLimits(path, () => readInventories(config.inventories, config.file, config)) };
+    return { format, found: await readWithLimits(path, () => readInventories(config.inventories, config.file, config)) };
   } catch (error) {
-    return { format, found: nothingRead(describeReadError(path, error)) };
+    return { format, found: createFailedImport(describeReadError(path, error)) };
   }
 }
 
-async function withinLimits(path: string, read: () => Promise<FoundHosts>): Promise<FoundHosts> {
+async function readWithLimits(path: string, read: () => Promise<ParsedHosts>): Promise<ParsedHosts> {
   try {
     const found = await read();
-    return { ...found, unreadable: shorten(found.unreadable, path), notTaken: shorten(found.notTaken, path) };
+    return { ...found, unreadable: truncateProblems(found.unreadable, path), notTaken: truncateProblems(found.notTaken, path) };
   } catch (error) {
-    if (error instanceof TooMuch)
-      return nothingRead(problem(error.at ?? { file: path, line: null }, "import/too-much"));
-    if (error instanceof Error && "syscall" in error) return nothingRead(describeReadError(path, error));
+    if (error instanceof ImportLimitError)
+      return createFailedImport(createImportProblem(error.at ?? { file: path, line: null }, "import/too-much"));
+    if (error instanceof Error && "syscall" in error) return createFailedImport(describeReadError(path, error));
     throw error;
   }
 }
 
-function shorten(problems: readonly ImportProblem[], path: string): readonly ImportProblem[] {
+function truncateProblems(problems: readonly ImportProblem[], path: string): readonly ImportProblem[] {
   if (problems.length <= maxProblems) return problems;
   const count = problems.length - maxProblems;
-  return [...problems.slice(0, maxProblems), problem({ file: path, line: null }, "import/more-problems", { count })];
+  return [...problems.slice(0, maxProblems), createImportProblem({ file: path, line: null }, "import/more-problems", { count })];
 }

@@ -1,11 +1,11 @@
 /** Splits a line into words as a POSIX shell would, without any expansion. Returns null if a quote is not closed. */
-export function shellWords(line: string, withComments: boolean): readonly string[] | null {
+export function splitShellWords(line: string, withComments: boolean): readonly string[] | null {
   const words: string[] = [];
   let word: string | null = null;
   for (let at = 0; at < line.length; at += 1) {
     const letter = line[at] ?? "";
     if (letter === "'" || letter === '"') {
-      const quoted = quotedFrom(line, at, letter);
+      const quoted = readQuotedText(line, at, letter);
       if (quoted === null) return null;
       word = (word ?? "") + quoted.text;
       at = quoted.end;
@@ -24,7 +24,7 @@ export function shellWords(line: string, withComments: boolean): readonly string
   return word === null ? words : [...words, word];
 }
 
-function quotedFrom(line: string, start: number, mark: string): { readonly text: string; readonly end: number } | null {
+function readQuotedText(line: string, start: number, mark: string): { readonly text: string; readonly end: number } | null {
   let text = "";
   for (let at = start + 1; at < line.length; at += 1) {
     const letter = line[at] ?? "";

@@ -1,4 +1,4 @@
-import { shellWords } from "./shell-words";
+import { splitShellWords } from "./shell-words";
 
 /** The login settings parsed from ssh command-line options, and the options that were not imported. */
 export interface SshArguments {
@@ -16,7 +16,7 @@ export interface SshArguments {
 }
 
 /** Options that do not affect the host, user or credentials of a login. */
-const idle = new Set(
+const irrelevantOptions = new Set(
   (
     "batchmode compression connectionattempts connecttimeout controlmaster controlpath controlpersist loglevel " +
     "serveralivecountmax serveraliveinterval tcpkeepalive requesttty visualhostkey updatehostkeys forwardx11 " +
@@ -24,15 +24,15 @@ const idle = new Set(
   ).split(" "),
 );
 /** Options that Evenkeel overrides with its own policy. */
-const overruled = new Set(
+const overriddenOptions = new Set(
   (
     "stricthostkeychecking userknownhostsfile globalknownhostsfile checkhostip forwardagent identitiesonly " +
     "passwordauthentication preferredauthentications pubkeyauthentication kbdinteractiveauthentication " +
     "gssapiauthentication addkeystoagent"
   ).split(" "),
 );
-const idleFlags = "CqvTtnxk46";
-const overruledFlags = "AaXYK";
+const irrelevantFlags = "CqvTtnxk46";
+const overriddenFlags = "AaXYK";
 const flagsWithValue = "BbcDEeFIiJLlmOopQRSWw";
 const longNames: Readonly<Partial<Record<string, string>>> = {
   J: "proxyjump",
@@ -58,7 +58,7 @@ interface CommandLine {
  * Parses the arguments of `ssh`. Options may come before or after the host. The first non-option after the host starts
  * the remote command.
  */
-function commandLine(words: readonly string[]): CommandLine {
+function parseCommandLine(words: readonly string[]): CommandLine {
   const options: Option[] = [];
   let host: string | null = null;
   for (let at = 0; at < words.length; at += 1) {
@@ -80,7 +80,7 @@ function commandLine(words: readonly string[]): CommandLine {
       const parts = flag === "o" ? /^\s*([A-Za-z0-9]+)(?:\s*=\s*|\s+)([\s\S]*)$/.exec(value) : null;
       const name = flag === "o" ? (parts?.[1] ?? value).toLowerCase() : (longNames[flag] ?? `-${flag}`);
       const shown = flag === "o" ? `-o ${parts?.[1] ?? value}` : `-${flag}`;
-      options.push({ name, value: flag === "o" ? unquoted(parts?.[2]?.trimEnd() ?? "") : value, shown });
+      options.push({ name, value: flag === "o" ? stripQuotes(parts?.[2]?.trimEnd() ?? "") : value, shown });
       break;
     }
   }
@@ -88,7 +88,7 @@ function commandLine(words: readonly string[]): CommandLine {
 }
 
 /** Collects ssh options. If an option is repeated, the first value wins, as in ssh. */
-class Reading {
+class SshOptionCollector {
   jump: string | null = null;
   user: string | null = null;
   port: string | null = null;
@@ -104,13 +104,13 @@ class Reading {
     else if (name === "port") this.port ??= value;
     else if (name === "identityfile") this.identityFiles.push(value);
     else if (name === "proxycommand") this.#takeCommand(value, shown);
-    else if (isFlag ? overruledFlags.includes(name.slice(1)) : overruled.has(name)) this.notTaken.push(shown);
-    else if (isFlag ? !idleFlags.includes(name.slice(1)) : !idle.has(name)) this.unread.push(shown);
+    else if (isFlag ? overriddenFlags.includes(name.slice(1)) : overriddenOptions.has(name)) this.notTaken.push(shown);
+    else if (isFlag ? !irrelevantFlags.includes(name.slice(1)) : !irrelevantOptions.has(name)) this.unread.push(shown);
   }
 
   #takeCommand(command: string, shown: string): void {
     if (this.jump !== null || command.toLowerCase() === "none") return;
-    const through = throughJump(command);
+    const through = parseProxyCommand(command);
     if (through === null) {
       this.unread.push(shown);
       return;
@@ -126,22 +126,22 @@ class Reading {
  * closed.
  */
 export function readSshArguments(text: string): SshArguments | null {
-  const words = shellWords(text, false);
+  const words = splitShellWords(text, false);
   if (words === null) return null;
-  const { options, host, command } = commandLine(words);
-  const said = new Reading();
-  for (const option of options) said.take(option);
+  const { options, host, command } = parseCommandLine(words);
+  const collector = new SshOptionCollector();
+  for (const option of options) collector.take(option);
   // Ansible supplies the host, so a host or command in the arguments is unsupported.
-  said.unread.push(...(host === null ? [] : [host]), ...command);
-  return said;
+  collector.unread.push(...(host === null ? [] : [host]), ...command);
+  return collector;
 }
 
-function unquoted(value: string): string {
+function stripQuotes(value: string): string {
   return /^"[^"]*"$/.test(value) ? value.slice(1, -1) : value;
 }
 
 /** Matches `nc -w 1 %h %p` and similar commands, which forward the connection from the jump host as `-W` does. */
-const netcat = /^(?:exec )?(?:\/\S*\/)?(?:nc|ncat|netcat)(?: -[A-Za-z]+(?: ?\d+)?)* %h %p(?: 2>\s?\/dev\/null)?$/;
+const netcatPattern = /^(?:exec )?(?:\/\S*\/)?(?:nc|ncat|netcat)(?: -[A-Za-z]+(?: ?\d+)?)* %h %p(?: 2>\s?\/dev\/null)?$/;
 
 /**
  * Converts a ProxyCommand to the equivalent ProxyJump, whatever the order of its arguments. Returns null if there is no
@@ -151,20 +151,20 @@ const netcat = /^(?:exec )?(?:\/\S*\/)?(?:nc|ncat|netcat)(?: -[A-Za-z]+(?: ?\d+)
  * ssh -A ops@bastion nc %h %p
  * ```
  */
-function throughJump(command: string): Reading | null {
-  const words = shellWords(command, false);
+function parseProxyCommand(command: string): SshOptionCollector | null {
+  const words = splitShellWords(command, false);
   if (words === null || !/^(?:\/\S*\/)?ssh$/.test(words[0] ?? "")) return null;
-  const line = commandLine(words.slice(1));
-  const said = new Reading();
-  let isCarried = netcat.test(line.command.join(" ").trim());
+  const line = parseCommandLine(words.slice(1));
+  const collector = new SshOptionCollector();
+  let isForwarded = netcatPattern.test(line.command.join(" ").trim());
   for (const option of line.options) {
-    if (option.name === "-W" && /^(?:%h|\[%h\]):%p$/.test(option.value)) isCarried = true;
-    else said.take(option);
+    if (option.name === "-W" && /^(?:%h|\[%h\]):%p$/.test(option.value)) isForwarded = true;
+    else collector.take(option);
   }
   const [, ownUser = null, host = ""] = /^(?:([^@]+)@)?([^@,/\s%]+)$/.exec(line.host ?? "") ?? [];
-  const user = said.user ?? ownUser;
-  if (!isCarried || host === "" || said.unread.length > 0 || !/^\d*$/.test(said.port ?? "")) return null;
-  const last = `${user === null ? "" : `${user}@`}${host}${said.port === null ? "" : `:${said.port}`}`;
-  said.jump = said.jump === null ? last : `${said.jump},${last}`;
-  return said;
+  const user = collector.user ?? ownUser;
+  if (!isForwarded || host === "" || collector.unread.length > 0 || !/^\d*$/.test(collector.port ?? "")) return null;
+  const last = `${user === null ? "" : `${user}@`}${host}${collector.port === null ? "" : `:${collector.port}`}`;
+  collector.jump = collector.jump === null ? last : `${collector.jump},${last}`;
+  return collector;
 }

@@ -4,12 +4,12 @@ import type { ColumnChoice, ColumnMeaning } from "../../contract/model/hosts";
 import { normalizeCell, parseAddress } from "./address";
 
 /** A `host` column supplies the name or the address, whichever no other column supplies. */
-type Kind = Exclude<ColumnMeaning, "ignore"> | "host";
+type ColumnKind = Exclude<ColumnMeaning, "ignore"> | "host";
 
 /**
  * If two columns have the same meaning, the higher rank wins, so `SSH Port` beats `Port`. Equal ranks are ambiguous.
  */
-const headings: readonly (readonly [Kind, rank: number, RegExp])[] = [
+const headingPatterns: readonly (readonly [ColumnKind, rank: number, RegExp])[] = [
   ["name", 2, /^(?:name|alias|inventoryhostname|名称|名字|别名)$/],
   ["host", 3, /^(?:hostname|主机名称?)$/],
   ["host", 2, /^hosts?$/],
@@ -44,25 +44,25 @@ const headings: readonly (readonly [Kind, rank: number, RegExp])[] = [
 ];
 
 /** Normalizes a heading by ignoring case, spaces, punctuation and text in parentheses. */
-function simplify(heading: string): string {
+function normalizeHeading(heading: string): string {
   return normalizeCell(heading.slice(0, 100))
     .toLowerCase()
     .replace(/\([^)]*\)|[\s_.*:#-]/g, "");
 }
 
-function recognize(heading: string): { readonly kind: Kind; readonly rank: number } | null {
-  const simple = simplify(heading);
-  const found = headings.find(([, , pattern]) => pattern.test(simple));
+function matchHeading(heading: string): { readonly kind: ColumnKind; readonly rank: number } | null {
+  const simple = normalizeHeading(heading);
+  const found = headingPatterns.find(([, , pattern]) => pattern.test(simple));
   return found === undefined ? null : { kind: found[0], rank: found[1] };
 }
 
 function findChoice(choices: readonly ColumnChoice[], heading: string, index: number): ColumnMeaning | undefined {
   const isMeant = ({ column }: ColumnChoice): boolean =>
-    /^\d+$/.test(column) ? Number(column) === index + 1 : simplify(column) === simplify(heading);
+    /^\d+$/.test(column) ? Number(column) === index + 1 : normalizeHeading(column) === normalizeHeading(heading);
   return choices.findLast(isMeant)?.meaning;
 }
 
-export function findUnusedChoice(choices: readonly ColumnChoice[], names: readonly string[]): ColumnChoice | undefined {
+export function findUnmatchedColumnChoice(choices: readonly ColumnChoice[], names: readonly string[]): ColumnChoice | undefined {
   return choices.find((choice) => names.every((name, index) => findChoice([choice], name, index) === undefined));
 }
 
@@ -76,7 +76,7 @@ export const maxRowsBeforeHeadings = 20;
 export function countHeadings(cells: readonly string[], choices: readonly ColumnChoice[] = []): number {
   if (cells.some((cell) => isIP(cell.trim()) !== 0)) return 0;
   const named = choices.filter(({ column }) => !/^\d+$/.test(column));
-  return cells.filter((cell, index) => recognize(cell) !== null || findChoice(named, cell, index) !== undefined).length;
+  return cells.filter((cell, index) => matchHeading(cell) !== null || findChoice(named, cell, index) !== undefined).length;
 }
 
 /** Returns the index of the first row with the most recognized headings, or -1 if there is none. */
@@ -85,30 +85,30 @@ export function findHeadingRow(rows: readonly (readonly string[])[], choices: re
     (cells, at) => at > maxRowsBeforeHeadings || cells.some((cell) => isIP(cell.trim()) !== 0),
   );
   const counts = rows.slice(0, firstData < 0 ? undefined : firstData).map((cells) => countHeadings(cells, choices));
-  const most = Math.max(0, ...counts);
-  const at = most === 0 ? -1 : counts.indexOf(most);
+  const maxCount = Math.max(0, ...counts);
+  const at = maxCount === 0 ? -1 : counts.indexOf(maxCount);
   // In a plain list of hosts, a host named "server" or "node" must not be mistaken for the header row.
   const isBelowHosts =
-    most === 1 && rows.slice(0, at).some((cells) => cells.length === 1 && parseAddress(cells[0] ?? "") !== null);
+    maxCount === 1 && rows.slice(0, at).some((cells) => cells.length === 1 && parseAddress(cells[0] ?? "") !== null);
   return isBelowHosts ? -1 : at;
 }
 
-export interface Columns {
+export interface ColumnAssignment {
   readonly meanings: readonly ColumnMeaning[];
   /** The indexes of columns that compete for the same meaning. Empty if there is no conflict. */
   readonly rivals: readonly number[];
 }
 
 /** Assigns a meaning to each column. The user's choices take precedence over the headings. */
-export function assignColumns(names: readonly string[], choices: readonly ColumnChoice[]): Columns {
+export function assignColumns(names: readonly string[], choices: readonly ColumnChoice[]): ColumnAssignment {
   const meanings = names.map((): ColumnMeaning => "ignore");
   const claims = names.flatMap((name, index) => {
     const chosen = findChoice(choices, name, index);
-    const claim = chosen === undefined ? recognize(name) : chosen === "ignore" ? null : { kind: chosen, rank: 9 };
+    const claim = chosen === undefined ? matchHeading(name) : chosen === "ignore" ? null : { kind: chosen, rank: 9 };
     return claim === null ? [] : [{ ...claim, index }];
   });
   let rivals: readonly number[] = [];
-  const award = (meaning: ColumnMeaning, candidates: typeof claims): void => {
+  const assignMeaning = (meaning: ColumnMeaning, candidates: typeof claims): void => {
     const top = Math.max(...candidates.map(({ rank }) => rank));
     const [winner, ...tied] = candidates.filter(({ rank }) => rank === top);
     if (winner === undefined) return;
@@ -116,15 +116,15 @@ export function assignColumns(names: readonly string[], choices: readonly Column
     if (tied.length > 0) rivals = [winner, ...tied].map(({ index }) => index);
   };
   for (const meaning of ["name", "address", "user", "port", "key", "jump", "groups"] as const)
-    award(
+    assignMeaning(
       meaning,
       claims.filter(({ kind }) => kind === meaning),
     );
   const listFreeHosts = (): typeof claims =>
     claims.filter(({ kind, index }) => kind === "host" && meanings[index] === "ignore");
-  for (const meaning of ["name", "address"] as const) if (!meanings.includes(meaning)) award(meaning, listFreeHosts());
+  for (const meaning of ["name", "address"] as const) if (!meanings.includes(meaning)) assignMeaning(meaning, listFreeHosts());
   // A `Host` column is ambiguous if the table also has a name column and an address column.
-  const third = listFreeHosts().find(({ index }) => simplify(names[index] ?? "") === "host");
+  const third = listFreeHosts().find(({ index }) => normalizeHeading(names[index] ?? "") === "host");
   if (third !== undefined && choices.length === 0)
     rivals = [third.index, meanings.indexOf("address")].sort((one, other) => one - other);
   return { meanings, rivals };
@@ -134,7 +134,7 @@ export function assignColumns(names: readonly string[], choices: readonly Column
  * Guesses the columns of a table without headings. Only two layouts are unambiguous: a single column of hosts, or a
  * name and an IP address.
  */
-export function guessChoices(rows: readonly (readonly string[])[], width: number): readonly ColumnChoice[] {
+export function guessColumnChoices(rows: readonly (readonly string[])[], width: number): readonly ColumnChoice[] {
   if (width === 1) return [{ column: "1", meaning: "address" }];
   const holdsIps = [0, 1].map((column) => rows.every((cells) => isIP(normalizeCell(cells[column] ?? "")) !== 0));
   if (width !== 2 || holdsIps[0] === holdsIps[1]) return [];

@@ -8,11 +8,11 @@ import type {
   ImportProblem,
 } from "../../contract/model/hosts";
 import { normalizeCell, parseAddress } from "./address";
-import { isHostName, loginFrom } from "./ansible-hosts";
-import { nothingRead, problem, type FoundHosts, type Position } from "./found";
-import { assignColumns, findHeadingRow, findUnusedChoice, guessChoices } from "./table-columns";
+import { isHostName, buildLogin } from "./ansible-hosts";
+import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "./found";
+import { assignColumns, findHeadingRow, findUnmatchedColumnChoice, guessColumnChoices } from "./table-columns";
 
-export interface Row {
+export interface TableRow {
   readonly cells: readonly string[];
   readonly line: number;
 }
@@ -21,36 +21,36 @@ export const maxHostRows = 50_000;
 const maxColumns = 200;
 
 /** Reads hosts from table rows. `brokenRows` lists the rows that the caller could not split into cells. */
-export function readTable(
-  rows: readonly Row[],
+export function readHostTable(
+  rows: readonly TableRow[],
   file: string,
   given: readonly ColumnChoice[],
   brokenRows: readonly ImportProblem[] = [],
-): FoundHosts {
+): ParsedHosts {
   const { headings, body, line } = splitHeadings(rows, given);
   const at = { file, line };
   if (body.length > maxHostRows || headings.length > maxColumns)
-    return nothingRead(problem({ file, line: null }, "import/too-much"));
+    return createFailedImport(createImportProblem({ file, line: null }, "import/too-much"));
   const hasHeadings = headings.some((heading) => heading !== "");
   const guessed = hasHeadings
     ? []
-    : guessChoices(
+    : guessColumnChoices(
         body.map(({ cells }) => cells),
         headings.length,
       );
   const { meanings, rivals } = assignColumns(headings, given.length > 0 ? given : guessed);
   const columns = meanings.map((meaning, index) => describeColumn(headings[index] ?? "", meaning, body, index));
-  const refuse = (why: ImportProblem): FoundHosts => ({ ...nothingRead(why), columns });
-  const unused = findUnusedChoice(given, headings);
-  if (unused !== undefined) return refuse(problem(at, "import/column-unknown", { column: unused.column }));
+  const refuse = (why: ImportProblem): ParsedHosts => ({ ...createFailedImport(why), columns });
+  const unused = findUnmatchedColumnChoice(given, headings);
+  if (unused !== undefined) return refuse(createImportProblem(at, "import/column-unknown", { column: unused.column }));
   const nameColumn = (index: number): string => headings[index] || String(index + 1);
   if (rivals.length > 0)
-    return refuse(problem(at, "import/csv-column-twice", { columns: rivals.map(nameColumn).join(", ") }));
-  if (!meanings.includes("name") && !meanings.includes("address")) return refuse(problem(at, "import/csv-no-name"));
+    return refuse(createImportProblem(at, "import/csv-column-twice", { columns: rivals.map(nameColumn).join(", ") }));
+  if (!meanings.includes("name") && !meanings.includes("address")) return refuse(createImportProblem(at, "import/csv-no-name"));
 
   const notTaken = meanings.flatMap((meaning, index) => {
     const isUsed = headings[index] !== "" || body.some(({ cells }) => (cells[index] ?? "").trim() !== "");
-    return meaning === "ignore" && isUsed ? [problem(at, "import/csv-column", { column: nameColumn(index) })] : [];
+    return meaning === "ignore" && isUsed ? [createImportProblem(at, "import/csv-column", { column: nameColumn(index) })] : [];
   });
   // Printed lists repeat their headings on each page.
   const hostRows = body.filter(
@@ -61,26 +61,26 @@ export function readTable(
   // A row with only a name is a valid host, but among rows with addresses it is often a section title, so it is
   // reported.
   const [nameAt, addressAt] = [meanings.indexOf("name"), meanings.indexOf("address")];
-  const isNameAlone = ({ cells }: Row): boolean =>
+  const isNameAlone = ({ cells }: TableRow): boolean =>
     cells.every((cell, index) => (cell.trim() !== "") === (index === nameAt));
   const refusedLines = new Set(unreadable.map((one) => one.line));
   if (addressAt >= 0 && !hostRows.every(isNameAlone))
     for (const { cells, line: rowLine } of hostRows.filter(isNameAlone))
       if (!refusedLines.has(rowLine))
-        notTaken.push(problem({ file, line: rowLine }, "import/row-name-only", { name: cells[nameAt] ?? "" }));
+        notTaken.push(createImportProblem({ file, line: rowLine }, "import/row-name-only", { name: cells[nameAt] ?? "" }));
   return { ...found, columns, notTaken, unreadable, isPartial: found.isPartial || brokenRows.length > 0 };
 }
 
 function splitHeadings(
-  rows: readonly Row[],
+  rows: readonly TableRow[],
   choices: readonly ColumnChoice[],
-): { readonly headings: readonly string[]; readonly body: readonly Row[]; readonly line: number } {
+): { readonly headings: readonly string[]; readonly body: readonly TableRow[]; readonly line: number } {
   const known = findHeadingRow(
     rows.map(({ cells }) => cells),
     choices,
   );
   // A header row with unrecognized headings can still be detected, because only the rows below it contain IP addresses.
-  const hasIp = ({ cells }: Row): boolean => cells.some((cell) => isIP(parseAddress(cell)?.host ?? "") !== 0);
+  const hasIp = ({ cells }: TableRow): boolean => cells.some((cell) => isIP(parseAddress(cell)?.host ?? "") !== 0);
   const [first, second] = rows;
   const isUnknownHeading = first && second && countFilled(first) > 1 && !hasIp(first) && rows.slice(1, 10).every(hasIp);
   const at = known < 0 && isUnknownHeading ? 0 : known;
@@ -92,40 +92,40 @@ function splitHeadings(
 }
 
 /** Returns the number of cells up to and including the last non-empty one. */
-function countFilled({ cells }: Row): number {
+function countFilled({ cells }: TableRow): number {
   return cells.findLastIndex((cell) => cell.trim() !== "") + 1;
 }
 
-function describeColumn(heading: string, meaning: ColumnMeaning, body: readonly Row[], index: number): ImportColumn {
+function describeColumn(heading: string, meaning: ColumnMeaning, body: readonly TableRow[], index: number): ImportColumn {
   const isSecret = /pass|pwd|secret|token|密码|口令/i.test(heading);
   const example = body.find(({ cells }) => (cells[index] ?? "").trim() !== "")?.cells[index] ?? "";
   return { heading: heading.slice(0, 100), meaning, example: isSecret ? "" : example.slice(0, 100) };
 }
 
-export type ReadRow = { readonly at: Position; readonly name: string } & (
+export type ParsedHostRow = { readonly at: FilePosition; readonly name: string } & (
   | { readonly host: ImportedHost }
   | { readonly problem: ImportProblem }
 );
 
-const totalRow = /^(?:(?:grand |sub)?totals?|sum|count)(?:[\s:]|$)|^(?:合计|总计|小计|总数|共计?)(?:[\s:\d]|$)/i;
+const totalRowPattern = /^(?:(?:grand |sub)?totals?|sum|count)(?:[\s:]|$)|^(?:合计|总计|小计|总数|共计?)(?:[\s:\d]|$)/i;
 
-function readRow(row: Row, meanings: readonly ColumnMeaning[], headings: readonly string[], file: string): ReadRow {
+function readRow(row: TableRow, meanings: readonly ColumnMeaning[], headings: readonly string[], file: string): ParsedHostRow {
   const at = { file, line: row.line };
   const read = (meaning: ColumnMeaning): string => row.cells[meanings.indexOf(meaning)]?.trim() ?? "";
   const written = read("address") || read("name");
   const address = parseAddress(written);
   const isNamed = read("name") !== "" && read("address") !== "";
   const name = isNamed ? read("name").replace(/\p{Cf}/gu, "") : (address?.host ?? written);
-  const refuse = (...why: Parameters<typeof problem> extends [Position, ...infer Rest] ? Rest : never): ReadRow => ({
+  const refuse = (...why: Parameters<typeof createImportProblem> extends [FilePosition, ...infer Rest] ? Rest : never): ParsedHostRow => ({
     at,
     name,
-    problem: problem(at, ...why),
+    problem: createImportProblem(at, ...why),
   });
   // If a row has too many or too few cells, its values may have shifted into the wrong columns.
   const expected = headings.length;
   const isShort = row.cells.length <= meanings.findLastIndex((meaning) => meaning !== "ignore");
   if (
-    totalRow.test(normalizeCell(row.cells.find((cell) => cell.trim() !== "") ?? "")) &&
+    totalRowPattern.test(normalizeCell(row.cells.find((cell) => cell.trim() !== "") ?? "")) &&
     isIP(address?.host ?? "") === 0
   )
     return refuse("import/row-total");
@@ -140,7 +140,7 @@ function readRow(row: Row, meanings: readonly ColumnMeaning[], headings: readonl
   const user = read("user") || address.user;
   if (Number(address.port ?? port) !== Number(port) || (address.user ?? user) !== user)
     return refuse("import/address-conflict", { address: written });
-  const login = loginFrom({
+  const login = buildLogin({
     host: address.host,
     user,
     port,
@@ -166,7 +166,7 @@ export function hidePassword(address: string): string {
 }
 
 /** Collects the hosts from parsed rows. If two rows have the same name, neither is imported. */
-export function collectHosts(rows: readonly ReadRow[]): FoundHosts {
+export function collectHosts(rows: readonly ParsedHostRow[]): ParsedHosts {
   const hosts = new Map<string, ImportedHost>();
   const unreadHosts = new Set<string>();
   const unreadable: ImportProblem[] = [];
@@ -176,7 +176,7 @@ export function collectHosts(rows: readonly ReadRow[]): FoundHosts {
       if (!unreadHosts.has(name)) hosts.set(name, row.host);
       continue;
     }
-    unreadable.push("problem" in row ? row.problem : problem(at, "import/csv-name-twice", { name }));
+    unreadable.push("problem" in row ? row.problem : createImportProblem(at, "import/csv-name-twice", { name }));
     hosts.delete(name);
     unreadHosts.add(name);
   }

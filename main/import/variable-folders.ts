@@ -2,20 +2,20 @@ import { readdir, stat } from "node:fs/promises";
 import { extname, join } from "node:path";
 import { isSeq } from "yaml";
 import type { ImportProblem } from "../../contract/model/hosts";
-import { inTurn } from "../files/file-turns";
-import { readPlainFile } from "../files/plain-file";
+import { runFileOperation } from "../files/file-turns";
+import { readRegularFile } from "../files/plain-file";
 import type { FolderVariables } from "./ansible-inventory";
-import type { Value, Variables } from "./ansible-value";
-import { problem } from "./found";
-import { stepsOfVariable, TooMuch, type Budget } from "./too-much";
-import { mostYamlBytes, readYaml, type YamlFile } from "./yaml-reader";
+import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
+import { createImportProblem } from "./found";
+import { budgetCostPerVariable, ImportLimitError, type ImportBudget } from "./too-much";
+import { maxYamlBytes, readYaml, type YamlFile } from "./yaml-reader";
 
 /** The extensions tried for a variables file, starting with none. The first file that exists is used. */
-const ends = ["", ".yml", ".yaml", ".json"];
+const variableFileExtensions = ["", ".yml", ".yaml", ".json"];
 /** The maximum number of directory entries in group_vars and host_vars combined. */
-const mostNames = 10_000;
+const maxDirectoryEntries = 10_000;
 
-export interface FoundFolders {
+export interface VariableFoldersResult {
   readonly variables: FolderVariables;
   /**
    * Returns true if some variables of this host or its groups could not be read. `groups` excludes `all` and
@@ -33,8 +33,8 @@ export async function readVariableFolders(
   directory: string,
   groups: readonly string[],
   hosts: readonly string[],
-  budget: Budget,
-): Promise<FoundFolders> {
+  budget: ImportBudget,
+): Promise<VariableFoldersResult> {
   const reader = createReader(budget);
   const ofGroups = await reader.folder(join(directory, "group_vars"), groups);
   const ofHosts = await reader.folder(join(directory, "host_vars"), hosts);
@@ -56,7 +56,7 @@ export async function readVariableFolders(
 }
 
 interface Folder {
-  readonly found: ReadonlyMap<string, Variables>;
+  readonly found: ReadonlyMap<string, AnsibleVariables>;
   /** The groups or hosts that have an unreadable variables file. */
   readonly unsure: ReadonlySet<string>;
 }
@@ -67,28 +67,28 @@ interface Reader {
   readonly sealed: ImportProblem[];
 }
 
-function createReader(budget: Budget): Reader {
+function createReader(budget: ImportBudget): Reader {
   const unreadable: ImportProblem[] = [];
   const sealed: ImportProblem[] = [];
   /** The limits apply to all files combined, so that many small files take no longer than one large file. */
-  let leftBytes = mostYamlBytes;
-  let leftNames = mostNames;
+  let leftBytes = maxYamlBytes;
+  let leftNames = maxDirectoryEntries;
 
   /**
    * Returns the path if it is a file, or the files of a directory sorted by name. Hidden files and backups are skipped.
    */
-  async function filesOf(path: string): Promise<readonly string[]> {
+  async function listVariableFiles(path: string): Promise<readonly string[]> {
     if (!(await isDirectory(path))) return [path];
     const files: string[] = [];
-    const names = [...(await inTurn(join(path, "."), () => readdir(path)))].sort();
+    const names = [...(await runFileOperation(join(path, "."), () => readdir(path)))].sort();
     // Count the entries, because symbolic links between a few directories can make the traversal arbitrarily long.
     leftNames -= 1 + names.length;
-    if (leftNames < 0) throw new TooMuch({ file: path, line: null });
+    if (leftNames < 0) throw new ImportLimitError({ file: path, line: null });
     for (const name of names) {
       if (name.startsWith(".") || name.endsWith("~")) continue;
       const below = join(path, name);
       const isFolder = await isDirectory(below);
-      if (isFolder ? extname(name) === "" : ends.includes(extname(name))) files.push(...(await filesOf(below)));
+      if (isFolder ? extname(name) === "" : variableFileExtensions.includes(extname(name))) files.push(...(await listVariableFiles(below)));
     }
     return files;
   }
@@ -96,34 +96,34 @@ function createReader(budget: Budget): Reader {
   /**
    * Runs a read. If it fails, records a problem and returns `otherwise`, so that the remaining files are still read.
    */
-  async function orUnreadable<T>(file: string, work: () => Promise<T>, otherwise: T): Promise<T> {
+  async function tryRead<T>(file: string, work: () => Promise<T>, otherwise: T): Promise<T> {
     try {
       return await work();
     } catch (error) {
-      if (error instanceof TooMuch) throw error;
-      unreadable.push(problem({ file, line: null }, "import/unreadable", { problem: (error as Error).message }));
+      if (error instanceof ImportLimitError) throw error;
+      unreadable.push(createImportProblem({ file, line: null }, "import/unreadable", { problem: (error as Error).message }));
       return otherwise;
     }
   }
 
-  async function fileVariables(file: string): Promise<Variables> {
-    const whole = { file, line: null };
-    const found = await readPlainFile(file, leftBytes);
+  async function readFileVariables(file: string): Promise<AnsibleVariables> {
+    const filePosition = { file, line: null };
+    const found = await readRegularFile(file, leftBytes);
     if (found.kind !== "read") {
       const isTooLarge = found.kind === "too-large";
       const what = isTooLarge ? "import/folders-too-large" : "import/no-plain-file";
-      unreadable.push(problem(whole, what, isTooLarge ? { mostBytes: mostYamlBytes } : {}));
+      unreadable.push(createImportProblem(filePosition, what, isTooLarge ? { mostBytes: maxYamlBytes } : {}));
       return new Map();
     }
     leftBytes -= found.bytes.length;
     // Reject invalid UTF-8, because replacing the bad bytes would silently change names.
-    const text = textIn(found.bytes);
+    const text = decodeUtf8(found.bytes);
     if (text === null) {
-      unreadable.push(problem(whole, "import/not-text"));
+      unreadable.push(createImportProblem(filePosition, "import/not-text"));
       return new Map();
     }
     if (text.startsWith("$ANSIBLE_VAULT;")) {
-      sealed.push(problem({ file, line: null }, "import/file-sealed"));
+      sealed.push(createImportProblem({ file, line: null }, "import/file-sealed"));
       return new Map();
     }
     const yaml = readYaml(text, file, budget);
@@ -131,30 +131,30 @@ function createReader(budget: Budget): Reader {
       unreadable.push(yaml);
       return new Map();
     }
-    const entries = holdsNothing(yaml) ? [] : yaml.entries(yaml.root);
-    if (entries === null) unreadable.push(problem({ file, line: null }, "import/variables-no-mapping"));
-    budget.spend((entries ?? []).length * stepsOfVariable, whole);
-    return new Map((entries ?? []).map(({ key, value }): [string, Value] => [key ?? "", yaml.value(value)]));
+    const entries = isEmptyDocument(yaml) ? [] : yaml.entries(yaml.root);
+    if (entries === null) unreadable.push(createImportProblem({ file, line: null }, "import/variables-no-mapping"));
+    budget.spend((entries ?? []).length * budgetCostPerVariable, filePosition);
+    return new Map((entries ?? []).map(({ key, value }): [string, AnsibleValue] => [key ?? "", yaml.value(value)]));
   }
 
   return {
     unreadable,
     sealed,
     folder: async (path, names) => {
-      const found = new Map<string, Variables>();
+      const found = new Map<string, AnsibleVariables>();
       const unsure = new Set<string>();
       const countBefore = unreadable.length;
-      const present = new Set(await orUnreadable(path, () => namesIn(path), []));
+      const present = new Set(await tryRead(path, () => listDirectory(path), []));
       if (unreadable.length > countBefore) return { found, unsure: new Set(names) };
       for (const name of names) {
-        const end = ends.find((one) => present.has(`${name}${one}`));
+        const end = variableFileExtensions.find((one) => present.has(`${name}${one}`));
         // In Ansible, a name with a slash is a chroot path and has no variables folder.
         if (end === undefined || name.includes("/")) continue;
-        const joined = new Map<string, Value>();
+        const joined = new Map<string, AnsibleValue>();
         const knownCount = unreadable.length;
         const at = join(path, `${name}${end}`);
-        for (const file of await orUnreadable(at, () => filesOf(at), []))
-          for (const [key, value] of await orUnreadable(file, () => fileVariables(file), new Map()))
+        for (const file of await tryRead(at, () => listVariableFiles(at), []))
+          for (const [key, value] of await tryRead(file, () => readFileVariables(file), new Map()))
             joined.set(key, value);
         found.set(name, joined);
         if (unreadable.length > knownCount) unsure.add(name);
@@ -165,23 +165,23 @@ function createReader(budget: Budget): Reader {
 }
 
 function isDirectory(path: string): Promise<boolean> {
-  return inTurn(path, async () => (await stat(path)).isDirectory());
+  return runFileOperation(path, async () => (await stat(path)).isDirectory());
 }
 
 /**
  * Returns true if the file's only value is falsy in Python, such as `null`, `[]` or `---` followed only by comments.
  * Ansible skips such files.
  */
-function holdsNothing(yaml: YamlFile): boolean {
+function isEmptyDocument(yaml: YamlFile): boolean {
   const root = yaml.value(yaml.root);
   if (root.kind === "plain")
     return root.value === null || root.value === "" || root.value === 0 || root.value === false;
   return root.kind === "structure" && isSeq(yaml.root) && yaml.root.items.length === 0;
 }
 
-async function namesIn(path: string): Promise<readonly string[]> {
+async function listDirectory(path: string): Promise<readonly string[]> {
   try {
-    return await inTurn(join(path, "."), () => readdir(path));
+    return await runFileOperation(join(path, "."), () => readdir(path));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" || code === "ENOTDIR") return [];
@@ -190,7 +190,7 @@ async function namesIn(path: string): Promise<readonly string[]> {
 }
 
 /** Decodes UTF-8. Returns null if the bytes are not valid UTF-8. */
-function textIn(bytes: Buffer): string | null {
+function decodeUtf8(bytes: Buffer): string | null {
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   } catch {

@@ -1,34 +1,34 @@
 import type { ColumnChoice } from "../../contract/model/hosts";
-import { nothingRead, problem, type FoundHosts } from "./found";
+import { createFailedImport, createImportProblem, type ParsedHosts } from "./found";
 import { findHeadingRow } from "./table-columns";
-import { readTable, type Row } from "./table-hosts";
-import { TooMuch } from "./too-much";
+import { readHostTable, type TableRow } from "./table-hosts";
+import { ImportLimitError } from "./too-much";
 
 /** 50,000 rows of ten columns take about 25 MiB of XML. */
 const maxUnpackedBytes = 64 * 2 ** 20;
 
 interface Sheet {
   readonly name: string;
-  readonly rows: readonly Row[];
+  readonly rows: readonly TableRow[];
 }
 
 /**
  * Reads the first sheet with recognized headings in an .xlsx workbook, and reports other such sheets as skipped. Throws
- * `TooMuch` if the workbook is too large.
+ * `ImportLimitError` if the workbook is too large.
  */
 export async function readWorkbookHosts(
   bytes: Buffer,
   file: string,
   choices: readonly ColumnChoice[],
-): Promise<FoundHosts> {
-  const whole = { file, line: null };
+): Promise<ParsedHosts> {
+  const filePosition = { file, line: null };
   let sheets: readonly Sheet[];
   try {
     sheets = (await readSheets(bytes)).filter(({ rows }) => rows.length > 0);
   } catch (error) {
-    if (error instanceof TooMuch) throw error;
-    return nothingRead(
-      problem(whole, "import/workbook-broken", { problem: error instanceof Error ? error.message : String(error) }),
+    if (error instanceof ImportLimitError) throw error;
+    return createFailedImport(
+      createImportProblem(filePosition, "import/workbook-broken", { problem: error instanceof Error ? error.message : String(error) }),
     );
   }
   const tables = sheets.filter(
@@ -39,9 +39,9 @@ export async function readWorkbookHosts(
       ) >= 0,
   );
   const [chosen = sheets[0], ...others] = tables;
-  const found = readTable(chosen?.rows ?? [], file, choices);
+  const found = readHostTable(chosen?.rows ?? [], file, choices);
   const skipped = others.map(({ name }) =>
-    problem(whole, "import/sheet-not-read", { sheet: name, read: chosen?.name ?? "" }),
+    createImportProblem(filePosition, "import/sheet-not-read", { sheet: name, read: chosen?.name ?? "" }),
   );
   return { ...found, notTaken: [...skipped, ...found.notTaken] };
 }
@@ -58,7 +58,7 @@ async function readSheets(bytes: Buffer): Promise<readonly Sheet[]> {
     filter: ({ name, originalSize }) => {
       if (!/\.(?:xml|rels)$/.test(name)) return false;
       unpackedBytes += originalSize;
-      if (unpackedBytes > maxUnpackedBytes) throw new TooMuch();
+      if (unpackedBytes > maxUnpackedBytes) throw new ImportLimitError();
       return true;
     },
   });

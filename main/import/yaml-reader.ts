@@ -10,23 +10,23 @@ import {
   type Node,
 } from "yaml";
 import type { ImportProblem } from "../../contract/model/hosts";
-import type { Value } from "./ansible-value";
-import { problem, type Position } from "./found";
-import type { Budget } from "./too-much";
+import type { AnsibleValue } from "./ansible-value";
+import { createImportProblem, type FilePosition } from "./found";
+import type { ImportBudget } from "./too-much";
 
 /** A parsed Ansible YAML file, with the position and value of each node. Vault-encrypted values are not decrypted. */
 export interface YamlFile {
   readonly root: Node | null;
-  readonly positionOf: (node: unknown) => Position;
+  readonly positionOf: (node: unknown) => FilePosition;
   /**
    * Returns the entries of a mapping, with `<<` merges applied. The last duplicate key wins. Returns null if the node
    * is not a mapping.
    */
-  readonly entries: (node: unknown) => readonly Entry[] | null;
-  readonly value: (node: unknown) => Value;
+  readonly entries: (node: unknown) => readonly YamlEntry[] | null;
+  readonly value: (node: unknown) => AnsibleValue;
 }
 
-export interface Entry {
+export interface YamlEntry {
   /** Null if the key is not a string. */
   readonly key: string | null;
   readonly keyNode: unknown;
@@ -34,29 +34,29 @@ export interface Entry {
 }
 
 /** The size limit for YAML files. Parsing takes seconds per megabyte and blocks the event loop. */
-export const mostYamlBytes = 4 * 2 ** 20;
+export const maxYamlBytes = 4 * 2 ** 20;
 
-const unclear = "import/yaml.unclear";
-const yamlProblems: Readonly<Record<ErrorCode, string>> = {
+const genericYamlErrorCode = "import/yaml.unclear";
+const yamlErrorMessageCodes: Readonly<Record<ErrorCode, string>> = {
   ALIAS_PROPS: "import/yaml.alias",
   BAD_ALIAS: "import/yaml.alias",
-  BAD_COLLECTION_TYPE: unclear,
+  BAD_COLLECTION_TYPE: genericYamlErrorCode,
   BAD_DIRECTIVE: "import/yaml.directive",
   BAD_DQ_ESCAPE: "import/yaml.escape",
   BAD_INDENT: "import/yaml.indent",
-  BAD_PROP_ORDER: unclear,
+  BAD_PROP_ORDER: genericYamlErrorCode,
   BAD_SCALAR_START: "import/yaml.scalar-start",
   BLOCK_AS_IMPLICIT_KEY: "import/yaml.nested",
   BLOCK_IN_FLOW: "import/yaml.nested",
-  DUPLICATE_KEY: unclear,
-  IMPOSSIBLE: unclear,
+  DUPLICATE_KEY: genericYamlErrorCode,
+  IMPOSSIBLE: genericYamlErrorCode,
   KEY_OVER_1024_CHARS: "import/yaml.long-key",
   MISSING_CHAR: "import/yaml.missing",
   MULTILINE_IMPLICIT_KEY: "import/yaml.missing",
-  MULTIPLE_ANCHORS: unclear,
+  MULTIPLE_ANCHORS: genericYamlErrorCode,
   MULTIPLE_DOCS: "import/yaml.documents",
-  MULTIPLE_TAGS: unclear,
-  NON_STRING_KEY: unclear,
+  MULTIPLE_TAGS: genericYamlErrorCode,
+  NON_STRING_KEY: genericYamlErrorCode,
   RESOURCE_EXHAUSTION: "import/yaml.deep",
   TAB_AS_INDENT: "import/yaml.tab",
   TAG_RESOLVE_FAILED: "import/yaml.tag",
@@ -67,51 +67,51 @@ const yamlProblems: Readonly<Record<ErrorCode, string>> = {
  * Parses the text as YAML 1.1, as Ansible does: `yes` is true and `022` is 18. Alias expansion counts against the
  * budget.
  */
-export function readYaml(text: string, file: string, budget: Budget): YamlFile | ImportProblem {
+export function readYaml(text: string, file: string, budget: ImportBudget): YamlFile | ImportProblem {
   const lines = new LineCounter();
-  const sealed = ["!vault", "!vault-encrypted"].map((tag) => ({ tag, resolve: () => sealedMark }));
-  const open = { tag: "!unsafe", resolve: (written: string) => written };
+  const vaultTags = ["!vault", "!vault-encrypted"].map((tag) => ({ tag, resolve: () => vaultMarker }));
+  const unsafeTag = { tag: "!unsafe", resolve: (written: string) => written };
   const document = parseDocument(text, {
     version: "1.1",
     uniqueKeys: false,
     lineCounter: lines,
     logLevel: "silent",
-    customTags: (known) => [...known, ...sealed, open],
+    customTags: (known) => [...known, ...vaultTags, unsafeTag],
   });
   const first = document.errors[0];
   if (first !== undefined)
-    return problem({ file, line: first.linePos?.[0].line ?? null }, "import/yaml-broken", {
-      problem: yamlProblems[first.code],
+    return createImportProblem({ file, line: first.linePos?.[0].line ?? null }, "import/yaml-broken", {
+      problem: yamlErrorMessageCodes[first.code],
     });
-  const positionOf = (node: unknown): Position => {
+  const positionOf = (node: unknown): FilePosition => {
     const start = (node as Node | null)?.range?.[0];
     return { file, line: start === undefined ? null : lines.linePos(start).line };
   };
-  const nodes: Nodes = { targets: targetsOf(document), known: new Map(), positionOf, budget };
+  const nodes: YamlContext = { targets: mapAliasTargets(document), known: new Map(), positionOf, budget };
   return {
     root: document.contents as Node | null,
     positionOf,
-    entries: (node) => entriesOf(nodes, node),
-    value: (node) => valueOf(resolved(nodes, node), positionOf(node)),
+    entries: (node) => listMappingEntries(nodes, node),
+    value: (node) => toAnsibleValue(resolveAlias(nodes, node), positionOf(node)),
   };
 }
 
-const sealedMark = Symbol("sealed by ansible-vault");
+const vaultMarker = Symbol("sealed by ansible-vault");
 
-interface Nodes {
+interface YamlContext {
   /** Maps each alias to the node that it refers to. */
   readonly targets: ReadonlyMap<unknown, Node>;
   /** Caches the entries of each mapping, because aliases may refer to the same mapping thousands of times. */
-  readonly known: Map<unknown, readonly Entry[] | null>;
-  readonly positionOf: (node: unknown) => Position;
-  readonly budget: Budget;
+  readonly known: Map<unknown, readonly YamlEntry[] | null>;
+  readonly positionOf: (node: unknown) => FilePosition;
+  readonly budget: ImportBudget;
 }
 
 /**
  * Maps each alias to the last preceding node with its anchor. Uses a single pass, because the library searches the
  * whole document for every alias.
  */
-function targetsOf(document: Document): ReadonlyMap<unknown, Node> {
+function mapAliasTargets(document: Document): ReadonlyMap<unknown, Node> {
   const anchors = new Map<string, Node>();
   const targets = new Map<unknown, Node>();
   visit(document, {
@@ -125,23 +125,23 @@ function targetsOf(document: Document): ReadonlyMap<unknown, Node> {
   return targets;
 }
 
-function resolved({ targets }: Nodes, node: unknown): unknown {
+function resolveAlias({ targets }: YamlContext, node: unknown): unknown {
   return isAlias(node) ? (targets.get(node) ?? null) : node;
 }
 
-function entriesOf(nodes: Nodes, written: unknown): readonly Entry[] | null {
-  const node = resolved(nodes, written);
+function listMappingEntries(nodes: YamlContext, written: unknown): readonly YamlEntry[] | null {
+  const node = resolveAlias(nodes, written);
   if (!isMap(node)) return null;
   const known = nodes.known.get(node);
   if (known !== undefined) return known;
   // Cache null first, so that a mapping that merges itself with `<<` does not recurse forever.
   nodes.known.set(node, null);
-  const found = new Map<unknown, Entry>();
+  const found = new Map<unknown, YamlEntry>();
   const pairs = node.items;
   for (const { key, value } of pairs)
-    if (keyOf(key) === "<<") for (const one of mergedIn(nodes, value)) if (!found.has(one.key)) found.set(one.key, one);
+    if (getKeyText(key) === "<<") for (const one of listMergedEntries(nodes, value)) if (!found.has(one.key)) found.set(one.key, one);
   for (const { key, value } of pairs) {
-    const name = keyOf(key);
+    const name = getKeyText(key);
     if (name !== "<<") found.set(name ?? key, { key: name, keyNode: key, value });
   }
   nodes.budget.spend(found.size, nodes.positionOf(node));
@@ -150,27 +150,27 @@ function entriesOf(nodes: Nodes, written: unknown): readonly Entry[] | null {
   return entries;
 }
 
-function mergedIn(nodes: Nodes, value: unknown): readonly Entry[] {
-  const node = resolved(nodes, value) as { readonly items?: readonly unknown[] } | null;
+function listMergedEntries(nodes: YamlContext, value: unknown): readonly YamlEntry[] {
+  const node = resolveAlias(nodes, value) as { readonly items?: readonly unknown[] } | null;
   const merged = isMap(node)
-    ? (entriesOf(nodes, node) ?? [])
-    : (node?.items ?? []).flatMap((one) => entriesOf(nodes, one) ?? []);
+    ? (listMappingEntries(nodes, node) ?? [])
+    : (node?.items ?? []).flatMap((one) => listMappingEntries(nodes, one) ?? []);
   nodes.budget.spend(merged.length, nodes.positionOf(value));
   return merged;
 }
 
-function keyOf(key: unknown): string | null {
+function getKeyText(key: unknown): string | null {
   if (!isScalar(key)) return null;
   // The library represents the YAML 1.1 merge key as a symbol once its tag is resolved.
   if (typeof key.value === "symbol") return key.source ?? "<<";
   return typeof key.value === "string" ? key.value : null;
 }
 
-function valueOf(node: unknown, at: Position): Value {
+function toAnsibleValue(node: unknown, at: FilePosition): AnsibleValue {
   if (node === null || node === undefined) return { kind: "plain", value: null, at };
   if (!isScalar(node)) return { kind: "structure", at };
   const { value } = node;
-  if (value === sealedMark) return { kind: "vault", at };
+  if (value === vaultMarker) return { kind: "vault", at };
   if (value === null || typeof value === "string" || typeof value === "number" || typeof value === "boolean")
     return { kind: "plain", value, at };
   return { kind: "structure", at };

@@ -1,6 +1,6 @@
-import type { HostZone, LogLine } from "../../contract/model/logs";
+import type { HostTimeZone, LogLine } from "../../contract/model/logs";
 import type { EngineLogs, LogSource, SettingFields } from "../engine/engine";
-import { momentOf } from "./host-zone";
+import { parseLogTimestamp } from "./host-zone";
 
 export interface LogOrigin {
   readonly member: string;
@@ -9,7 +9,7 @@ export interface LogOrigin {
   /** How far the host's clock is ahead of this computer's. If null (unknown), timestamps are not corrected. */
   readonly clockOffsetMs: number | null;
   /** The host's time zone. Not needed for the systemd journal. */
-  readonly zone: HostZone;
+  readonly zone: HostTimeZone;
   /** The timestamp of the preceding line, if an earlier read returned one. */
   readonly lastAt?: number | null;
 }
@@ -18,7 +18,7 @@ export interface LogOrigin {
  * Parses log text into lines, oldest first, each with its timestamp and an explanation if it matches a known pattern. A
  * line without a timestamp, such as part of a stack trace, inherits that of the previous line.
  */
-export function explainLines(
+export function parseLogLines(
   text: string,
   logs: Pick<EngineLogs<SettingFields>, "timeOf" | "patterns">,
   origin: LogOrigin,
@@ -28,14 +28,14 @@ export function explainLines(
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => {
-      const told = origin.kind === "journal" ? timeOfJournal(line) : momentOf(logs.timeOf(line) ?? "", origin.zone);
-      if (told !== null) last = told - (origin.clockOffsetMs ?? 0);
+      const timestampMs = origin.kind === "journal" ? parseJournalTime(line) : parseLogTimestamp(logs.timeOf(line) ?? "", origin.zone);
+      if (timestampMs !== null) last = timestampMs - (origin.clockOffsetMs ?? 0);
       const found = logs.patterns.find(({ pattern }) => pattern.test(line));
       return {
         member: origin.member,
         node: origin.node,
         at: last,
-        text: origin.kind === "journal" ? withoutJournalTime(line) : line,
+        text: origin.kind === "journal" ? stripJournalPrefix(line) : line,
         explanation:
           found === undefined
             ? null
@@ -51,20 +51,20 @@ export function explainLines(
 /**
  * Merges several logs by timestamp and returns the last `mostLines` lines. Lines from the same log keep their order.
  */
-export function mergeLines(logs: readonly (readonly LogLine[])[], mostLines: number): readonly LogLine[] {
+export function mergeLogLines(logs: readonly (readonly LogLine[])[], maxLines: number): readonly LogLine[] {
   const all = logs.flat();
   // The sort is stable, so a log without any timestamps stays together at the beginning.
-  return [...all].sort((one, other) => (one.at ?? 0) - (other.at ?? 0)).slice(-mostLines);
+  return [...all].sort((one, other) => (one.at ?? 0) - (other.at ?? 0)).slice(-maxLines);
 }
 
 // Matches the prefix written by `journalctl -o short-unix`: 1795517995.773221 e1 etcd[98]: the message
-const journalTime = /^(\d{9,11})\.(\d{3})\d* \S+ /;
+const journalPrefixPattern = /^(\d{9,11})\.(\d{3})\d* \S+ /;
 
-function timeOfJournal(line: string): number | null {
-  const found = journalTime.exec(line);
+function parseJournalTime(line: string): number | null {
+  const found = journalPrefixPattern.exec(line);
   return found === null ? null : Number(found[1]) * 1000 + Number(found[2]);
 }
 
-function withoutJournalTime(line: string): string {
-  return line.replace(journalTime, "");
+function stripJournalPrefix(line: string): string {
+  return line.replace(journalPrefixPattern, "");
 }

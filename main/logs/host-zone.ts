@@ -1,4 +1,4 @@
-import type { HostZone } from "../../contract/model/logs";
+import type { HostTimeZone } from "../../contract/model/logs";
 import type { Command } from "../ssh/access";
 
 const hourMs = 3_600_000;
@@ -9,10 +9,10 @@ const hourMs = 3_600_000;
  * offset. `TZ` is unset because Evenkeel runs commands in UTC. A service started with a different time zone from its
  * host is not detected.
  */
-export function zoneAsk(nowMs: number): Command {
-  const ofDays = Array.from({ length: 400 }, (_, at) => (at - 407) * 24);
-  const ofHours = Array.from({ length: 9 * 24 }, (_, at) => at - 7 * 24);
-  const moments = [...ofDays, ...ofHours].map((hours) => `@${Math.floor((nowMs + hours * hourMs) / 1000)}\n`);
+export function buildTimeZoneCommand(nowMs: number): Command {
+  const dailyOffsets = Array.from({ length: 400 }, (_, at) => (at - 407) * 24);
+  const hourlyOffsets = Array.from({ length: 9 * 24 }, (_, at) => at - 7 * 24);
+  const moments = [...dailyOffsets, ...hourlyOffsets].map((hours) => `@${Math.floor((nowMs + hours * hourMs) / 1000)}\n`);
   const script = "unset TZ; date -f - '+%s %z %Z' 2>/dev/null || date '+%s %z %Z'";
   return { argv: ["/bin/sh", "-c", script], stdin: moments.join("") };
 }
@@ -24,11 +24,11 @@ export function zoneAsk(nowMs: number): Command {
  * 1793512800 -0500 EST
  * ```
  */
-export function readZone(stdout: string): HostZone {
-  const periods: HostZone = [];
+export function parseHostTimeZone(stdout: string): HostTimeZone {
+  const periods: HostTimeZone = [];
   for (const line of stdout.split("\n")) {
     const [, seconds, offset = "", name = ""] = /^(\d+) ([+-]\d{4}) (\S+)$/.exec(line) ?? [];
-    const offsetMs = offsetOf(offset);
+    const offsetMs = parseUtcOffset(offset);
     const last = periods[0];
     if (offsetMs !== null && (last?.offsetMs !== offsetMs || last.name !== name))
       periods.unshift({ fromMs: Number(seconds) * 1000, offsetMs, name });
@@ -40,19 +40,19 @@ export function readZone(stdout: string): HostZone {
  * Converts a log timestamp to Unix milliseconds using the host's time zone. Returns null if the timestamp is invalid or
  * names a zone that the host does not use.
  */
-export function momentOf(written: string, zone: HostZone): number | null {
-  const [, wall = "", told = ""] = /^(\d{4}-\d\d-\d\dT[\d:.]+) ?(.*)$/.exec(written) ?? [];
+export function parseLogTimestamp(written: string, zone: HostTimeZone): number | null {
+  const [, wall = "", zoneText = ""] = /^(\d{4}-\d\d-\d\dT[\d:.]+) ?(.*)$/.exec(written) ?? [];
   const wallMs = Date.parse(`${wall}Z`);
   if (Number.isNaN(wallMs)) return null;
-  const offsetMs = offsetOf(told);
+  const offsetMs = parseUtcOffset(zoneText);
   if (offsetMs !== null) return wallMs - offsetMs;
-  const named = told === "" ? zone : zone.filter(({ name }) => name === told);
+  const named = zoneText === "" ? zone : zone.filter(({ name }) => name === zoneText);
   const period = named.find((one) => wallMs - one.offsetMs >= one.fromMs) ?? named.at(-1);
   return period === undefined ? null : wallMs - period.offsetMs;
 }
 
-function offsetOf(told: string): number | null {
-  if (/^(?:Z|UTC|GMT)$/.test(told)) return 0;
-  const [, sign, hours, minutes = "0"] = /^([+-])(\d\d):?(\d\d)?$/.exec(told) ?? [];
+function parseUtcOffset(zoneText: string): number | null {
+  if (/^(?:Z|UTC|GMT)$/.test(zoneText)) return 0;
+  const [, sign, hours, minutes = "0"] = /^([+-])(\d\d):?(\d\d)?$/.exec(zoneText) ?? [];
   return sign === undefined ? null : (sign === "-" ? -1 : 1) * (Number(hours) + Number(minutes) / 60) * hourMs;
 }

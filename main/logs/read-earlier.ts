@@ -1,10 +1,10 @@
 import type { LogLine } from "../../contract/model/logs";
 import type { LogSource } from "../engine/engine";
-import { journalAround, sliceOf, type LogAsk, type Slice } from "./log-asks";
+import { buildTimeRangeQuery, buildLogSliceQuery, type LogQuery, type LogSlice } from "./log-asks";
 
-export interface EarlierParts {
+export interface EarlierLinesDeps {
   /** Runs a log query. Resolves to null if the query fails. */
-  readonly answerOf: <T>(ask: LogAsk<T>) => Promise<T | null>;
+  readonly answerOf: <T>(ask: LogQuery<T>) => Promise<T | null>;
   readonly linesOf: (text: string) => readonly LogLine[];
   readonly lineCount: number;
   /** How far the host's clock is ahead of this computer's. */
@@ -17,30 +17,30 @@ const sampleBytes = 32 << 10;
 const aroundBytes = 128 << 10;
 
 /** Reads the lines around a time that is older than the log's tail. Returns an empty list if they cannot be read. */
-export async function readEarlier(parts: EarlierParts, source: LogSource, atMs: number): Promise<readonly LogLine[]> {
-  const hostMs = atMs + parts.clockOffsetMs;
+export async function readEarlierLines(deps: EarlierLinesDeps, source: LogSource, atMs: number): Promise<readonly LogLine[]> {
+  const hostMs = atMs + deps.clockOffsetMs;
   const text =
     source.kind === "journal" || source.kind === "container"
-      ? (await parts.answerOf(journalAround(source, parts.lineCount, hostMs)))?.text
-      : await halved(parts, atMs, (from, bytes) => parts.answerOf(sliceOf(source, hostMs, from, bytes)));
-  const lines = parts.linesOf(text ?? "");
-  const place = lines.findLastIndex(({ at }) => at !== null && at <= atMs);
-  const from = Math.max(0, place - Math.floor(parts.lineCount / 2));
-  return lines.slice(from, from + parts.lineCount);
+      ? (await deps.answerOf(buildTimeRangeQuery(source, deps.lineCount, hostMs)))?.text
+      : await bisectLogFile(deps, atMs, (from, bytes) => deps.answerOf(buildLogSliceQuery(source, hostMs, from, bytes)));
+  const lines = deps.linesOf(text ?? "");
+  const index = lines.findLastIndex(({ at }) => at !== null && at <= atMs);
+  const from = Math.max(0, index - Math.floor(deps.lineCount / 2));
+  return lines.slice(from, from + deps.lineCount);
 }
 
 /**
  * Finds the offset of a timestamp by binary search from this computer, because only the engine's parser understands the
  * timestamp format. A 1 GB file takes 16 short reads.
  */
-async function halved(
-  { linesOf }: EarlierParts,
+async function bisectLogFile(
+  { linesOf }: EarlierLinesDeps,
   atMs: number,
-  read: (from: number, bytes: number) => Promise<Slice | null>,
+  read: (from: number, bytes: number) => Promise<LogSlice | null>,
 ): Promise<string | undefined> {
-  const whole = await read(0, 0);
-  if (whole === null) return undefined;
-  let [low, high] = [0, whole.sizeBytes];
+  const fileInfo = await read(0, 0);
+  if (fileInfo === null) return undefined;
+  let [low, high] = [0, fileInfo.sizeBytes];
   while (high - low > aroundBytes / 2) {
     const middle = Math.floor((low + high) / 2);
     const sample = await read(middle, sampleBytes);

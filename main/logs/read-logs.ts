@@ -1,18 +1,18 @@
-import type { Takes } from "../../contract/ipc/channels";
-import { mostFollowedLines, type HostZone, type LogCursor, type LogLine, type Logs } from "../../contract/model/logs";
+import type { RequestInput } from "../../contract/ipc/channels";
+import { maxFollowedLines, type HostTimeZone, type LogCursor, type LogLine, type Logs } from "../../contract/model/logs";
 import type { Member } from "../../contract/model/inventory";
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import type { AnyEngine, EngineLogs, LogSource, SettingFields, Site } from "../engine/engine";
-import type { Access, NodeAccess } from "../ssh/access";
-import { problemOf, SshError } from "../ssh/ssh-error";
-import { explainLines, mergeLines } from "./explain-lines";
-import { readZone, zoneAsk } from "./host-zone";
-import { asksFor, asRoot, type LogAsk } from "./log-asks";
-import { readEarlier } from "./read-earlier";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import type { AnyEngine, EngineLogs, LogSource, SettingFields, MemberConfig } from "../engine/engine";
+import type { SshAccess, NodeAccess } from "../ssh/access";
+import { getErrorText, SshError } from "../ssh/ssh-error";
+import { parseLogLines, mergeLogLines } from "./explain-lines";
+import { parseHostTimeZone, buildTimeZoneCommand } from "./host-zone";
+import { buildLogQueries, toRootQuery, type LogQuery } from "./log-asks";
+import { readEarlierLines } from "./read-earlier";
 
-export interface ReadLogsParts {
-  readonly access: Access;
-  readonly siteOf: (engine: { readonly settings: SettingFields }, member: Member) => Site<SettingFields>;
+export interface ReadLogsDeps {
+  readonly access: SshAccess;
+  readonly siteOf: (engine: { readonly settings: SettingFields }, member: Member) => MemberConfig<SettingFields>;
   /** Returns how far a host's clock is ahead of this computer's, or null if unknown. */
   readonly clockOffsetMs: (node: string) => number | null;
   readonly nowMs: () => number;
@@ -21,18 +21,18 @@ export interface ReadLogsParts {
 const deadlineMs = 20_000;
 /** A shorter timeout for following logs, so that one hung host does not delay the other hosts' lines for long. */
 const followDeadlineMs = 5_000;
-const mostBytes = 8 << 20;
+const maxOutputBytes = 8 << 20;
 
-interface Reading extends ReadLogsParts {
+interface LogReadContext extends ReadLogsDeps {
   /** Returns a host's time zone. Each host is queried once, however many members it runs. */
-  readonly zoneOf: (node: string) => Promise<HostZone>;
+  readonly zoneOf: (node: string) => Promise<HostTimeZone>;
   /** The number of lines to read per member. */
   readonly lineCount: number;
   readonly deadlineMs: number;
 }
 
 type Source = Logs["sources"][number];
-interface Read {
+interface LogReadResult {
   readonly source: Source;
   readonly lines: readonly LogLine[];
   /** True if the read reached its limit, so there may be more lines before these. */
@@ -44,14 +44,14 @@ interface Read {
  * runs only at the user's request and never during polling.
  */
 export async function readLogs(
-  asking: ReadLogsParts,
+  deps: ReadLogsDeps,
   engine: AnyEngine,
   members: readonly Member[],
-  { mostLines, after, atMs }: Omit<Takes<"logs:read">, "clusterId">,
+  { mostLines, after, atMs }: Omit<RequestInput<"logs:read">, "clusterId">,
 ): Promise<Logs> {
-  const parts: Reading = {
-    ...asking,
-    zoneOf: zonesBy(asking),
+  const context: LogReadContext = {
+    ...deps,
+    zoneOf: createTimeZoneCache(deps),
     // When following, each member gets the full limit, so that no lines are lost in a large cluster.
     lineCount: after === undefined ? Math.ceil(mostLines / Math.max(1, members.length)) : mostLines,
     deadlineMs: after === undefined ? deadlineMs : followDeadlineMs,
@@ -59,34 +59,34 @@ export async function readLogs(
   const reads = await engine.open((opened) =>
     Promise.all(
       members.map(async (member) => {
-        const site = parts.siteOf(opened, member);
+        const site = context.siteOf(opened, member);
         if (after === undefined) {
-          const end = await readEnd(parts, opened.logs, site);
-          return atMs === undefined ? end : withEarlier(parts, opened.logs, site, end, atMs);
+          const end = await readTail(context, opened.logs, site);
+          return atMs === undefined ? end : addEarlierLines(context, opened.logs, site, end, atMs);
         }
         const cursor = after.find((one) => one.member === site.member);
-        return cursor === undefined ? null : readOn(parts, opened.logs, site, cursor);
+        return cursor === undefined ? null : readAfterCursor(context, opened.logs, site, cursor);
       }),
     ),
   );
   const given = reads.filter((read) => read !== null);
   return {
-    takenAt: parts.nowMs(),
+    takenAt: context.nowMs(),
     sources: given.map(({ source }) => source),
     lines: [
-      ...mergeLines(
+      ...mergeLogLines(
         given.map(({ lines }) => lines),
-        after === undefined && atMs === undefined ? mostLines : mostFollowedLines,
+        after === undefined && atMs === undefined ? mostLines : maxFollowedLines,
       ),
     ],
   };
 }
 
-function zonesBy({ access, nowMs }: ReadLogsParts): Reading["zoneOf"] {
-  const zones = new Map<string, Promise<HostZone>>();
-  const read = async (node: string): Promise<HostZone> => {
-    const answer = await access.node(node).run(zoneAsk(nowMs()), { deadlineMs: followDeadlineMs, maxBytes: 1 << 16 });
-    return readZone(answer.stdout);
+function createTimeZoneCache({ access, nowMs }: ReadLogsDeps): LogReadContext["zoneOf"] {
+  const zones = new Map<string, Promise<HostTimeZone>>();
+  const read = async (node: string): Promise<HostTimeZone> => {
+    const answer = await access.node(node).run(buildTimeZoneCommand(nowMs()), { deadlineMs: followDeadlineMs, maxBytes: 1 << 16 });
+    return parseHostTimeZone(answer.stdout);
   };
   return (node) => {
     // If the time zone cannot be read, lines without an explicit zone have no timestamp, and the log view says so.
@@ -96,23 +96,23 @@ function zonesBy({ access, nowMs }: ReadLogsParts): Reading["zoneOf"] {
   };
 }
 
-type Logged = EngineLogs<SettingFields> | null;
+type EngineLogConfig = EngineLogs<SettingFields> | null;
 
 /** The log source to read and the state left by the previous read. */
-type From = Omit<LogCursor, "member" | "isRoot" | "readAt">;
+type ReadPosition = Omit<LogCursor, "member" | "isRoot" | "readAt">;
 
-async function readEnd(parts: Reading, logs: Logged, site: Site<SettingFields>): Promise<Read> {
+async function readTail(context: LogReadContext, logs: EngineLogConfig, site: MemberConfig<SettingFields>): Promise<LogReadResult> {
   const { member, node } = site;
-  let last: Read = {
-    source: { member, node, ask: "", reason: sentence("logs/no-source", { member }), cursor: null },
+  let last: LogReadResult = {
+    source: { member, node, ask: "", reason: createMessage("logs/no-source", { member }), cursor: null },
     lines: [],
     isFull: false,
   };
-  let empty: Read | null = null;
+  let empty: LogReadResult | null = null;
   for (const [at, source] of (logs?.sources(site) ?? []).entries())
-    for (const ask of asksFor(source, parts.lineCount, null)) {
-      const from: From = { source: at, lastAt: null, position: null, zone: [], hungSince: null };
-      const read = await attempt(parts, logs, site, source, ask, from);
+    for (const ask of buildLogQueries(source, context.lineCount, null)) {
+      const from: ReadPosition = { source: at, lastAt: null, position: null, zone: [], hungSince: null };
+      const read = await readLogSource(context, logs, site, source, ask, from);
       if (read.lines.length > 0) return read;
       if (read.source.reason === null) empty ??= read;
       // If the host did not respond, stop here, because another command would also hang.
@@ -125,13 +125,13 @@ async function readEnd(parts: Reading, logs: Logged, site: Site<SettingFields>):
 /**
  * Adds the lines around `atMs` if that time is older than the tail. Uses the same log source and account as the tail.
  */
-async function withEarlier(
-  parts: Reading,
-  logs: Logged,
-  site: Site<SettingFields>,
-  end: Read,
+async function addEarlierLines(
+  context: LogReadContext,
+  logs: EngineLogConfig,
+  site: MemberConfig<SettingFields>,
+  end: LogReadResult,
   atMs: number,
-): Promise<Read> {
+): Promise<LogReadResult> {
   const { member, node, cursor, reason } = end.source;
   const source = cursor === null || reason !== null ? undefined : logs?.sources(site)[cursor.source];
   const firstAt = end.lines.length === 0 ? Infinity : (end.lines.find(({ at }) => at !== null)?.at ?? -Infinity);
@@ -140,17 +140,17 @@ async function withEarlier(
     member,
     node,
     kind: findLineFormat(source),
-    clockOffsetMs: parts.clockOffsetMs(node),
+    clockOffsetMs: context.clockOffsetMs(node),
     zone: cursor.zone,
   };
-  const around = await readEarlier(
+  const around = await readEarlierLines(
     {
       answerOf: async (ask) => {
-        const answer = await answerOf(parts.access.node(node), cursor.isRoot ? asRoot(ask) : ask, deadlineMs, true);
+        const answer = await runLogQuery(context.access.node(node), cursor.isRoot ? toRootQuery(ask) : ask, deadlineMs, true);
         return "failure" in answer ? null : answer.value;
       },
-      linesOf: (text) => explainLines(text, logs, origin),
-      lineCount: parts.lineCount,
+      linesOf: (text) => parseLogLines(text, logs, origin),
+      lineCount: context.lineCount,
       clockOffsetMs: origin.clockOffsetMs ?? 0,
     },
     source,
@@ -158,35 +158,35 @@ async function withEarlier(
   );
   const earlier = around.filter(({ at }) => at !== null && at < firstAt);
   const isJoined = earlier.length === 0 || around.some(({ at }) => at !== null && at >= firstAt);
-  return { ...end, lines: [...earlier, ...(isJoined ? end.lines : afterGap(end.lines))] };
+  return { ...end, lines: [...earlier, ...(isJoined ? end.lines : prependGapMarker(end.lines))] };
 }
 
 /** The minimum interval between reads through sudo, because each one adds a line to the host's system log. */
-const rootEveryMs = 15_000;
-const anewEveryMs = 30_000;
+const sudoIntervalMs = 15_000;
+const retryIntervalMs = 30_000;
 
 /**
  * Reads the lines after the cursor, using the same source and account. A failed read is retried from the same position
  * unless it hung, because each hung command occupies an SSH session that a recovery may need. Returns null if the log
  * is skipped this time.
  */
-async function readOn(
-  parts: Reading,
-  logs: Logged,
-  site: Site<SettingFields>,
+async function readAfterCursor(
+  context: LogReadContext,
+  logs: EngineLogConfig,
+  site: MemberConfig<SettingFields>,
   cursor: LogCursor,
-): Promise<Read | null> {
-  const link = parts.access.node(site.node).state();
-  const ageMs = parts.nowMs() - cursor.readAt;
+): Promise<LogReadResult | null> {
+  const link = context.access.node(site.node).state();
+  const ageMs = context.nowMs() - cursor.readAt;
   if (link.state === "ready" && link.since === cursor.hungSince) return null;
   if (cursor.position === null)
-    return link.state === "ready" && ageMs >= anewEveryMs ? readEnd(parts, logs, site) : null;
-  if (cursor.isRoot && !(link.state === "ready" && link.isRoot) && ageMs < rootEveryMs) return null;
+    return link.state === "ready" && ageMs >= retryIntervalMs ? readTail(context, logs, site) : null;
+  if (cursor.isRoot && !(link.state === "ready" && link.isRoot) && ageMs < sudoIntervalMs) return null;
   const source = logs?.sources(site)[cursor.source];
   if (source === undefined) return null;
-  const read = async (position: string | null): Promise<Read | null> => {
-    const ask = asksFor(source, parts.lineCount, position).find(({ isRoot }) => isRoot === cursor.isRoot);
-    return ask === undefined ? null : attempt(parts, logs, site, source, ask, cursor);
+  const read = async (position: string | null): Promise<LogReadResult | null> => {
+    const ask = buildLogQueries(source, context.lineCount, position).find(({ isRoot }) => isRoot === cursor.isRoot);
+    return ask === undefined ? null : readLogSource(context, logs, site, source, ask, cursor);
   };
   const next = await read(cursor.position);
   // journalctl returns the oldest messages after a cursor, so following a busy journal would fall further and further
@@ -194,42 +194,42 @@ async function readOn(
   return source.kind === "journal" && next?.isFull === true ? read(null) : next;
 }
 
-async function attempt(
-  parts: Reading,
-  logs: Logged,
-  { member, node }: Site<SettingFields>,
+async function readLogSource(
+  context: LogReadContext,
+  logs: EngineLogConfig,
+  { member, node }: MemberConfig<SettingFields>,
   source: LogSource,
-  ask: LogAsk,
-  from: From,
-): Promise<Read> {
-  const access = parts.access.node(node);
+  ask: LogQuery,
+  from: ReadPosition,
+): Promise<LogReadResult> {
+  const access = context.access.node(node);
   const isFollowed = from.position !== null;
-  const answer = await answerOf(access, ask, parts.deadlineMs, isFollowed);
+  const answer = await runLogQuery(access, ask, context.deadlineMs, isFollowed);
   const link = access.state();
-  const told = { member, node, ask: link.state === "ready" ? access.shown(ask.command) : ask.command.argv.join(" ") };
-  const cursor = { ...from, member, isRoot: ask.isRoot, readAt: parts.nowMs(), hungSince: null };
+  const sourceInfo = { member, node, ask: link.state === "ready" ? access.shown(ask.command) : ask.command.argv.join(" ") };
+  const cursor = { ...from, member, isRoot: ask.isRoot, readAt: context.nowMs(), hungSince: null };
   if ("failure" in answer || logs === null) {
     const { failure, why } = "failure" in answer ? answer : { failure: "refused", why: { failure: "" } };
     const hungSince = failure === "hangs" && link.state === "ready" ? link.since : null;
-    const reason: Sentence =
-      hungSince === null ? sentence("logs/not-read", { ...why, member }) : sentence("logs/hangs", { member });
-    const isAskedAgain = isFollowed || failure !== "refused";
+    const reason: Message =
+      hungSince === null ? createMessage("logs/not-read", { ...why, member }) : createMessage("logs/hangs", { member });
+    const shouldRetry = isFollowed || failure !== "refused";
     return {
-      source: { ...told, reason, cursor: isAskedAgain ? { ...cursor, hungSince } : null },
+      source: { ...sourceInfo, reason, cursor: shouldRetry ? { ...cursor, hungSince } : null },
       lines: [],
       isFull: false,
     };
   }
   const kind = findLineFormat(source);
   const { text, isFull } = answer.value;
-  const zone = kind === "journal" || isFollowed ? from.zone : await parts.zoneOf(node);
-  const origin = { member, node, kind, clockOffsetMs: parts.clockOffsetMs(node), zone, lastAt: from.lastAt };
-  const lines = explainLines(text, logs, origin);
+  const zone = kind === "journal" || isFollowed ? from.zone : await context.zoneOf(node);
+  const origin = { member, node, kind, clockOffsetMs: context.clockOffsetMs(node), zone, lastAt: from.lastAt };
+  const lines = parseLogLines(text, logs, origin);
   const position = answer.value.position ?? from.position;
   const lastAt = lines.at(-1)?.at ?? from.lastAt;
   return {
-    source: { ...told, reason: null, cursor: position === null ? null : { ...cursor, position, lastAt, zone } },
-    lines: isFollowed && isFull ? afterGap(lines) : lines,
+    source: { ...sourceInfo, reason: null, cursor: position === null ? null : { ...cursor, position, lastAt, zone } },
+    lines: isFollowed && isFull ? prependGapMarker(lines) : lines,
     isFull,
   };
 }
@@ -242,7 +242,7 @@ function findLineFormat({ kind }: LogSource): Exclude<LogSource["kind"], "contai
 }
 
 /** Prepends a marker line stating that lines may be missing here. */
-function afterGap(lines: readonly LogLine[]): readonly LogLine[] {
+function prependGapMarker(lines: readonly LogLine[]): readonly LogLine[] {
   const [first] = lines;
   if (first === undefined) return lines;
   return [{ ...first, text: "", explanation: { code: "logs/gap", level: "unknown" } }, ...lines];
@@ -252,28 +252,28 @@ interface Failure {
   /** `refused` means that the host responded with an error. A command that `hangs` may still be running on the host. */
   readonly failure: "refused" | "hangs" | "unreachable";
   /** Message parameters. `failure` is the host's error text, or a message code that uses the other parameters. */
-  readonly why: Sentence["facts"];
+  readonly why: Message["facts"];
 }
 
 /** Runs a log query. Empty output counts as success if the log is being followed. */
-async function answerOf<T>(
+async function runLogQuery<T>(
   access: NodeAccess,
-  ask: LogAsk<T>,
+  ask: LogQuery<T>,
   deadlineMs: number,
   isFollowed: boolean,
 ): Promise<{ readonly value: T } | Failure> {
   try {
-    const { stdout, stderr, ending } = await access.run(ask.command, { deadlineMs, maxBytes: mostBytes });
-    const said = stderr.trim().split("\n").at(-1) ?? "";
+    const { stdout, stderr, ending } = await access.run(ask.command, { deadlineMs, maxBytes: maxOutputBytes });
+    const errorText = stderr.trim().split("\n").at(-1) ?? "";
     if (ending.kind === "exited" && ending.code === 0 && (isFollowed || stdout !== "" || /^\d{4}-/.test(stderr)))
       return { value: ask.read(stdout, stderr) };
     const failure = ending.kind === "timed-out" ? "hangs" : ending.kind === "lost" ? "unreachable" : "refused";
-    return { failure, why: { failure: said === "" ? "logs/nothing-said" : said } };
+    return { failure, why: { failure: errorText === "" ? "logs/nothing-said" : errorText } };
   } catch (error) {
     const why =
       error instanceof SshError
         ? { ...error.sentence.facts, failure: error.sentence.code }
-        : { failure: problemOf(error) };
+        : { failure: getErrorText(error) };
     return { failure: "unreachable", why };
   }
 }

@@ -1,24 +1,24 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { EvidenceDetail, EvidenceId } from "../../contract/model/figure";
-import { wantsAnotherLook } from "../../contract/logic/findings";
-import type { Level } from "../../contract/model/health";
+import { shouldPollAgain } from "../../contract/logic/findings";
+import type { HealthLevel } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
-import { assess } from "../assess/assess";
-import type { InMaintenance } from "../assess/maintenance";
-import { withReadings, type LastReadings, type ShownFigures } from "../assess/watched-figures";
+import { buildAssessment } from "../assess/assess";
+import type { MaintenanceByHost } from "../assess/maintenance";
+import { appendMetricSamples, type RecentSamples, type ClusterMetrics } from "../assess/watched-figures";
 import type { Clock } from "../clock";
 import type { AnyEngine } from "../engine/engine";
-import { createLine } from "../line";
-import type { Taken } from "../probe/probe";
-import type { TakeReadings } from "../probe/run-probes";
-import type { Observer } from "../recovery/ports";
-import type { Access } from "../ssh/access";
-import { gather, type Gathered } from "./gather";
-import { keepPace, lastKnown, measureCost, pausesMs, type ByUrgency, type Pace } from "./pace";
-import type { PastFigures } from "./past-figures";
+import { createLimiter } from "../line";
+import type { ReadingWithResponse } from "../probe/probe";
+import type { ProbeRunner } from "../probe/run-probes";
+import type { ClusterObserver } from "../recovery/ports";
+import type { SshAccess } from "../ssh/access";
+import { gatherReadings, type GatheredReadings } from "./gather";
+import { createPollScheduler, withLastKnownFallback, createPollCostMeter, computePollPausesMs, type ValuesByUrgency, type PollScheduler } from "./pace";
+import type { MetricBaselines } from "./past-figures";
 
 /** Keeps the assessment of each monitored cluster up to date, and takes observations for the recovery runner. */
-export interface Monitor extends Observer {
+export interface Monitor extends ClusterObserver {
   /** Starts polling a cluster. If `watch` is false, the cluster is polled only on request. */
   add(cluster: Cluster): void;
   remove(clusterId: string): void;
@@ -43,17 +43,17 @@ export interface Monitor extends Observer {
   close(): void;
 }
 
-export interface MonitorParts {
+export interface MonitorDeps {
   readonly clock: Clock;
-  readonly access: Access;
-  readonly take: TakeReadings;
+  readonly access: SshAccess;
+  readonly take: ProbeRunner;
   readonly engineOf: (cluster: Cluster) => AnyEngine;
   /** The engine that monitors the hosts of every cluster. */
   readonly host: AnyEngine;
   /** Loads the stored history of a cluster's metrics. Never rejects. */
-  readonly pastFigures: (clusterId: string, shown: () => ShownFigures) => Promise<PastFigures>;
+  readonly pastFigures: (clusterId: string, shown: () => ClusterMetrics) => Promise<MetricBaselines>;
   /** Returns the hosts that are currently in maintenance. */
-  readonly inMaintenance: () => InMaintenance;
+  readonly inMaintenance: () => MaintenanceByHost;
   readonly pauseMs: () => number;
   /** Returns the CPU time that the core process has used. */
   readonly usedMs: () => number;
@@ -67,38 +67,38 @@ export interface MonitorParts {
   readonly announce: (assessment: Assessment, begunAt: number | null) => void;
 }
 
-interface Watched {
+interface MonitoredCluster {
   readonly cluster: Cluster;
-  readonly pace: Pace;
+  readonly pace: PollScheduler;
   assessment: Assessment | null;
   isHastened: boolean;
-  taken: ReadonlyMap<EvidenceId, Taken>;
+  taken: ReadonlyMap<EvidenceId, ReadingWithResponse>;
 }
 
 /** The polling interval used until the preferences have been read successfully. */
-const firstPauseMs = 5_000;
+const initialPauseMs = 5_000;
 /** The delay before polling again to confirm a new critical finding or a timeout. */
-const nextLookMs = 1_000;
+const confirmPollDelayMs = 1_000;
 /** Three polls are enough to see a timeout, diagnose it and confirm the diagnosis. */
-const mostLooks = 3;
+const maxConsecutivePolls = 3;
 
 /**
  * Limits how many clusters are polled concurrently, because all are due at startup. A slow poll releases its slot,
  * since it is only waiting for its hosts.
  */
-const readAtOnce = 16;
-const readingWorkMs = 5_000;
+const maxConcurrentPolls = 16;
+const maxPollSlotHoldMs = 5_000;
 
-export function createMonitor(given: MonitorParts): Monitor {
-  const line = createLine(readAtOnce, readingWorkMs);
-  const inLine: typeof line = (turn) => given.beginsAfter?.then(() => line(turn)) ?? line(turn);
-  const watched = new Map<string, Watched>();
-  const parts = { ...given, pauseMs: lastKnown(given.pauseMs, firstPauseMs, (error) => report("the pause", error)) };
-  const cost = measureCost(parts.usedMs);
-  const pauses = (): ByUrgency => pausesMs(parts.pauseMs(), membersOf(watched.values()), cost.costMs());
-  const pauseAfter = (level: Level): number => pauses()[isCalm(level) ? "calm" : "close"];
+export function createMonitor(options: MonitorDeps): Monitor {
+  const limiter = createLimiter(maxConcurrentPolls, maxPollSlotHoldMs);
+  const inLine: typeof limiter = (turn) => options.beginsAfter?.then(() => limiter(turn)) ?? limiter(turn);
+  const watched = new Map<string, MonitoredCluster>();
+  const deps = { ...options, pauseMs: withLastKnownFallback(options.pauseMs, initialPauseMs, (error) => logMonitorError("the pause", error)) };
+  const cost = createPollCostMeter(deps.usedMs);
+  const pauses = (): ValuesByUrgency => computePollPausesMs(deps.pauseMs(), countMembersByUrgency(watched.values()), cost.costMs());
+  const pauseAfter = (level: HealthLevel): number => pauses()[isHealthyLevel(level) ? "calm" : "close"];
   /** An assessment tolerates two missed polls, or fewer if polls are minutes apart. */
-  const staleAfter = (level: Level): number => {
+  const staleAfter = (level: HealthLevel): number => {
     const pauseMs = pauseAfter(level);
     return pauseMs + Math.min(2 * pauseMs, Math.max(60_000, pauseMs / 2)) + 10_000;
   };
@@ -106,78 +106,78 @@ export function createMonitor(given: MonitorParts): Monitor {
    * Pending while connections are being checked after a resume. Polling before that would report reachable hosts as
    * unreachable.
    */
-  let proving: Promise<void> | null = null;
+  let connectionCheck: Promise<void> | null = null;
   /** A monotonic time. Polls that started before it are stale, even if they finish later. */
-  let distrustedAt = -Infinity;
+  let invalidatedAt = -Infinity;
   /**
    * The last observation of each cluster, from polling or from a recovery. A single timeout is inconclusive, so the
    * next observation is compared with it.
    */
-  const lastLooks = new Map<string, Gathered<never, never>>();
+  const lastObservations = new Map<string, GatheredReadings<never, never>>();
 
   function add(cluster: Cluster): void {
     remove(cluster.clusterId);
-    const cycle = cycleOf(
-      { ...parts, staleAfter },
+    const cycle = createPollCycle(
+      { ...deps, staleAfter },
       cluster,
-      (seen) => void (isWatched() && lastLooks.set(cluster.clusterId, seen)),
+      (seen) => void (isWatched() && lastObservations.set(cluster.clusterId, seen)),
     );
     const isWatched = (): boolean => watched.get(cluster.clusterId) === entry;
-    const look = async (): Promise<void> => {
+    const poll = async (): Promise<void> => {
       entry.isHastened = false;
       const { assessment, taken, begunAt } = await cycle();
-      entry.assessment = begunAt > distrustedAt ? assessment : { ...assessment, staleAfterMs: 0 };
+      entry.assessment = begunAt > invalidatedAt ? assessment : { ...assessment, staleAfterMs: 0 };
       entry.taken = taken;
       cost.read(cluster.members.length);
-      if (isWatched()) parts.announce(entry.assessment, begunAt);
+      if (isWatched()) deps.announce(entry.assessment, begunAt);
     };
-    const entry: Watched = {
+    const entry: MonitoredCluster = {
       cluster,
       assessment: null,
       isHastened: false,
       taken: new Map(),
-      pace: keepPace({
+      pace: createPollScheduler({
         pauseMs: () => {
           const { assessment } = entry;
           // While logins to its hosts are in progress, poll the cluster at the configured interval, without slowing
           // down for fleet size.
-          return assessment === null || isConnecting(assessment) ? parts.pauseMs() : pauses()[urgencyOf(entry)];
+          return assessment === null || isConnecting(assessment) ? deps.pauseMs() : pauses()[getUrgency(entry)];
         },
         inLine,
         // An error in one cluster must not crash the core. Errors from a removed cluster are expected, because its
         // connections were closed.
-        failed: (error) => void (isWatched() && report(cluster.name, error)),
+        failed: (error) => void (isWatched() && logMonitorError(cluster.name, error)),
         turn: async () => {
-          for (let looks = 1; ; looks += 1) {
+          for (let pollCount = 1; ; pollCount += 1) {
             const before = entry.assessment?.findings ?? [];
-            await look();
-            if (looks === mostLooks || !isWatched() || !wantsAnotherLook(entry.assessment?.findings ?? [], before))
+            await poll();
+            if (pollCount === maxConsecutivePolls || !isWatched() || !shouldPollAgain(entry.assessment?.findings ?? [], before))
               return;
-            await new Promise((resolve) => setTimeout(resolve, nextLookMs));
+            await new Promise((resolve) => setTimeout(resolve, confirmPollDelayMs));
           }
         },
       }),
     };
     watched.set(cluster.clusterId, entry);
-    if (parts.watch) entry.pace.start();
+    if (deps.watch) entry.pace.start();
   }
 
   function remove(clusterId: string): void {
     watched.get(clusterId)?.pace.stop();
     watched.delete(clusterId);
-    lastLooks.delete(clusterId);
+    lastObservations.delete(clusterId);
   }
 
   return {
     add,
     remove,
     refresh: async (clusterId) => {
-      if (proving !== null) await proving;
+      if (connectionCheck !== null) await connectionCheck;
       await watched.get(clusterId)?.pace.now();
     },
     refreshSoon: (clusterId) => {
-      if (proving === null) watched.get(clusterId)?.pace.soon();
-      else void proving.then(() => watched.get(clusterId)?.pace.soon());
+      if (connectionCheck === null) watched.get(clusterId)?.pace.soon();
+      else void connectionCheck.then(() => watched.get(clusterId)?.pace.soon());
     },
     hasten: (clusterId) => {
       const entry = watched.get(clusterId);
@@ -187,29 +187,29 @@ export function createMonitor(given: MonitorParts): Monitor {
     },
     latest: (clusterId) => watched.get(clusterId)?.assessment ?? null,
     pauseMs: () => pauses().calm,
-    evidence: (clusterId, evidenceId) => detailOf(watched.get(clusterId)?.taken.get(evidenceId)),
+    evidence: (clusterId, evidenceId) => toEvidenceDetail(watched.get(clusterId)?.taken.get(evidenceId)),
     observe: async (engine, cluster) => {
-      const startedAt = parts.clock.nowMs();
-      const last = lastLooks.get(cluster.clusterId) ?? null;
-      const seen = await gather(parts, engine, cluster.members, last as never, "recovery");
-      lastLooks.set(cluster.clusterId, seen as never);
+      const startedAt = deps.clock.nowMs();
+      const last = lastObservations.get(cluster.clusterId) ?? null;
+      const seen = await gatherReadings(deps, engine, cluster.members, last as never, "recovery");
+      lastObservations.set(cluster.clusterId, seen as never);
       return { snapshot: engine.snapshot(seen.members), takenAt: startedAt };
     },
     distrust: (ready) => {
-      distrustedAt = parts.clock.monotonicMs();
+      invalidatedAt = deps.clock.monotonicMs();
       if (ready !== undefined) {
         const own = ready.finally(() => {
-          if (proving === own) proving = null;
+          if (connectionCheck === own) connectionCheck = null;
         });
-        proving = own;
+        connectionCheck = own;
       }
-      lastLooks.clear();
+      lastObservations.clear();
       for (const entry of watched.values()) {
         if (entry.assessment !== null) {
           entry.assessment = { ...entry.assessment, staleAfterMs: 0 };
-          parts.announce(entry.assessment, null);
+          deps.announce(entry.assessment, null);
         }
-        if (!parts.watch) continue;
+        if (!deps.watch) continue;
         if (ready === undefined) entry.pace.start();
         else void ready.then(() => entry.pace.start());
       }
@@ -218,17 +218,17 @@ export function createMonitor(given: MonitorParts): Monitor {
   };
 }
 
-function isCalm(level: Level): boolean {
+function isHealthyLevel(level: HealthLevel): boolean {
   return level === "ok" || level === "watch";
 }
 
-function urgencyOf({ assessment, isHastened }: Watched): keyof ByUrgency {
-  return isHastened || (assessment !== null && !isCalm(assessment.level)) ? "close" : "calm";
+function getUrgency({ assessment, isHastened }: MonitoredCluster): keyof ValuesByUrgency {
+  return isHastened || (assessment !== null && !isHealthyLevel(assessment.level)) ? "close" : "calm";
 }
 
-function membersOf(all: Iterable<Watched>): ByUrgency {
+function countMembersByUrgency(all: Iterable<MonitoredCluster>): ValuesByUrgency {
   const members = { close: 0, calm: 0 };
-  for (const one of all) members[urgencyOf(one)] += one.cluster.members.length;
+  for (const one of all) members[getUrgency(one)] += one.cluster.members.length;
   return members;
 }
 
@@ -236,68 +236,68 @@ function isConnecting({ nodes }: Assessment): boolean {
   return nodes.some(({ reachability }) => reachability.state === "connecting");
 }
 
-function report(what: string, error: unknown): void {
+function logMonitorError(what: string, error: unknown): void {
   console.error(`${what}: ${error instanceof Error ? (error.stack ?? "") : String(error)}`);
 }
 
-interface Round {
+interface PollResult {
   readonly assessment: Assessment;
-  readonly taken: ReadonlyMap<EvidenceId, Taken>;
+  readonly taken: ReadonlyMap<EvidenceId, ReadingWithResponse>;
   readonly begunAt: number;
 }
 
 /** Returns a function that polls and assesses a cluster once, keeping the state that the next poll is compared with. */
-function cycleOf(
-  parts: MonitorParts & { readonly staleAfter: (level: Level) => number },
+function createPollCycle(
+  deps: MonitorDeps & { readonly staleAfter: (level: HealthLevel) => number },
   cluster: Cluster,
-  looked: (seen: Gathered<never, never>) => void,
-): () => Promise<Round> {
+  onObserved: (seen: GatheredReadings<never, never>) => void,
+): () => Promise<PollResult> {
   const hosts = cluster.nodes.map((node) => ({ member: "host", node: node.node, settings: {} }));
-  return parts.engineOf(cluster).open((engine) =>
-    parts.host.open((host) => {
+  return deps.engineOf(cluster).open((engine) =>
+    deps.host.open((host) => {
       let previous: {
-        engine: Gathered<never, never>;
-        host: Gathered<never, never>;
+        engine: GatheredReadings<never, never>;
+        host: GatheredReadings<never, never>;
         assessment: Assessment;
-        last: LastReadings;
+        last: RecentSamples;
       } | null = null;
       let count = 0;
-      return async (): Promise<Round> => {
-        const startedAt = parts.clock.monotonicMs();
+      return async (): Promise<PollResult> => {
+        const startedAt = deps.clock.monotonicMs();
         const [seen, hostsSeen] = await Promise.all([
-          gather(parts, engine, cluster.members, previous?.engine ?? null),
-          gather(parts, host, hosts, previous?.host ?? null),
+          gatherReadings(deps, engine, cluster.members, previous?.engine ?? null),
+          gatherReadings(deps, host, hosts, previous?.host ?? null),
         ]);
-        looked(seen as never);
-        const kept = await parts.pastFigures(cluster.clusterId, () => ({
+        onObserved(seen as never);
+        const storedHistory = await deps.pastFigures(cluster.clusterId, () => ({
           members: engine.members(engine.snapshot(seen.members)),
           nodes: host.members(host.snapshot(hostsSeen.members)),
         }));
         count += 1;
-        const last: LastReadings = previous?.last ?? new Map();
+        const last: RecentSamples = previous?.last ?? new Map();
         const taken = new Map([...seen.taken, ...hostsSeen.taken]);
-        const assessment = assess({
+        const assessment = buildAssessment({
           cluster,
           engine,
           members: seen.members,
           host,
           hosts: hostsSeen.members,
-          inMaintenance: parts.inMaintenance(),
-          past: { ...kept, last },
-          transports: new Map(cluster.nodes.map(({ node }) => [node, parts.access.node(node).transport()])),
+          inMaintenance: deps.inMaintenance(),
+          past: { ...storedHistory, last },
+          transports: new Map(cluster.nodes.map(({ node }) => [node, deps.access.node(node).transport()])),
           evidence: [...taken.values()].map((one) => one.reading.evidence),
           previous: previous?.assessment ?? null,
           looksTwice: true,
           cycle: count,
-          takenAt: parts.clock.nowMs(),
-          tookMs: parts.clock.monotonicMs() - startedAt,
-          staleAfter: parts.staleAfter,
+          takenAt: deps.clock.nowMs(),
+          tookMs: deps.clock.monotonicMs() - startedAt,
+          staleAfter: deps.staleAfter,
         });
         previous = {
           engine: seen as never,
           host: hostsSeen as never,
           assessment,
-          last: withReadings(last, assessment),
+          last: appendMetricSamples(last, assessment),
         };
         return { assessment, taken, begunAt: startedAt };
       };
@@ -305,7 +305,7 @@ function cycleOf(
   );
 }
 
-function detailOf(taken: Taken | undefined): EvidenceDetail | null {
+function toEvidenceDetail(taken: ReadingWithResponse | undefined): EvidenceDetail | null {
   if (taken === undefined) return null;
   const { reading, raw } = taken;
   return { ...reading.evidence, raw, problem: reading.kind === "value" ? null : reading.reason };

@@ -1,45 +1,45 @@
-import { fillingFigures, type PastDays } from "../assess/filling-up";
-import type { Before } from "../assess/odd-figures";
-import { usualAt } from "../assess/usual";
-import { listThroughput, watchedFigures, type ShownFigures } from "../assess/watched-figures";
-import { seriesId, type HourRange } from "../../contract/model/history";
+import { listCapacityMetrics, type DailyMeansBySeries } from "../assess/filling-up";
+import type { AnomalyHistory } from "../assess/odd-figures";
+import { computeBaseline } from "../assess/usual";
+import { listThroughput, listWatchedMetrics, type ClusterMetrics } from "../assess/watched-figures";
+import { buildSeriesId, type HourRange } from "../../contract/model/history";
 import type { Clock } from "../clock";
 
 /** Daily trends and hourly baselines change slowly, so they are cached for an hour. */
-const freshMs = 3_600_000;
+const cacheTtlMs = 3_600_000;
 
 /**
  * A cluster's stored metric history: daily means for capacity and failover readiness, and time-of-day baselines for
  * other metrics.
  */
-export interface PastFigures {
-  readonly days: PastDays;
-  readonly usual: Before["usual"];
+export interface MetricBaselines {
+  readonly days: DailyMeansBySeries;
+  readonly usual: AnomalyHistory["usual"];
 }
 
-interface Kept {
-  days(clusterId: string, series: readonly string[]): Promise<PastDays>;
+interface MetricHistoryReader {
+  days(clusterId: string, series: readonly string[]): Promise<DailyMeansBySeries>;
   hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourRange[]>>;
 }
 
 /** Creates a cache that reads each cluster's stored history at most once an hour. */
-export function keepPastFigures(
+export function createMetricHistoryCache(
   clock: Clock,
-  history: Kept,
-): (clusterId: string, shown: () => ShownFigures) => Promise<PastFigures> {
-  const kept = new Map<string, { readonly readAt: number; readonly past: Promise<PastFigures> }>();
-  const readAll = async (clusterId: string, shown: ShownFigures): Promise<PastFigures> => {
-    const watched = [...watchedFigures(shown), ...listThroughput(shown)].map(({ series }) => series);
-    const filling = [...fillingFigures(shown).map(({ series }) => series), seriesId({ kind: "no-successor" })];
+  history: MetricHistoryReader,
+): (clusterId: string, shown: () => ClusterMetrics) => Promise<MetricBaselines> {
+  const cache = new Map<string, { readonly readAt: number; readonly past: Promise<MetricBaselines> }>();
+  const readAll = async (clusterId: string, shown: ClusterMetrics): Promise<MetricBaselines> => {
+    const watched = [...listWatchedMetrics(shown), ...listThroughput(shown)].map(({ series }) => series);
+    const filling = [...listCapacityMetrics(shown).map(({ series }) => series), buildSeriesId({ kind: "no-successor" })];
     const [days, hours] = await Promise.all([history.days(clusterId, filling), history.hours(clusterId, watched)]);
-    return { days, usual: new Map(watched.map((one) => [one, usualAt(hours.get(one) ?? [], clock.nowMs())])) };
+    return { days, usual: new Map(watched.map((one) => [one, computeBaseline(hours.get(one) ?? [], clock.nowMs())])) };
   };
   return (clusterId, shown) => {
-    const known = kept.get(clusterId);
+    const known = cache.get(clusterId);
     const now = clock.monotonicMs();
-    if (known !== undefined && now - known.readAt < freshMs) return known.past;
+    if (known !== undefined && now - known.readAt < cacheTtlMs) return known.past;
     const past = readAll(clusterId, shown());
-    kept.set(clusterId, { readAt: now, past });
+    cache.set(clusterId, { readAt: now, past });
     return past;
   };
 }

@@ -4,10 +4,10 @@ import {
   type CertificateCall,
   type Probe,
   type Probes,
-  type SeenCertificate,
+  type ServiceCertificate,
   type ServiceCall,
 } from "./probe";
-import { addressOf } from "./wire/service-login";
+import { getServiceAddress } from "./wire/service-login";
 
 /**
  * How often certificates are checked. A renewed certificate is detected within this time, long before any certificate
@@ -16,25 +16,25 @@ import { addressOf } from "./wire/service-login";
 const everyMs = 600_000;
 
 /** Builds one certificate probe for each service that the given probes reach over TLS. */
-export function certificateProbes(probes: Probes): Readonly<Record<string, Probe<SeenCertificate>>> {
+export function buildCertificateProbes(probes: Probes): Readonly<Record<string, Probe<ServiceCertificate>>> {
   return Object.fromEntries(
-    certificateCalls(probes).map((ask): readonly [string, Probe<SeenCertificate>] => {
-      const { service } = addressOf(ask.of);
-      const parse = (text: string): SeenCertificate => ({ service, certificate: parseCertificate(text) });
+    buildCertificateCalls(probes).map((ask): readonly [string, Probe<ServiceCertificate>] => {
+      const { service } = getServiceAddress(ask.of);
+      const parse = (text: string): ServiceCertificate => ({ service, certificate: parseCertificate(text) });
       return [`certificate ${service}`, { ask, everyMs, asked: "in-cycles", parse }];
     }),
   );
 }
 
 /** Builds one certificate call for each service that the given probes reach over TLS. */
-export function certificateCalls(probes: Probes): readonly CertificateCall[] {
-  const calls = Object.values(probes).flatMap(({ ask }) => (isSecured(ask) ? [ask] : []));
-  return [...new Map(calls.map((of) => [addressOf(of).service, { kind: "certificate", of } as const])).values()];
+export function buildCertificateCalls(probes: Probes): readonly CertificateCall[] {
+  const calls = Object.values(probes).flatMap(({ ask }) => (usesTls(ask) ? [ask] : []));
+  return [...new Map(calls.map((of) => [getServiceAddress(of).service, { kind: "certificate", of } as const])).values()];
 }
 
-function isSecured(ask: Probe<unknown>["ask"]): ask is ServiceCall {
+function usesTls(ask: Probe<unknown>["ask"]): ask is ServiceCall {
   if (ask.kind === "read" || ask.kind === "run" || ask.kind === "certificate") return false;
-  const { tls, target } = addressOf(ask);
+  const { tls, target } = getServiceAddress(ask);
   return tls != null && target.kind === "tcp";
 }
 

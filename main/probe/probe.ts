@@ -1,27 +1,27 @@
 import type { Certificate } from "../../contract/model/certificates";
 import type { Evidence, EvidenceId } from "../../contract/model/figure";
-import type { Sentence } from "../../contract/i18n/message";
+import type { Message } from "../../contract/i18n/message";
 import type { Command, DialTarget } from "../ssh/access";
-import type { KafkaRequest, Wanted } from "./wire/kafka/codec";
+import type { KafkaRequest, FieldSelection } from "./wire/kafka/codec";
 
 /**
- * The request that a probe sends to a host. Every kind can be formatted as text (`showAsk`), so that a metric can be
+ * The request that a probe sends to a host. Every kind can be formatted as text (`formatProbeQuery`), so that a metric can be
  * traced to its source.
  */
-export type Ask =
+export type ProbeQuery =
   /** A fixed script of shell builtins. It runs in the persistent shell and starts no process. */
   | { readonly kind: "read"; readonly script: string; readonly runAs?: string }
   /** A command that starts a process. Never used for routine polling. */
   | { readonly kind: "run"; readonly command: Command }
-  | Call;
+  | ForwardedCall;
 
 /** A request to a service, sent through an SSH-forwarded connection. It starts no process on the host. */
-export type Call = ServiceCall | CertificateCall;
+export type ForwardedCall = ServiceCall | CertificateCall;
 export type ServiceCall =
   | PostgresCall
   | RedisCall
   | HttpCall
-  | WordCall
+  | FourLetterWordCall
   | ZnodeCall
   | KafkaCall
   | CqlCall
@@ -38,7 +38,7 @@ export interface CertificateCall {
 }
 
 /** The certificate presented by one service of a member. */
-export interface SeenCertificate {
+export interface ServiceCertificate {
   readonly service: string;
   readonly certificate: Certificate;
 }
@@ -47,7 +47,7 @@ export interface SeenCertificate {
  * The TLS settings for a service. Each file is a path on this computer or, with the prefix `host:`, a path on the
  * service's host that the SSH user can read. An empty string means no file.
  */
-export interface Tls {
+export interface TlsOptions {
   /** The name that the server certificate must match. If empty, the name is not verified. */
   readonly serverName: string;
   /**
@@ -76,7 +76,7 @@ export interface PostgresLogin {
   readonly target: DialTarget;
   readonly user: string;
   readonly database: string;
-  readonly tls?: Tls | null;
+  readonly tls?: TlsOptions | null;
 }
 
 /** A Redis command. The response is the reply as JSON; an error reply becomes `{"error":"ERR …"}`. */
@@ -94,7 +94,7 @@ export interface RedisLogin {
   readonly target: DialTarget;
   /** The ACL user name, or empty for the default user. */
   readonly user: string;
-  readonly tls?: Tls | null;
+  readonly tls?: TlsOptions | null;
 }
 
 /** An HTTP request. For any status code, the response text is the status line, an empty line and the body. */
@@ -112,7 +112,7 @@ export interface HttpLogin {
   /** The service name shown in messages. */
   readonly service: string;
   readonly target: DialTarget;
-  readonly tls: Tls | null;
+  readonly tls: TlsOptions | null;
   /**
    * The account to authenticate as, using HTTP basic authentication or an etcd token. If omitted, requests are
    * anonymous.
@@ -128,12 +128,12 @@ export interface KafkaCall {
   /** The request fields, named as in Kafka's message definitions. Omitted fields take their default values. */
   readonly body: Readonly<Record<string, unknown>>;
   /** Selects the parts of a large response to keep. */
-  readonly wanted?: Wanted;
+  readonly wanted?: FieldSelection;
   /** Replaces `body` with one built from a list of items that is first fetched over the same connection. */
-  readonly ofEvery?: KafkaList;
+  readonly ofEvery?: KafkaItemSelector;
 }
 
-export type KafkaList =
+export type KafkaItemSelector =
   /** For `DescribeConfigs`: the named settings of every topic. */
   | { readonly topic: readonly string[] }
   /**
@@ -160,18 +160,18 @@ export interface KafkaLogin {
   readonly target: DialTarget;
   /** Omitted if the listener requires no authentication. */
   readonly user?: string;
-  readonly tls?: Tls | null;
+  readonly tls?: TlsOptions | null;
 }
 
 /**
  * A one-word command, such as a ZooKeeper four-letter word. The response is everything the service sends until it
  * closes the connection.
  */
-export interface WordCall {
+export interface FourLetterWordCall {
   readonly kind: "words";
   readonly service: string;
   readonly target: DialTarget;
-  readonly tls?: Tls | null;
+  readonly tls?: TlsOptions | null;
   readonly word: string;
 }
 
@@ -179,7 +179,7 @@ export interface WordCall {
  * Reads one znode in a dedicated session. The response is `{"error":0,"data":"0a03…"}`, with ZooKeeper's error code and
  * the data in hexadecimal.
  */
-export interface ZnodeCall extends Omit<WordCall, "kind" | "word"> {
+export interface ZnodeCall extends Omit<FourLetterWordCall, "kind" | "word"> {
   readonly kind: "znode";
   readonly path: string;
 }
@@ -195,7 +195,7 @@ export interface CqlLogin {
   readonly target: DialTarget;
   /** The role name, or empty for Cassandra's default role. Used only if the node requires authentication. */
   readonly user: string;
-  readonly tls?: Tls | null;
+  readonly tls?: TlsOptions | null;
 }
 
 /**
@@ -241,7 +241,7 @@ export interface ProtobufFields {
 
 /** A query and the parser for its response, defined together so that they stay consistent. */
 export interface Probe<T> {
-  readonly ask: Ask;
+  readonly ask: ProbeQuery;
   readonly deadlineMs?: number;
   readonly maxBytes?: number;
   /**
@@ -284,9 +284,9 @@ export class ParseError extends Error {
  * Thrown when the host responds but the value is not available, for example because of the member's role, a disabled
  * feature or missing permission.
  */
-export class NotThere extends Error {
-  readonly sentence: Sentence;
-  constructor(reason: Sentence) {
+export class ValueUnavailableError extends Error {
+  readonly sentence: Message;
+  constructor(reason: Message) {
     super(reason.code);
     this.name = "NotThere";
     this.sentence = reason;
@@ -296,24 +296,24 @@ export class NotThere extends Error {
 /** The result of running one probe. If there is no value, `reason` explains why to the user. */
 export type Reading<T> =
   | { readonly kind: "value"; readonly value: T; readonly evidence: Evidence }
-  | { readonly kind: "not-there"; readonly reason: Sentence; readonly evidence: Evidence }
-  | { readonly kind: "failed"; readonly reason: Sentence; readonly evidence: Evidence };
+  | { readonly kind: "not-there"; readonly reason: Message; readonly evidence: Evidence }
+  | { readonly kind: "failed"; readonly reason: Message; readonly evidence: Evidence };
 
 export type Probes = Readonly<Record<string, Probe<unknown>>>;
-export type ValueOf<P> = P extends Probe<infer T> ? T : never;
-export type Readings<P extends Probes> = { readonly [N in keyof P]: Reading<ValueOf<P[N]>> };
+export type ProbeValue<P> = P extends Probe<infer T> ? T : never;
+export type Readings<P extends Probes> = { readonly [N in keyof P]: Reading<ProbeValue<P[N]>> };
 
 /** A reading together with the raw response, which is kept for the evidence view and for test recordings. */
-export interface Taken {
+export interface ReadingWithResponse {
   readonly reading: Reading<unknown>;
   readonly raw: string;
 }
 
-export function evidenceId(node: string, member: string, probe: string): EvidenceId {
+export function buildEvidenceId(node: string, member: string, probe: string): EvidenceId {
   return `${node}/${member}/${probe}`;
 }
 
 /** Returns true if the failure was a timeout, as opposed to a refusal or any other response. */
-export function isSilence({ code }: Sentence): boolean {
+export function isTimeoutReason({ code }: Message): boolean {
   return code === "wire/silent" || code === "ssh/deadline";
 }

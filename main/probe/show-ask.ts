@@ -1,15 +1,15 @@
 import type { NodeAccess } from "../ssh/access";
-import { quote } from "../ssh/quote";
-import type { Ask, Call } from "./probe";
-import { addressOf, targetName } from "./wire/service-login";
+import { quoteShellArgs } from "../ssh/quote";
+import type { ProbeQuery, ForwardedCall } from "./probe";
+import { getServiceAddress, formatDialTarget } from "./wire/service-login";
 
 /** Formats a probe query as text, showing exactly what is sent and where. */
-export function showAsk(access: NodeAccess, ask: Ask): string {
-  switch (ask.kind) {
+export function formatProbeQuery(access: NodeAccess, query: ProbeQuery): string {
+  switch (query.kind) {
     case "read":
-      return ask.script;
+      return query.script;
     case "run":
-      return access.state().state === "ready" ? access.shown(ask.command) : ask.command.argv.join(" ");
+      return access.state().state === "ready" ? access.shown(query.command) : query.command.argv.join(" ");
     case "postgres":
     case "redis":
     case "http":
@@ -20,18 +20,18 @@ export function showAsk(access: NodeAccess, ask: Ask): string {
     case "jmx":
     case "hadoop":
     case "certificate":
-      return `${showCall(ask)}\n-- ${recipientOf(ask)}`;
+      return `${formatServiceCall(query)}\n-- ${formatCallTarget(query)}`;
   }
 }
 
 /** Formats a service call in the syntax that users of that service would write. */
-export function showCall(call: Call): string {
+export function formatServiceCall(call: ForwardedCall): string {
   switch (call.kind) {
     case "postgres":
     case "cql":
       return call.statement;
     case "redis":
-      return quote(call.command);
+      return quoteShellArgs(call.command);
     case "http":
       return `${call.method} ${call.path}${call.body === undefined ? "" : `\n${call.body}`}`;
     case "words":
@@ -52,27 +52,27 @@ export function showCall(call: Call): string {
 }
 
 /** Formats the destination of a call, as seen from the host. */
-export function recipientOf(call: Call): string {
+export function formatCallTarget(call: ForwardedCall): string {
   switch (call.kind) {
     case "postgres":
-      return `${call.login.user}@${targetName(call.login.target)}/${call.login.database}`;
+      return `${call.login.user}@${formatDialTarget(call.login.target)}/${call.login.database}`;
     case "cql":
-      return `${call.login.user === "" ? "" : `${call.login.user}@`}${targetName(call.login.target)}`;
+      return `${call.login.user === "" ? "" : `${call.login.user}@`}${formatDialTarget(call.login.target)}`;
     case "redis":
-      return `${call.login.user === "" ? "default" : call.login.user}@${targetName(call.login.target)}`;
+      return `${call.login.user === "" ? "default" : call.login.user}@${formatDialTarget(call.login.target)}`;
     case "http": {
       const { tls, account, target } = call.login;
-      return `${tls === null ? "http" : "https"}://${account === undefined ? "" : `${account.user}@`}${targetName(target)}`;
+      return `${tls === null ? "http" : "https"}://${account === undefined ? "" : `${account.user}@`}${formatDialTarget(target)}`;
     }
     case "words":
     case "jmx":
     case "znode":
-      return targetName(call.target);
+      return formatDialTarget(call.target);
     case "kafka":
-      return targetName(call.login.target);
+      return formatDialTarget(call.login.target);
     case "hadoop":
-      return `${call.login.user}@${targetName(call.login.target)}`;
+      return `${call.login.user}@${formatDialTarget(call.login.target)}`;
     case "certificate":
-      return targetName(addressOf(call.of).target);
+      return formatDialTarget(getServiceAddress(call.of).target);
   }
 }

@@ -1,4 +1,4 @@
-import { sentence, type Fact, type Sentence } from "../../contract/i18n/message";
+import { createMessage, type MessageParam, type Message } from "../../contract/i18n/message";
 
 /** Each kind has one message `wire/<kind>`. */
 export const wireErrorKinds = [
@@ -32,16 +32,16 @@ export type WireErrorKind = (typeof wireErrorKinds)[number];
  */
 export class WireError extends Error {
   readonly kind: WireErrorKind;
-  readonly facts: Readonly<Record<string, Fact>>;
+  readonly facts: Readonly<Record<string, MessageParam>>;
 
-  constructor(kind: WireErrorKind, facts: Readonly<Record<string, Fact>>, cause?: unknown) {
+  constructor(kind: WireErrorKind, facts: Readonly<Record<string, MessageParam>>, cause?: unknown) {
     super(`${kind} ${JSON.stringify(facts)}`, cause === undefined ? undefined : { cause });
     this.name = "WireError";
     this.kind = kind;
     this.facts = facts;
   }
 
-  get sentence(): Sentence {
-    return sentence(`wire/${this.kind}`, this.facts);
+  get sentence(): Message {
+    return createMessage(`wire/${this.kind}`, this.facts);
   }
 }

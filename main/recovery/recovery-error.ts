@@ -1,4 +1,4 @@
-import type { Sentence } from "../../contract/i18n/message";
+import type { Message } from "../../contract/i18n/message";
 
 export type RecoveryErrorKind = "refused" | "not-found" | "journal" | "in-use";
 
@@ -6,7 +6,7 @@ export type RecoveryErrorKind = "refused" | "not-found" | "journal" | "in-use";
 export class RecoveryError extends Error {
   constructor(
     readonly kind: RecoveryErrorKind,
-    readonly sentence: Sentence,
+    readonly sentence: Message,
   ) {
     super(`${kind}: ${sentence.code} ${JSON.stringify(sentence.facts)}`);
     this.name = "RecoveryError";

@@ -1,34 +1,34 @@
 import type { Cluster } from "../../contract/model/inventory";
-import type { Plan, PlanAnswer, RunRecord } from "../../contract/model/recovery";
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import { freshDraft, refuseUnconfirmed, refuseUnrecorded, type Confirmed, type Kept } from "./plan/approval";
-import { executeRun, takeBackLeft } from "./execute/execute-run";
-import { leftMidway, recentOn, restingOf } from "./plan/guards";
-import { clusterOfRun, createDoubts, type DoubtParts } from "./execute/in-doubt";
-import type { LiveRun, Work } from "./execute/live-run";
-import { draftPlan, draftUndo, restOf, runsADay, type Draft, type PlanningParts, type Wish } from "./plan/planning";
-import type { Lease, LeaseHolder, Leases } from "./ports";
+import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { revalidatePlan, assertPlanConfirmed, assertCommandsRecordable, type PlanConfirmation, type PendingPlan } from "./plan/approval";
+import { executeRun, rollBackInterruptedRun } from "./execute/execute-run";
+import { findInterruptedStep, listRecentRuns, findRunBlocker } from "./plan/guards";
+import { getRunCluster, createInDoubtResolver, type InDoubtResolverDeps } from "./execute/in-doubt";
+import type { LiveRun, RunExecution } from "./execute/live-run";
+import { draftPlan, draftUndo, buildResumeRequest, dailyRunThreshold, type PlanDraft, type PlanningDeps, type RecoveryPlanRequest } from "./plan/planning";
+import type { Lease, LeaseHolder, LeaseManager } from "./ports";
 import { RecoveryError } from "./recovery-error";
-import { openRunBook, type RunBookParts } from "./journal/run-book";
-import { act, recordOf, withUndo, type Approval, type Signer } from "./journal/run-record";
-import { stillAtWork, unsentSkipped, wasSent } from "./journal/run-state";
+import { openRunStore, type RunStoreDeps } from "./journal/run-book";
+import { createOperatorEvent, createRunRecord, appendUndoSteps, type RunApproval, type OperatorContext } from "./journal/run-record";
+import { listBusyNodes, skipUnsentSteps, wasSent } from "./journal/run-state";
 
-export interface RunnerParts extends PlanningParts, RunBookParts, DoubtParts, Signer {
+export interface RunnerDeps extends PlanningDeps, RunStoreDeps, InDoubtResolverDeps, OperatorContext {
   /** The host name of this computer, shown to operators on other computers. */
   readonly desktop: string;
-  readonly leases: Leases;
+  readonly leases: LeaseManager;
   readonly isReadOnly: () => boolean;
 }
 
 export interface Runner {
   /** Plans a recovery. `command` is an optional custom command that runs on each host while its server is stopped. */
-  plan(cluster: Cluster, action: string, target: string, command?: string): Promise<PlanAnswer>;
+  plan(cluster: Cluster, action: string, target: string, command?: string): Promise<PlanResponse>;
   /** Plans from a given snapshot of the cluster's engine, for the preflight check. The plan is not saved, so it cannot be approved. */
-  rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanAnswer>;
+  rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanResponse>;
   /** Plans the rest of a rolling operation, for the members that a run did not reach. */
-  planRest(runId: string): Promise<PlanAnswer>;
+  planRest(runId: string): Promise<PlanResponse>;
   /** Plans the undo of a run's changes. */
-  planUndo(runId: string): Promise<PlanAnswer>;
+  planUndo(runId: string): Promise<PlanResponse>;
   /**
    * Approves a plan and resolves once its run has started. Progress is emitted as events. Throws RecoveryError if the
    * run does not start.
@@ -40,7 +40,7 @@ export interface Runner {
    */
   approveByItself(plan: Plan, reason: string, mayStillBegin: () => boolean): Promise<RunRecord>;
   /** Returns the reason that a plan needs an operator's approval, or null if it may start automatically. */
-  whyNotByItself(plan: Plan): Sentence | null;
+  whyNotByItself(plan: Plan): Message | null;
   /** Resolves with the run once it has finished and released its lease. */
   ended(runId: string): Promise<RunRecord>;
   /**
@@ -67,11 +67,11 @@ export interface Runner {
    */
   isUnderWay(clusterId: string): boolean;
   /** Returns the reason that this process cannot start, resolve or acknowledge runs, or null if it can. */
-  barred(): Sentence | null;
+  barred(): Message | null;
   /** Returns the digest of the journal's last line, which covers the whole journal. */
   journalHead(): string;
   /** Returns the reason that some runs cannot be read from the journal, or null if all can. */
-  journalProblem(): Sentence | null;
+  journalProblem(): Message | null;
   /**
    * Rolls back the runs that were interrupted between two steps when the app exited, if their plans approved a rollback
    * and their leases are still held.
@@ -81,50 +81,50 @@ export interface Runner {
   dropPlans(): void;
 }
 
-const keptPlans = 50;
-const giveBackMs = 4_000;
+const maxPendingPlans = 50;
+const leaseReleaseWaitMs = 4_000;
 
-export function createRunner(parts: RunnerParts): Runner {
-  const plans = new Map<string, Kept>();
-  const underWay = new Map<string, { stopAsked: boolean }>();
-  const carried = new Map<string, Promise<void>>();
-  const beginning = new Set<string>();
+export function createRunner(deps: RunnerDeps): Runner {
+  const plans = new Map<string, PendingPlan>();
+  const activeRuns = new Map<string, { stopAsked: boolean }>();
+  const executions = new Map<string, Promise<void>>();
+  const busyClusters = new Set<string>();
   /** The IDs of the runs that hold a lease or are acquiring one. */
-  const holding = new Set<string>();
-  const book = openRunBook(parts);
-  const { left, barred, allRuns, rawRunsOf, presented, runsOf, write, runNamed, openRun } = book;
-  const { resolve, told, hostIsBack } = createDoubts(parts, book);
+  const leasedRuns = new Set<string>();
+  const runStore = openRunStore(deps);
+  const { left, barred, allRuns, rawRunsOf, presented, runsOf, write, runNamed, openRun } = runStore;
+  const { resolve, told, hostIsBack } = createInDoubtResolver(deps, runStore);
 
-  function mayAct(clusterId: string): void {
-    const reason = barred ?? (parts.isReadOnly() ? sentence("recovery/read-only") : parts.trust.doubt(clusterId));
+  function assertCanRecover(clusterId: string): void {
+    const reason = barred ?? (deps.isReadOnly() ? createMessage("recovery/read-only") : deps.trust.doubt(clusterId));
     if (reason !== null) throw new RecoveryError("refused", reason);
   }
 
-  async function keep(again: Kept["again"]): Promise<PlanAnswer> {
-    const count = parts.trust.count();
+  async function draftAndStore(again: PendingPlan["again"]): Promise<PlanResponse> {
+    const count = deps.trust.count();
     const drafted = await again([]);
     if ("objections" in drafted) return { state: "refused", objections: [...drafted.objections] };
-    if (parts.trust.count() !== count) return { state: "refused", objections: [sentence("recovery/readings-old")] };
+    if (deps.trust.count() !== count) return { state: "refused", objections: [createMessage("recovery/readings-old")] };
     plans.set(drafted.draft.plan.planId, { draft: drafted.draft, again });
-    for (const oldest of [...plans.keys()].slice(0, -keptPlans)) plans.delete(oldest);
+    for (const oldest of [...plans.keys()].slice(0, -maxPendingPlans)) plans.delete(oldest);
     return { state: "planned", plan: drafted.draft.plan };
   }
 
-  async function plan(cluster: Cluster, wish: Wish): Promise<PlanAnswer> {
+  async function plan(cluster: Cluster, planRequest: RecoveryPlanRequest): Promise<PlanResponse> {
     const { clusterId } = cluster;
-    mayAct(clusterId);
+    assertCanRecover(clusterId);
     const [rival, answer] = await Promise.all([
-      parts.leases.rival(cluster, holderOf(cluster, "", wish.action), isOver),
-      keep((restsOn) => draftPlan(parts, clusterNow(cluster), wish, rawRunsOf(clusterId), restsOn)),
+      deps.leases.rival(cluster, buildLeaseHolder(cluster, "", planRequest.action), isRunInactive),
+      draftAndStore((restsOn) => draftPlan(deps, getCurrentCluster(cluster), planRequest, rawRunsOf(clusterId), restsOn)),
     ]);
     // Report another instance's run first, because it probably explains the cluster's current state.
     return rival === null ? answer : { state: "refused", objections: [rival] };
   }
 
-  async function rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanAnswer> {
-    const observer = { observe: () => Promise.resolve({ snapshot: snapshot as never, takenAt: parts.clock.nowMs() }) };
+  async function rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanResponse> {
+    const observer = { observe: () => Promise.resolve({ snapshot: snapshot as never, takenAt: deps.clock.nowMs() }) };
     const drafted = await draftPlan(
-      { ...parts, observer },
+      { ...deps, observer },
       cluster,
       { action, target, command: "", leftOut: [] },
       [],
@@ -137,86 +137,86 @@ export function createRunner(parts: RunnerParts): Runner {
 
   async function approve(
     planId: string,
-    confirmed: Confirmed,
-    by: Approval,
+    confirmed: PlanConfirmation,
+    by: RunApproval,
     mayStillBegin = (): boolean => true,
   ): Promise<RunRecord> {
-    const kept = plans.get(planId);
-    if (kept === undefined) throw new RecoveryError("not-found", sentence("recovery/plan-gone"));
-    const { plan, cluster } = kept.draft;
+    const pending = plans.get(planId);
+    if (pending === undefined) throw new RecoveryError("not-found", createMessage("recovery/plan-gone"));
+    const { plan, cluster } = pending.draft;
     const { clusterId } = cluster;
-    mayAct(clusterId);
-    refuseUnconfirmed(kept.draft, confirmed, parts.clock.nowMs());
-    if (beginning.has(clusterId)) throw new RecoveryError("refused", sentence("recovery/another-run"));
+    assertCanRecover(clusterId);
+    assertPlanConfirmed(pending.draft, confirmed, deps.clock.nowMs());
+    if (busyClusters.has(clusterId)) throw new RecoveryError("refused", createMessage("recovery/another-run"));
     const others = rawRunsOf(clusterId).filter(({ runId }) => runId !== plan.undoes);
-    const resting = restingOf(others, parts.clock.nowMs());
-    if (resting !== null) throw new RecoveryError("refused", resting);
+    const runBlocker = findRunBlocker(others, deps.clock.nowMs());
+    if (runBlocker !== null) throw new RecoveryError("refused", runBlocker);
     plans.delete(planId);
-    beginning.add(clusterId);
-    const runId = plan.undoes ?? parts.newId();
+    busyClusters.add(clusterId);
+    const runId = plan.undoes ?? deps.newId();
     let lease: Lease | null = null;
-    holding.add(runId);
+    leasedRuns.add(runId);
     try {
       // Take the lease first, so that no other Evenkeel instance can change the cluster between the checks below and
       // the first step.
-      lease = await leaseFor(kept.draft, runId, by);
-      const [fresh] = await Promise.all([freshDraft(kept), refuseUnrecorded(parts.performer, kept.draft)]);
-      mayAct(clusterId);
+      lease = await acquireLease(pending.draft, runId, by);
+      const [fresh] = await Promise.all([revalidatePlan(pending), assertCommandsRecordable(deps.performer, pending.draft)]);
+      assertCanRecover(clusterId);
       // Check this last, because the preceding checks took several seconds.
-      if (!mayStillBegin()) throw new RecoveryError("refused", sentence("recovery/no-longer-wanted"));
+      if (!mayStillBegin()) throw new RecoveryError("refused", createMessage("recovery/no-longer-wanted"));
       const run = write(
         plan.undoes === null
-          ? { ...recordOf(parts, fresh, runId, by), lease: lease.reach, leaseId: lease.id }
-          : withUndo(parts, runNamed(runId), fresh, lease, by.reason),
+          ? { ...createRunRecord(deps, fresh, runId, by), lease: lease.reach, leaseId: lease.id }
+          : appendUndoSteps(deps, runNamed(runId), fresh, lease, by.reason),
       );
       start(fresh, run, lease, plan.undoes !== null);
       return run;
     } catch (error) {
-      beginning.delete(clusterId);
-      holding.delete(runId);
+      busyClusters.delete(clusterId);
+      leasedRuns.delete(runId);
       await lease?.release([]);
       throw error;
     }
   }
 
-  function whyNotByItself({ clusterId, action, target, risk }: Plan): Sentence | null {
-    const often = recentOn(rawRunsOf(clusterId), action, target, parts.clock.nowMs()).length;
-    return risk === "R3" || often >= runsADay ? sentence("recovery/for-a-person", { action, target }) : null;
+  function whyNotByItself({ clusterId, action, target, risk }: Plan): Message | null {
+    const recentRunCount = listRecentRuns(rawRunsOf(clusterId), action, target, deps.clock.nowMs()).length;
+    return risk === "R3" || recentRunCount >= dailyRunThreshold ? createMessage("recovery/for-a-person", { action, target }) : null;
   }
 
-  function holderOf({ name }: Cluster, runId: string, action: string): LeaseHolder {
-    return { runId, operator: parts.operator, desktop: parts.desktop, action, cluster: name };
+  function buildLeaseHolder({ name }: Cluster, runId: string, action: string): LeaseHolder {
+    return { runId, operator: deps.operator, desktop: deps.desktop, action, cluster: name };
   }
 
   /**
    * Returns true if a run is in this journal and is not executing here. No other process can be executing it, because
    * the journal has only one writer.
    */
-  function isOver(runId: string): boolean {
-    return !holding.has(runId) && allRuns().some((run) => run.runId === runId);
+  function isRunInactive(runId: string): boolean {
+    return !leasedRuns.has(runId) && allRuns().some((run) => run.runId === runId);
   }
 
   /**
    * Acquires the lease for a run. If that is refused, records the refused run in the journal and throws RecoveryError.
    */
-  async function leaseFor({ plan, cluster }: Draft, runId: string, by: Approval): Promise<Lease> {
+  async function acquireLease({ plan, cluster }: PlanDraft, runId: string, by: RunApproval): Promise<Lease> {
     const needed = plan.steps.map(({ node }) => node);
     // A lease left by a run must not block the undo of that same run.
-    const isLeft = (other: string): boolean => other === runId || isOver(other);
-    const taken = await parts.leases.take(cluster, needed, holderOf(cluster, runId, plan.action), isLeft);
+    const isStaleHolder = (other: string): boolean => other === runId || isRunInactive(other);
+    const taken = await deps.leases.take(cluster, needed, buildLeaseHolder(cluster, runId, plan.action), isStaleHolder);
     if (!("refused" in taken)) return taken;
     const verdict = taken.refused;
     if (plan.undoes === null) {
-      const run = recordOf(parts, { plan, cluster }, runId, by);
-      write({ ...run, state: "refused", steps: unsentSkipped(run.steps), endedAt: parts.clock.nowMs(), verdict });
+      const run = createRunRecord(deps, { plan, cluster }, runId, by);
+      write({ ...run, state: "refused", steps: skipUnsentSteps(run.steps), endedAt: deps.clock.nowMs(), verdict });
     }
     throw new RecoveryError("refused", verdict);
   }
 
-  function start(draft: Draft, run: RunRecord, lease: Lease, isUndo: boolean): void {
+  function start(draft: PlanDraft, run: RunRecord, lease: Lease, isUndo: boolean): void {
     const { cluster, effects, plan, verifyWithinMs } = draft;
     const from = run.steps.length - effects.length;
-    const work: Work = {
+    const work: RunExecution = {
       cluster,
       lease,
       from,
@@ -227,55 +227,55 @@ export function createRunner(parts: RunnerParts): Runner {
       verifyWithinMs,
       wayBack: null,
     };
-    const carrying = carryOut(run, lease, (live) => executeRun(parts, live, work));
-    carried.set(
+    const execution = executeWithLease(run, lease, (live) => executeRun(deps, live, work));
+    executions.set(
       run.runId,
-      carrying.finally(() => carried.delete(run.runId)),
+      execution.finally(() => executions.delete(run.runId)),
     );
   }
 
   /** Executes `work` for a run, then releases the lease. `work` must not throw. */
-  async function carryOut(
+  async function executeWithLease(
     { runId, clusterId }: RunRecord,
     lease: Lease,
     work: (live: LiveRun) => Promise<void>,
   ): Promise<void> {
-    const asked = { stopAsked: false };
-    underWay.set(runId, asked);
+    const control = { stopAsked: false };
+    activeRuns.set(runId, control);
     await work({
       run: () => runNamed(runId),
       record: (change) => void write({ ...runNamed(runId), ...change }),
-      tell: (told) => parts.announce(presented(told)),
-      isStopAsked: () => asked.stopAsked,
+      tell: (told) => deps.announce(presented(told)),
+      isStopAsked: () => control.stopAsked,
     });
-    underWay.delete(runId);
-    beginning.delete(clusterId);
-    holding.delete(runId);
+    activeRuns.delete(runId);
+    busyClusters.delete(clusterId);
+    leasedRuns.delete(runId);
     const { steps } = runNamed(runId);
-    await lease.release(stillAtWork(steps));
+    await lease.release(listBusyNodes(steps));
   }
 
-  async function takeUp({ runId, clusterId, leaseId, action, steps }: RunRecord): Promise<void> {
-    const cluster = parts.clusterOf(clusterId);
-    if (cluster === null || leaseId === null || parts.isReadOnly()) return;
+  async function resumeInterruptedRun({ runId, clusterId, leaseId, action, steps }: RunRecord): Promise<void> {
+    const cluster = deps.clusterOf(clusterId);
+    if (cluster === null || leaseId === null || deps.isReadOnly()) return;
     const needed = steps.filter(wasSent).map(({ step }) => step.node);
-    const lease = await parts.leases.resume(cluster, needed, holderOf(cluster, runId, action), leaseId);
+    const lease = await deps.leases.resume(cluster, needed, buildLeaseHolder(cluster, runId, action), leaseId);
     if (lease === null) return;
     const run = await told(runId);
-    const at = leftMidway(run);
-    if (at === null || beginning.has(clusterId)) return lease.release(stillAtWork(run.steps));
-    beginning.add(clusterId);
-    holding.add(runId);
-    await carryOut(run, lease, (live) => takeBackLeft(parts, live, { cluster, lease }, at));
+    const at = findInterruptedStep(run);
+    if (at === null || busyClusters.has(clusterId)) return lease.release(listBusyNodes(run.steps));
+    busyClusters.add(clusterId);
+    leasedRuns.add(runId);
+    await executeWithLease(run, lease, (live) => rollBackInterruptedRun(deps, live, { cluster, lease }, at));
   }
 
   /**
    * Returns the cluster's current configuration. If its logins changed after a plan was reviewed, replanning gives a
    * different plan, which is refused.
    */
-  function clusterNow({ clusterId, name }: Cluster): Cluster {
-    const now = parts.clusterOf(clusterId);
-    if (now === null) throw new RecoveryError("not-found", sentence("recovery/cluster-gone", { name }));
+  function getCurrentCluster({ clusterId, name }: Cluster): Cluster {
+    const now = deps.clusterOf(clusterId);
+    if (now === null) throw new RecoveryError("not-found", createMessage("recovery/cluster-gone", { name }));
     return now;
   }
 
@@ -284,14 +284,14 @@ export function createRunner(parts: RunnerParts): Runner {
     rehearse,
     planRest: async (runId) => {
       const run = runNamed(runId);
-      const rest = restOf(run, rawRunsOf(run.clusterId));
-      return "code" in rest ? { state: "refused", objections: [rest] } : plan(clusterOfRun(parts, run), rest);
+      const rest = buildResumeRequest(run, rawRunsOf(run.clusterId));
+      return "code" in rest ? { state: "refused", objections: [rest] } : plan(getRunCluster(deps, run), rest);
     },
     planUndo: async (runId) => {
-      const { clusterId } = clusterOfRun(parts, runNamed(runId));
-      mayAct(clusterId);
-      return keep((restsOn) =>
-        draftUndo(parts, clusterOfRun(parts, runNamed(runId)), runNamed(runId), rawRunsOf(clusterId), restsOn),
+      const { clusterId } = getRunCluster(deps, runNamed(runId));
+      assertCanRecover(clusterId);
+      return draftAndStore((restsOn) =>
+        draftUndo(deps, getRunCluster(deps, runNamed(runId)), runNamed(runId), rawRunsOf(clusterId), restsOn),
       );
     },
     approve: (planId, fingerprint, typed, reason) => approve(planId, { fingerprint, typed }, { reason }),
@@ -304,41 +304,41 @@ export function createRunner(parts: RunnerParts): Runner {
       return approve(planId, { fingerprint, typed }, { reason, isAutomatic: true }, mayStillBegin);
     },
     ended: async (runId) => {
-      await carried.get(runId);
+      await executions.get(runId);
       return presented(runNamed(runId));
     },
     givenBack: async () => {
-      const ending = [...carried].filter(([runId]) => runNamed(runId).endedAt !== null).map(([, one]) => one);
-      if (ending.length > 0) await Promise.race([Promise.all(ending), parts.pause(giveBackMs)]);
+      const ending = [...executions].filter(([runId]) => runNamed(runId).endedAt !== null).map(([, one]) => one);
+      if (ending.length > 0) await Promise.race([Promise.all(ending), deps.pause(leaseReleaseWaitMs)]);
     },
     stop: (runId) => {
       const run = runNamed(runId);
-      const asked = underWay.get(runId);
-      if (asked === undefined || run.state === "verifying")
-        throw new RecoveryError("refused", sentence("recovery/nothing-to-stop"));
-      if (asked.stopAsked) return presented(run);
+      const control = activeRuns.get(runId);
+      if (control === undefined || run.state === "verifying")
+        throw new RecoveryError("refused", createMessage("recovery/nothing-to-stop"));
+      if (control.stopAsked) return presented(run);
       // Set the flag before writing, so that an unwritable journal cannot prevent the operator from stopping the run.
-      asked.stopAsked = true;
-      return write({ ...run, acts: [...run.acts, act(parts, "stop-asked", "")] });
+      control.stopAsked = true;
+      return write({ ...run, acts: [...run.acts, createOperatorEvent(deps, "stop-asked", "")] });
     },
-    resolve: (runId) => resolve(runId, [act(parts, "settle-asked", "")]),
+    resolve: (runId) => resolve(runId, [createOperatorEvent(deps, "settle-asked", "")]),
     hostIsBack,
     acknowledge: (runId, note) => {
       const run = runNamed(runId);
       if (barred !== null) throw new RecoveryError("refused", barred);
-      if (run.endedAt === null) throw new RecoveryError("refused", sentence("recovery/not-ended"));
-      const acts = [...run.acts, act(parts, "acknowledged", note)];
+      if (run.endedAt === null) throw new RecoveryError("refused", createMessage("recovery/not-ended"));
+      const acts = [...run.acts, createOperatorEvent(deps, "acknowledged", note)];
       return write({ ...run, needsAcknowledgement: false, acknowledgement: note, acts });
     },
     runs: runsOf,
     openRun,
-    isUnderWay: (clusterId) => beginning.has(clusterId) || openRun(clusterId) !== null,
+    isUnderWay: (clusterId) => busyClusters.has(clusterId) || openRun(clusterId) !== null,
     barred: () => barred,
-    journalHead: () => parts.journal.head(),
-    journalProblem: () => parts.journal.problem(),
+    journalHead: () => deps.journal.head(),
+    journalProblem: () => deps.journal.problem(),
     takeUpLeft: async () => {
       if (barred === null)
-        await Promise.all(left.filter(({ steps }) => steps.some(({ step }) => step.takesBack)).map(takeUp));
+        await Promise.all(left.filter(({ steps }) => steps.some(({ step }) => step.takesBack)).map(resumeInterruptedRun));
     },
     dropPlans: () => plans.clear(),
   };

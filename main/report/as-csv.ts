@@ -1,27 +1,27 @@
-import type { Figure } from "../../contract/model/figure";
-import type { NamedFigure } from "../../contract/model/health";
+import type { ObservedMetric } from "../../contract/model/figure";
+import type { NamedMetric } from "../../contract/model/health";
 import type { Report } from "../../contract/model/report";
-import { wordsOf } from "../../contract/i18n/format-message";
+import { getMessageTemplate } from "../../contract/i18n/format-message";
 import type { Catalogue } from "../../contract/i18n/message";
-import { frontOf, type Row } from "./front";
-import { wordsFor } from "./front-words";
+import { buildReportSummary, type EventRow } from "./front";
+import { createReportFormatter } from "./front-words";
 
-const heads = [
+const eventHeaderCodes = [
   ...["report/csv.cluster", "report/csv.level", "report/csv.since", "report/csv.length"],
   ...["report/csv.seconds", "report/csv.what", "report/csv.more"],
 ];
-const figureHeads = [
+const metricHeaderCodes = [
   ...["report/csv.cluster", "report/csv.read-at", "report/csv.host", "report/csv.server"],
   ...["report/csv.figure", "report/csv.value", "report/csv.unit", "report/csv.more"],
 ];
 
-type Cells = readonly (string | number)[];
+type CsvRow = readonly (string | number)[];
 
 /** Formats the period's incidents, findings and recoveries as CSV, one per row, for one or more clusters. */
-export function reportAsCsv(reports: readonly Report[], catalogue: Catalogue, unread: readonly string[] = []): string {
+export function formatEventsCsv(reports: readonly Report[], catalogue: Catalogue, unreadableClusters: readonly string[] = []): string {
   const rows = [
-    ...reports.flatMap((report) => rowsOf(report, catalogue).map((row) => [report.assessment.name, ...row])),
-    ...unread.map((name) => [
+    ...reports.flatMap((report) => buildEventRows(report, catalogue).map((row) => [report.assessment.name, ...row])),
+    ...unreadableClusters.map((name) => [
       name,
       catalogue["report/level.unknown"] ?? "",
       "",
@@ -31,7 +31,7 @@ export function reportAsCsv(reports: readonly Report[], catalogue: Catalogue, un
       "",
     ]),
   ];
-  return tableOf(heads, rows, catalogue);
+  return formatCsvTable(eventHeaderCodes, rows, catalogue);
 }
 
 /**
@@ -39,40 +39,40 @@ export function reportAsCsv(reports: readonly Report[], catalogue: Catalogue, un
  * are unformatted: bytes, milliseconds, and ratios from 0 to 1. A missing value is an empty cell, with the reason in
  * the last column.
  */
-export function figuresAsCsv(reports: readonly Report[], catalogue: Catalogue, unread: readonly string[] = []): string {
+export function formatMetricsCsv(reports: readonly Report[], catalogue: Catalogue, unreadableClusters: readonly string[] = []): string {
   const rows = [
-    ...reports.flatMap((report) => figuresOf(report, catalogue)),
-    ...unread.map((name) => [name, "", "", "", "", "", "", catalogue["report/csv.unread"] ?? ""]),
+    ...reports.flatMap((report) => buildMetricRows(report, catalogue)),
+    ...unreadableClusters.map((name) => [name, "", "", "", "", "", "", catalogue["report/csv.unread"] ?? ""]),
   ];
-  return tableOf(figureHeads, rows, catalogue);
+  return formatCsvTable(metricHeaderCodes, rows, catalogue);
 }
 
-function figuresOf(report: Report, catalogue: Catalogue): readonly Cells[] {
+function buildMetricRows(report: Report, catalogue: Catalogue): readonly CsvRow[] {
   const { name: cluster, takenAt, members, nodes } = report.assessment;
-  const { said, at } = wordsFor(report, catalogue);
-  const worded = (text: string): string => wordsOf(catalogue, text) ?? text;
-  const valueOf = (figure: Figure): Cells => {
+  const { said, at } = createReportFormatter(report, catalogue);
+  const translate = (text: string): string => getMessageTemplate(catalogue, text) ?? text;
+  const toValueCells = (figure: ObservedMetric): CsvRow => {
     if (figure.state !== "known") return ["", "", said(figure.reason)];
     const { value, unit } = figure;
-    if (typeof value !== "number") return [worded(String(value)), "", ""];
+    if (typeof value !== "number") return [translate(String(value)), "", ""];
     return unit === "instant" ? [at(value), "", ""] : [value, unit === "duration" ? "ms" : unit, ""];
   };
-  const linesOf = (node: string, member: string, figures: readonly NamedFigure[]): readonly Cells[] =>
-    figures.map(({ name, figure }) => [cluster, at(takenAt), node, member, worded(name), ...valueOf(figure)]);
+  const toRows = (node: string, member: string, figures: readonly NamedMetric[]): readonly CsvRow[] =>
+    figures.map(({ name, figure }) => [cluster, at(takenAt), node, member, translate(name), ...toValueCells(figure)]);
   return [
     ...members.flatMap(({ node, member, role, figures }) =>
-      linesOf(node, member, [{ name: "report/role", figure: role }, ...figures]),
+      toRows(node, member, [{ name: "report/role", figure: role }, ...figures]),
     ),
-    ...nodes.flatMap(({ node, figures }) => linesOf(node, "", figures)),
+    ...nodes.flatMap(({ node, figures }) => toRows(node, "", figures)),
   ];
 }
 
-function tableOf(headCodes: readonly string[], rows: readonly Cells[], catalogue: Catalogue): string {
+function formatCsvTable(headCodes: readonly string[], rows: readonly CsvRow[], catalogue: Catalogue): string {
   return formatCsv([headCodes.map((code) => catalogue[code] ?? code), ...rows]);
 }
 
-export function formatCsv(rows: readonly Cells[]): string {
-  const lines = rows.map((cells) => cells.map(cell).join(","));
+export function formatCsv(rows: readonly CsvRow[]): string {
+  const lines = rows.map((cells) => cells.map(formatCsvCell).join(","));
   // Start with a byte order mark, which spreadsheets need to detect UTF-8.
   return `\uFEFF${lines.join("\r\n")}\r\n`;
 }
@@ -80,10 +80,10 @@ export function formatCsv(rows: readonly Cells[]): string {
 /**
  * Builds a report's rows. Unmonitored periods are included, because omitting them would suggest that nothing happened.
  */
-function rowsOf(report: Report, catalogue: Catalogue): readonly (readonly string[])[] {
-  const { incidents, between, others } = frontOf(report, catalogue);
-  const { tell, at, length } = wordsFor(report, catalogue);
-  const gaps = report.period.unwatched.map(({ fromMs, untilMs }): Row => ({
+function buildEventRows(report: Report, catalogue: Catalogue): readonly (readonly string[])[] {
+  const { incidents, between, others } = buildReportSummary(report, catalogue);
+  const { tell, at, length } = createReportFormatter(report, catalogue);
+  const gaps = report.period.unwatched.map(({ fromMs, untilMs }): EventRow => ({
     level: "unknown",
     since: at(fromMs),
     lengthMs: untilMs - fromMs,
@@ -106,7 +106,7 @@ function rowsOf(report: Report, catalogue: Catalogue): readonly (readonly string
  * Quotes a CSV cell. Text that starts like a formula is prefixed with an apostrophe so that spreadsheets do not
  * evaluate it.
  */
-function cell(text: string | number): string {
+function formatCsvCell(text: string | number): string {
   if (typeof text === "number") return String(text);
   const safe = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text;
   return `"${safe.replaceAll('"', '""')}"`;

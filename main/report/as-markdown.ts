@@ -1,41 +1,41 @@
 import type { Report } from "../../contract/model/report";
-import type { Catalogue, Code } from "../../contract/i18n/message";
-import { visible } from "../../contract/logic/visible";
-import { frontOf, type Row } from "./front";
+import type { Catalogue, MessageCode } from "../../contract/i18n/message";
+import { escapeInvisibleChars } from "../../contract/logic/visible";
+import { buildReportSummary, type EventRow } from "./front";
 
 /** Formats the report's summary page as Markdown, for a ticket, wiki or chat. */
-export function reportAsMarkdown(report: Report, catalogue: Catalogue): string {
-  const front = frontOf(report, catalogue);
+export function formatMarkdownReport(report: Report, catalogue: Catalogue): string {
+  const front = buildReportSummary(report, catalogue);
   const { period, answer, notes, incidents, between, others, changes, now, risks, decisions } = front;
-  const head = (code: Code): string => `## ${text(catalogue[code] ?? "")}`;
-  const row = ({ since, length, what, more }: Row): string =>
-    [`- **${text(since)}**, ${text(length)}: ${text(what)}`, ...more.map((one) => `  - ${text(one)}`)].join("\n");
+  const formatHeading = (code: MessageCode): string => `## ${escapeMarkdown(catalogue[code] ?? "")}`;
+  const formatRow = ({ since, length, what, more }: EventRow): string =>
+    [`- **${escapeMarkdown(since)}**, ${escapeMarkdown(length)}: ${escapeMarkdown(what)}`, ...more.map((one) => `  - ${escapeMarkdown(one)}`)].join("\n");
   return `${[
-    `# ${text(report.assessment.name)}`,
-    text(period),
-    `**${text(answer)}** ${text(now)}`,
-    ...[...front.caveats, ...notes].map(text),
-    ...(incidents.length === 0 ? [] : [incidents.map(row).join("\n")]),
-    ...(between.length === 0 ? [] : [head("report/between"), between.map(({ what }) => `- ${text(what)}`).join("\n")]),
-    head("report/balance"),
-    text(front.balance.text),
-    head("report/consistency"),
-    text(front.consistency.text),
-    head("report/risks"),
-    risks.map((one) => `- ${text(one)}`).join("\n"),
-    head("report/decide"),
+    `# ${escapeMarkdown(report.assessment.name)}`,
+    escapeMarkdown(period),
+    `**${escapeMarkdown(answer)}** ${escapeMarkdown(now)}`,
+    ...[...front.caveats, ...notes].map(escapeMarkdown),
+    ...(incidents.length === 0 ? [] : [incidents.map(formatRow).join("\n")]),
+    ...(between.length === 0 ? [] : [formatHeading("report/between"), between.map(({ what }) => `- ${escapeMarkdown(what)}`).join("\n")]),
+    formatHeading("report/balance"),
+    escapeMarkdown(front.balance.text),
+    formatHeading("report/consistency"),
+    escapeMarkdown(front.consistency.text),
+    formatHeading("report/risks"),
+    risks.map((one) => `- ${escapeMarkdown(one)}`).join("\n"),
+    formatHeading("report/decide"),
     decisions.length === 0
-      ? text(catalogue["report/decide-nothing"] ?? "")
-      : decisions.map(({ what, toDo }) => `- **${text(what)}** ${text(toDo)}`).join("\n"),
-    ...(others.length === 0 ? [] : [head("report/others"), others.map(row).join("\n")]),
-    ...(changes === null ? [] : [`## ${text(changes.title)}`, changes.lines.map((one) => `- ${text(one)}`).join("\n")]),
-    text(front.made),
+      ? escapeMarkdown(catalogue["report/decide-nothing"] ?? "")
+      : decisions.map(({ what, toDo }) => `- **${escapeMarkdown(what)}** ${escapeMarkdown(toDo)}`).join("\n"),
+    ...(others.length === 0 ? [] : [formatHeading("report/others"), others.map(formatRow).join("\n")]),
+    ...(changes === null ? [] : [`## ${escapeMarkdown(changes.title)}`, changes.lines.map((one) => `- ${escapeMarkdown(one)}`).join("\n")]),
+    escapeMarkdown(front.made),
   ].join("\n\n")}\n`;
 }
 
 /** Escapes Markdown syntax and removes newlines, because the text may contain untrusted names from hosts. */
-export function text(said: string): string {
-  return visible(said)
+export function escapeMarkdown(rawText: string): string {
+  return escapeInvisibleChars(rawText)
     .replaceAll("\n", " ")
     .replace(/[\\`*_[\]<>#|~]/g, (character) => `\\${character}`);
 }

@@ -1,23 +1,23 @@
-import type { Level } from "../../contract/model/health";
-import { levelOf } from "../../contract/logic/level";
-import { isMostlyUnwatched, levelOfPeriod, type Incident, type Period } from "../../contract/model/period";
+import type { HealthLevel } from "../../contract/model/health";
+import { getMostSevereLevel } from "../../contract/logic/level";
+import { isMostlyUnmonitored, getPeriodLevel, type Incident, type PeriodSummary } from "../../contract/model/period";
 import type { Report } from "../../contract/model/report";
-import type { Catalogue, Code } from "../../contract/i18n/message";
-import { judgeBalance, judgeConsistency, type Verdict } from "../../contract/logic/verdicts";
-import { orDash, wordsFor, type FrontWords } from "./front-words";
-import { decisionsIn, risksIn, type ToDo } from "./outlook";
+import type { Catalogue, MessageCode } from "../../contract/i18n/message";
+import { evaluateBalance, evaluateConsistency, type AspectVerdict } from "../../contract/logic/verdicts";
+import { formatReason, createReportFormatter, type ReportFormatter } from "./front-words";
+import { listPendingDecisions, listRisks, type PendingDecision } from "./outlook";
 
 /** The plain-text content of a report's summary page. All human-readable formats are rendered from it. */
-export interface Front {
+export interface ReportSummary {
   readonly period: string;
-  readonly level: Level;
+  readonly level: HealthLevel;
   readonly answer: string;
   /** Notes on availability, monitoring coverage and gaps in the data. */
   readonly notes: readonly string[];
-  readonly incidents: readonly Row[];
+  readonly incidents: readonly EventRow[];
   /** Leader changes and recoveries that took place outside incidents. */
-  readonly between: readonly Pick<Row, "since" | "what">[];
-  readonly others: readonly Row[];
+  readonly between: readonly Pick<EventRow, "since" | "what">[];
+  readonly others: readonly EventRow[];
   /** Changes since the last report. Null if there is no earlier report. */
   readonly changes: { readonly title: string; readonly lines: readonly string[] } | null;
   readonly now: string;
@@ -25,7 +25,7 @@ export interface Front {
   readonly consistency: Conclusion;
   /** The impact of possible further failures. */
   readonly risks: readonly string[];
-  readonly decisions: readonly ToDo[];
+  readonly decisions: readonly PendingDecision[];
   /** States when and by whom the report was generated, and when the cluster was polled. */
   readonly made: string;
   /** Warnings that the current state may be stale or incomplete. */
@@ -33,12 +33,12 @@ export interface Front {
 }
 
 export interface Conclusion {
-  readonly level: Level;
+  readonly level: HealthLevel;
   readonly text: string;
 }
 
-export interface Row {
-  readonly level: Level;
+export interface EventRow {
+  readonly level: HealthLevel;
   readonly since: string;
   readonly lengthMs: number;
   readonly length: string;
@@ -47,63 +47,63 @@ export interface Row {
   readonly more: readonly string[];
 }
 
-const mostFollowed = 3;
-const mostMutes = 3;
-const mostGaps = 5;
+const maxConsequences = 3;
+const maxMutes = 3;
+const maxGaps = 5;
 
 /** Builds the summary page of a report. */
-export function frontOf(report: Report, catalogue: Catalogue): Front {
+export function buildReportSummary(report: Report, catalogue: Catalogue): ReportSummary {
   const { period } = report;
-  const words = wordsFor(report, catalogue);
-  const { tell } = words;
-  const found = period.others.map((one) => foundRow(words, one));
+  const formatter = createReportFormatter(report, catalogue);
+  const { tell } = formatter;
+  const found = period.others.map((one) => buildFindingRow(formatter, one));
   // Unconfirmed findings are listed with the incidents, because they may have been outages.
-  const happened = [
-    ...period.incidents.map((one) => incidentRow(words, period, one)),
-    ...(period.planned ?? []).map((one) => plannedRow(words, period, one)),
+  const incidentRows = [
+    ...period.incidents.map((one) => buildIncidentRow(formatter, period, one)),
+    ...(period.planned ?? []).map((one) => buildPlannedRow(formatter, period, one)),
     ...found.filter(({ level }) => level === "unknown"),
   ];
   return {
     period: tell("report/period", { from: period.fromMs, until: period.untilMs }),
-    level: levelOfPeriod(period),
-    answer: answerOf(words, period),
-    notes: [...figuresOf(words, period), ...gapsOf(words, report)],
-    incidents: happened.toSorted((one, other) => one.since.localeCompare(other.since)),
-    between: deedsIn(words, period.between),
+    level: getPeriodLevel(period),
+    answer: describePeriod(formatter, period),
+    notes: [...describeAvailability(formatter, period), ...describeCoverageGaps(formatter, report)],
+    incidents: incidentRows.toSorted((one, other) => one.since.localeCompare(other.since)),
+    between: listOperations(formatter, period.between),
     others: found.filter(({ level }) => level !== "unknown"),
-    changes: report.changes === null ? null : changesIn(words, report.changes),
+    changes: report.changes === null ? null : describeChanges(formatter, report.changes),
     now: tell("report/now-is", { level: `report/level.${report.levelNow}` }),
-    balance: conclude(words, report, judgeBalance(report.assessment)),
-    consistency: conclude(words, report, judgeConsistency(report.assessment)),
-    risks: risksIn(words, report),
-    decisions: decisionsIn(words, report),
-    ...originOf(words, report),
+    balance: buildConclusion(formatter, report, evaluateBalance(report.assessment)),
+    consistency: buildConclusion(formatter, report, evaluateConsistency(report.assessment)),
+    risks: listRisks(formatter, report),
+    decisions: listPendingDecisions(formatter, report),
+    ...describeReportOrigin(formatter, report),
   };
 }
 
-function conclude({ tell, said, finding }: FrontWords, { isStale, language }: Report, verdict: Verdict): Conclusion {
+function buildConclusion({ tell, said, finding }: ReportFormatter, { isStale, language }: Report, verdict: AspectVerdict): Conclusion {
   if (isStale && verdict.level === "ok") return { level: "unknown", text: tell("report/verdict.stale") };
   const { headline, details } = verdict;
   const first = "level" in headline ? finding(headline) : said(headline) + (language === "en" ? "." : "。");
   return {
-    level: isStale ? levelOf([verdict, { level: "unknown" }]) : verdict.level,
+    level: isStale ? getMostSevereLevel([verdict, { level: "unknown" }]) : verdict.level,
     text: [first, ...details.map(said)].join(" "),
   };
 }
 
-function answerOf({ tell, length }: FrontWords, period: Period): string {
+function describePeriod({ tell, length }: ReportFormatter, period: PeriodSummary): string {
   const { incidents, levelMs, fearedMs } = period;
-  const level = levelOfPeriod(period);
+  const level = getPeriodLevel(period);
   const criticalMs = sumCriticalMs(incidents);
   const feared = fearedMs > 0 ? [tell("report/answer.feared", { length: length(fearedMs) })] : [];
-  const answers: Readonly<Record<Level, readonly string[]>> = {
+  const answers: Readonly<Record<HealthLevel, readonly string[]>> = {
     critical: [tell("report/answer.critical", { count: incidents.length, length: length(criticalMs) }), ...feared],
     degraded: [
-      ...(fearedMs > 0 ? feared : [tell(isMostlyUnwatched(period) ? "report/answer.partly" : "report/answer.ok")]),
+      ...(fearedMs > 0 ? feared : [tell(isMostlyUnmonitored(period) ? "report/answer.partly" : "report/answer.ok")]),
       tell("report/answer.degraded", { length: length(levelMs.degraded) }),
     ],
     watch: [tell("report/answer.ok"), tell("report/answer.watch", { length: length(levelMs.watch) })],
-    unknown: [tell(unknownAnswer(period))],
+    unknown: [tell(getUnknownPeriodCode(period))],
     ok: [tell("report/answer.ok")],
   };
   const planned = period.planned ?? [];
@@ -116,36 +116,36 @@ export function sumCriticalMs(outages: readonly Incident[]): number {
 }
 
 /** Describes the availability and the time to recovery. */
-function figuresOf(words: FrontWords, period: Period): readonly string[] {
+function describeAvailability(formatter: ReportFormatter, period: PeriodSummary): readonly string[] {
   const { incidents, levelMs, fearedMs, watchedMs, fromMs, untilMs } = period;
   if (watchedMs === 0) return [];
-  const well = share(watchedMs - levelMs.critical - levelMs.unknown - fearedMs, watchedMs);
+  const well = formatPercentage(watchedMs - levelMs.critical - levelMs.unknown - fearedMs, watchedMs);
   return [
-    words.tell("report/watched", { watched: share(watchedMs, untilMs - fromMs), well }),
-    ...recoveryTime(words, incidents),
+    formatter.tell("report/watched", { watched: formatPercentage(watchedMs, untilMs - fromMs), well }),
+    ...describeRecoveryTime(formatter, incidents),
   ];
 }
 
 /** Describes the periods that were unmonitored, unknown or muted. */
-function gapsOf({ tell, said, length }: FrontWords, { period, mutes, pastProblem }: Report): readonly string[] {
+function describeCoverageGaps({ tell, said, length }: ReportFormatter, { period, mutes, pastProblem }: Report): readonly string[] {
   const { levelMs, watchedMs, unwatched } = period;
-  const atMost = (most: number, lines: readonly string[]): readonly string[] =>
-    lines.length <= most ? lines : [...lines.slice(0, most), tell("report/more", { count: lines.length - most })];
+  const truncateLines = (maxLines: number, lines: readonly string[]): readonly string[] =>
+    lines.length <= maxLines ? lines : [...lines.slice(0, maxLines), tell("report/more", { count: lines.length - maxLines })];
   const gaps = (watchedMs === 0 ? [] : unwatched)
     .toSorted((one, other) => other.untilMs - other.fromMs - (one.untilMs - one.fromMs))
     .map((one) => tell("report/unwatched", { from: one.fromMs, until: one.untilMs }));
   const muted = mutes.map(({ fromMs, untilMs, operator, reason }) =>
-    tell("report/muted", { from: fromMs, until: untilMs, operator, reason: orDash(reason) }),
+    tell("report/muted", { from: fromMs, until: untilMs, operator, reason: formatReason(reason) }),
   );
   return [
     ...(levelMs.unknown > 0 ? [tell("report/untold", { length: length(levelMs.unknown) })] : []),
-    ...atMost(mostGaps, gaps),
-    ...atMost(mostMutes, muted),
+    ...truncateLines(maxGaps, gaps),
+    ...truncateLines(maxMutes, muted),
     ...(pastProblem === null ? [] : [said(pastProblem)]),
   ];
 }
 
-function originOf({ tell, at, length }: FrontWords, report: Report): Pick<Front, "made" | "caveats"> {
+function describeReportOrigin({ tell, at, length }: ReportFormatter, report: Report): Pick<ReportSummary, "made" | "caveats"> {
   const { assessment, coverage, generatedAt, isStale, operator } = report;
   const { observed, expected, notObserved } = coverage;
   return {
@@ -157,10 +157,10 @@ function originOf({ tell, at, length }: FrontWords, report: Report): Pick<Front,
   };
 }
 
-function changesIn(
-  { tell, said }: FrontWords,
+function describeChanges(
+  { tell, said }: ReportFormatter,
   { sinceMs, joined, left, others }: NonNullable<Report["changes"]>,
-): NonNullable<Front["changes"]> {
+): NonNullable<ReportSummary["changes"]> {
   const lines = [
     ...(joined.length === 0 ? [] : [tell("report/joined", { members: joined.join(", ") })]),
     ...(left.length === 0 ? [] : [tell("report/left", { members: left.join(", ") })]),
@@ -172,26 +172,26 @@ function changesIn(
   };
 }
 
-function unknownAnswer(period: Period): Code {
+function getUnknownPeriodCode(period: PeriodSummary): MessageCode {
   if (period.watchedMs === 0) return "report/answer.unwatched";
-  return isMostlyUnwatched(period) ? "report/answer.partly" : "report/answer.unknown";
+  return isMostlyUnmonitored(period) ? "report/answer.partly" : "report/answer.unknown";
 }
 
 /** Describes the time to recovery, counting only incidents whose end was observed. */
-function recoveryTime({ tell, length }: FrontWords, incidents: readonly Incident[]): readonly string[] {
+function describeRecoveryTime({ tell, length }: ReportFormatter, incidents: readonly Incident[]): readonly string[] {
   const over = incidents.filter(({ end }) => end === "over").map(({ fromMs, untilMs }) => untilMs - fromMs);
   if (over.length === 0) return [];
   const mean = length(over.reduce((sum, one) => sum + one, 0) / over.length);
-  const told =
+  const summary =
     over.length === 1
       ? tell("report/recovery-time", { mean })
       : tell("report/recovery-times", { mean, most: length(Math.max(...over)) });
   const open = incidents.length - over.length;
-  return [open === 0 ? told : `${told} ${tell("report/recovery-open", { count: open })}`];
+  return [open === 0 ? summary : `${summary} ${tell("report/recovery-open", { count: open })}`];
 }
 
-function deedsIn(words: FrontWords, { takeovers, runs }: Period["between"]): Front["between"] {
-  const { tell, at, act } = words;
+function listOperations(formatter: ReportFormatter, { takeovers, runs }: PeriodSummary["between"]): ReportSummary["between"] {
+  const { tell, at, act } = formatter;
   return [
     ...takeovers.map(({ fromMs, member, role, before, unwatchedFromMs }) => ({
       atMs: fromMs,
@@ -202,7 +202,7 @@ function deedsIn(words: FrontWords, { takeovers, runs }: Period["between"]): Fro
             ? tell("report/took-over", { when: fromMs, member, role })
             : tell("report/took-over-from", {
                 ...{ when: fromMs, member, role, before: before.member },
-                gap: words.length(before.gapMs),
+                gap: formatter.length(before.gapMs),
               }),
     })),
     ...runs.map((run) => ({
@@ -212,7 +212,7 @@ function deedsIn(words: FrontWords, { takeovers, runs }: Period["between"]): Fro
         operator: run.operator,
         act: act(run),
         state: `report/run.${run.state}`,
-        reason: orDash(run.reason),
+        reason: formatReason(run.reason),
       }),
     })),
   ]
@@ -225,56 +225,56 @@ function deedsIn(words: FrontWords, { takeovers, runs }: Period["between"]): Fro
  * receipt, or the full length if the outage started before the period.
  */
 function measureOutage(
-  words: FrontWords,
-  period: Period,
+  formatter: ReportFormatter,
+  period: PeriodSummary,
   outage: Incident,
-): Pick<Row, "since" | "lengthMs" | "length"> {
+): Pick<EventRow, "since" | "lengthMs" | "length"> {
   const lengthMs = outage.fromMs < period.fromMs ? outage.untilMs - outage.fromMs : outage.criticalMs;
-  const length = ended(words, { fromMs: 0, untilMs: lengthMs, end: outage.end });
-  return { since: words.at(outage.fromMs), lengthMs, length };
+  const length = formatEventLength(formatter, { fromMs: 0, untilMs: lengthMs, end: outage.end });
+  return { since: formatter.at(outage.fromMs), lengthMs, length };
 }
 
 /** Builds the row for a planned outage. Its run and leader change are listed separately with the other operations. */
-function plannedRow(words: FrontWords, period: Period, outage: Incident): Row {
+function buildPlannedRow(formatter: ReportFormatter, period: PeriodSummary, outage: Incident): EventRow {
   const run = outage.runs.findLast(({ approvedAt, state }) => approvedAt <= outage.fromMs && state === "done");
-  const what = words.tell("report/planned-row", { act: run === undefined ? "" : words.act(run) });
-  return { level: "watch", ...measureOutage(words, period, outage), what, more: [] };
+  const what = formatter.tell("report/planned-row", { act: run === undefined ? "" : formatter.act(run) });
+  return { level: "watch", ...measureOutage(formatter, period, outage), what, more: [] };
 }
 
-function incidentRow(words: FrontWords, period: Period, incident: Incident): Row {
-  const { tell, finding } = words;
+function buildIncidentRow(formatter: ReportFormatter, period: PeriodSummary, incident: Incident): EventRow {
+  const { tell, finding } = formatter;
   const { cause, consequences, runs } = incident;
   return {
     level: "critical",
-    ...measureOutage(words, period, incident),
+    ...measureOutage(formatter, period, incident),
     what: cause === null ? tell("report/level.critical") : finding(cause),
     more: [
-      ...[...new Set(consequences.map(finding))].slice(0, mostFollowed),
-      ...deedsIn(words, incident).map(({ what }) => what),
+      ...[...new Set(consequences.map(finding))].slice(0, maxConsequences),
+      ...listOperations(formatter, incident).map(({ what }) => what),
       ...(runs.length === 0 ? [tell("report/nothing-done")] : []),
     ],
   };
 }
 
-function foundRow(words: FrontWords, one: Period["others"][number]): Row {
+function buildFindingRow(formatter: ReportFormatter, one: PeriodSummary["others"][number]): EventRow {
   return {
     level: one.finding.level,
-    since: words.at(one.fromMs),
+    since: formatter.at(one.fromMs),
     lengthMs: one.untilMs - one.fromMs,
-    length: ended(words, one),
-    what: words.finding(one.finding),
-    more: one.times > 1 ? [words.tell("report/times", { count: one.times })] : [],
+    length: formatEventLength(formatter, one),
+    what: formatter.finding(one.finding),
+    more: one.times > 1 ? [formatter.tell("report/times", { count: one.times })] : [],
   };
 }
 
 /** Formats an event's duration. The event is described as finished only if its end was observed. */
-function ended({ tell, length }: FrontWords, one: Pick<Incident, "fromMs" | "untilMs" | "end">): string {
+function formatEventLength({ tell, length }: ReportFormatter, one: Pick<Incident, "fromMs" | "untilMs" | "end">): string {
   const facts = { length: length(one.untilMs - one.fromMs) };
   if (one.end === "over") return tell("report/length.over", facts);
   return tell(one.end === "lasts" ? "report/length.lasts" : "report/length.unwatched", facts);
 }
 
 /** Formats a percentage, rounding down so that 99.996% is not shown as 100%. */
-function share(part: number, whole: number): string {
-  return `${Math.floor((Math.max(0, part) / Math.max(1, whole)) * 10_000) / 100} %`;
+function formatPercentage(part: number, total: number): string {
+  return `${Math.floor((Math.max(0, part) / Math.max(1, total)) * 10_000) / 100} %`;
 }

@@ -1,14 +1,14 @@
-import type { Figure } from "../../contract/model/figure";
-import { saidOf } from "../../contract/logic/findings";
+import type { ObservedMetric } from "../../contract/model/figure";
+import { getFindingMessage } from "../../contract/logic/findings";
 import { formatUnit } from "../../contract/i18n/format";
-import type { Finding, Level } from "../../contract/model/health";
+import type { Finding, HealthLevel } from "../../contract/model/health";
 import type { Report } from "../../contract/model/report";
-import { say, wordsOf } from "../../contract/i18n/format-message";
-import type { Catalogue, Language, Sentence } from "../../contract/i18n/message";
-import { visible } from "../../contract/logic/visible";
+import { formatMessage, getMessageTemplate } from "../../contract/i18n/format-message";
+import type { Catalogue, Language, Message } from "../../contract/i18n/message";
+import { escapeInvisibleChars } from "../../contract/logic/visible";
 import { reportStyle } from "./style";
 
-export const marks: Readonly<Record<Level, string>> = {
+export const levelSymbols: Readonly<Record<HealthLevel, string>> = {
   ok: "✔",
   watch: "◔",
   degraded: "▲",
@@ -17,34 +17,34 @@ export const marks: Readonly<Record<Level, string>> = {
 };
 
 /** Wraps the body in a self-contained HTML document that allows no scripts or external resources. */
-export function documentOf(language: Language, title: string, body: string): string {
+export function renderHtmlDocument(language: Language, title: string, body: string): string {
   return `<!doctype html>
 <html lang="${language}"><head><meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>${escape(title)}</title><style>${reportStyle}</style></head><body>
+<title>${escapeHtml(title)}</title><style>${reportStyle}</style></head><body>
 ${body}
 </body></html>
 `;
 }
 
-export interface Page {
+export interface HtmlContext {
   readonly report: Report;
   readonly word: (code: string) => string;
-  readonly said: (sentence: Sentence) => string;
-  readonly figure: (figure: Figure) => string;
+  readonly said: (sentence: Message) => string;
+  readonly figure: (figure: ObservedMetric) => string;
   /** Returns the requested part of a finding's text, or an empty string if the finding has no such part. */
   readonly finding: (finding: Finding, part?: "title" | "meaning" | "remedy") => string;
 }
 
-export function pageOf(report: Report, catalogue: Catalogue): Page {
-  const said = (one: Sentence): string => escape(say(catalogue, report.language, one));
-  const has = (code: string): boolean => wordsOf(catalogue, code) !== undefined;
+export function createHtmlContext(report: Report, catalogue: Catalogue): HtmlContext {
+  const said = (one: Message): string => escapeHtml(formatMessage(catalogue, report.language, one));
+  const hasText = (code: string): boolean => getMessageTemplate(catalogue, code) !== undefined;
   return {
     report,
     said,
     finding: (finding, part) => {
-      const one = saidOf(finding, has, part);
-      return has(one.code) ? said(one) : "";
+      const one = getFindingMessage(finding, hasText, part);
+      return hasText(one.code) ? said(one) : "";
     },
     word: (code) => said({ code, facts: {} }),
     figure: (figure) => {
@@ -52,14 +52,14 @@ export function pageOf(report: Report, catalogue: Catalogue): Page {
       if (figure.state === "none") return `<span class="small">${said(figure.reason)}</span>`;
       const text =
         typeof figure.value === "string"
-          ? (wordsOf(catalogue, figure.value) ?? figure.value)
+          ? (getMessageTemplate(catalogue, figure.value) ?? figure.value)
           : formatUnit(figure.value, figure.unit, report.language);
-      return escape(text);
+      return escapeHtml(text);
     },
   };
 }
 
 /** Escapes HTML syntax and makes invisible characters visible, because text from hosts is untrusted. */
-export function escape(text: string): string {
-  return visible(text).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+export function escapeHtml(text: string): string {
+  return escapeInvisibleChars(text).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }

@@ -1,32 +1,32 @@
-import { actsFor } from "../../contract/logic/acts";
-import { worstFirst } from "../../contract/logic/findings";
+import { listSuggestedActions } from "../../contract/logic/acts";
+import { listRootFindings } from "../../contract/logic/findings";
 import type { Report } from "../../contract/model/report";
-import { judgeBalance } from "../../contract/logic/verdicts";
-import type { FrontWords } from "./front-words";
+import { evaluateBalance } from "../../contract/logic/verdicts";
+import type { ReportFormatter } from "./front-words";
 
-export interface ToDo {
+export interface PendingDecision {
   readonly what: string;
   readonly toDo: string;
 }
 
-const mostRisks = 4;
-const mostDecisions = 5;
+const maxRisks = 4;
+const maxDecisions = 5;
 
 /**
  * Lists the impact of losing one more server, most severe first. Missing or stale data is reported as an unknown risk.
  */
-export function risksIn(words: FrontWords, { assessment, isStale, levelNow }: Report): readonly string[] {
-  const { tell, said } = words;
+export function listRisks(formatter: ReportFormatter, { assessment, isStale, levelNow }: Report): readonly string[] {
+  const { tell, said } = formatter;
   const { ifGone, tolerances } = assessment;
   const counted = tolerances.filter(({ isAside }) => isAside !== true);
   const bad = (["critical", "watch"] as const).flatMap((level) => ifGone.filter((one) => one.level === level));
   const lines = bad
-    .slice(0, mostRisks)
+    .slice(0, maxRisks)
     .map(({ member, outcome }) => tell("report/risk", { member, outcome: said(outcome) }));
-  if (bad.length > mostRisks) lines.push(tell("report/more", { count: bad.length - mostRisks }));
-  const spent = counted.filter(({ tolerates }) => tolerates !== null && tolerates <= 0);
+  if (bad.length > maxRisks) lines.push(tell("report/more", { count: bad.length - maxRisks }));
+  const exhausted = counted.filter(({ tolerates }) => tolerates !== null && tolerates <= 0);
   if (lines.length === 0)
-    lines.push(...spent.slice(0, mostRisks).map(({ object }) => tell("report/risk-spent", { object: said(object) })));
+    lines.push(...exhausted.slice(0, maxRisks).map(({ object }) => tell("report/risk-spent", { object: said(object) })));
   const isKnown = !isStale && ifGone.length > 0 && counted.every(({ tolerates }) => tolerates !== null);
   if (!isKnown) lines.push(tell("report/risk-unknown"));
   if (lines.length > 0) return lines;
@@ -36,20 +36,20 @@ export function risksIn(words: FrontWords, { assessment, isStale, levelNow }: Re
 /**
  * Lists the pending decisions: unfinished or in-doubt recoveries, and current findings with their suggested actions.
  */
-export function decisionsIn(words: FrontWords, { assessment, runs, isStale }: Report): readonly ToDo[] {
-  const { tell, finding, act, remedy } = words;
+export function listPendingDecisions(formatter: ReportFormatter, { assessment, runs, isStale }: Report): readonly PendingDecision[] {
+  const { tell, finding, act, remedy } = formatter;
   const { findings, recoveries } = assessment;
   const open = runs
     .filter(({ state, endedAt }) => state === "in-doubt" || endedAt === null)
-    .map((run): ToDo => ({
+    .map((run): PendingDecision => ({
       what: act(run),
       toDo: tell(run.state === "in-doubt" ? "report/decide-doubt" : "report/decide-running"),
     }));
-  const found = worstFirst(findings).map((one): ToDo => {
+  const found = listRootFindings(findings).map((one): PendingDecision => {
     // Suggest no action while a recovery is open or the data is stale. For example, starting the old primary during a
     // failover would be harmful.
     if (isStale || open.length > 0) return { what: finding(one), toDo: "" };
-    const possible = actsFor(one, findings, recoveries).find(
+    const possible = listSuggestedActions(one, findings, recoveries).find(
       ({ objections, target }) => objections.length === 0 && target !== null,
     );
     const toDo =
@@ -59,13 +59,13 @@ export function decisionsIn(words: FrontWords, { assessment, runs, isStale }: Re
     return { what: finding(one), toDo };
   });
   // An imbalance can have a suggested recovery even if it did not raise a finding.
-  const { headline, action } = judgeBalance(assessment);
+  const { headline, action } = evaluateBalance(assessment);
   const uneven =
     isStale || open.length > 0 || action === null || "level" in headline
       ? []
-      : [{ what: words.said(headline), toDo: tell("report/decide-act", { act: act(action) }) }];
+      : [{ what: formatter.said(headline), toDo: tell("report/decide-act", { act: act(action) }) }];
   const all = [...open, ...found, ...uneven];
-  return all.length <= mostDecisions
+  return all.length <= maxDecisions
     ? all
-    : [...all.slice(0, mostDecisions), { what: "", toDo: tell("report/more", { count: all.length - mostDecisions }) }];
+    : [...all.slice(0, maxDecisions), { what: "", toDo: tell("report/more", { count: all.length - maxDecisions }) }];
 }

@@ -1,14 +1,14 @@
 import type { Balance } from "../../contract/model/balance";
 import { computeLimits, findOutliers, readNumber } from "../../contract/logic/balance-limits";
 import { formatUnit } from "../../contract/i18n/format";
-import type { Level } from "../../contract/model/health";
-import type { Stretch } from "../../contract/model/past";
-import { sentence } from "../../contract/i18n/message";
-import { topologyOf } from "../../contract/logic/topology-of";
-import { escape, marks, type Page } from "./html-page";
+import type { HealthLevel } from "../../contract/model/health";
+import type { TimeInterval } from "../../contract/model/past";
+import { createMessage } from "../../contract/i18n/message";
+import { buildTopology } from "../../contract/logic/topology-of";
+import { escapeHtml, levelSymbols, type HtmlContext } from "./html-page";
 
-const width = 680;
-const colours: Readonly<Record<Level, string>> = {
+const chartWidth = 680;
+const levelColours: Readonly<Record<HealthLevel, string>> = {
   ok: "#9bd3ba",
   watch: "#e0a100",
   degraded: "#e8590c",
@@ -19,35 +19,35 @@ const plannedColour = "#1971c2";
 const maxBars = 12;
 const maxBoxes = 24;
 
-const round = (value: number): string => value.toFixed(1);
+const formatCoordinate = (value: number): string => value.toFixed(1);
 
 /** Draws the cluster's health over the period. Unmonitored time appears as a thin line. */
-export function drawTimeline({ report, word }: Page): string {
+export function drawTimeline({ report, word }: HtmlContext): string {
   const { fromMs, untilMs, levels = [], planned = [] } = report.period;
   if (untilMs <= fromMs || levels.length === 0) return "";
-  const x = (atMs: number): number => Math.min(width, Math.max(0, ((atMs - fromMs) / (untilMs - fromMs)) * width));
+  const x = (atMs: number): number => Math.min(chartWidth, Math.max(0, ((atMs - fromMs) / (untilMs - fromMs)) * chartWidth));
   // Apply a minimum width so that a short outage stays visible in a long period.
-  const drawSpan = (span: Stretch, colour: string, minWidth: number): string =>
-    `<rect x="${round(Math.min(width - minWidth, x(span.fromMs)))}" width="${round(Math.max(minWidth, x(span.untilMs) - x(span.fromMs)))}" height="16" fill="${colour}"/>`;
+  const drawSpan = (span: TimeInterval, colour: string, minWidth: number): string =>
+    `<rect x="${formatCoordinate(Math.min(chartWidth - minWidth, x(span.fromMs)))}" width="${formatCoordinate(Math.max(minWidth, x(span.untilMs) - x(span.fromMs)))}" height="16" fill="${colour}"/>`;
   const used = (["ok", "watch", "unknown", "degraded", "critical"] as const).filter((level) =>
     levels.some((span) => span.level === level),
   );
   const spans = used.flatMap((level) =>
-    levels.filter((span) => span.level === level).map((span) => drawSpan(span, colours[level], level === "ok" ? 0 : 2)),
+    levels.filter((span) => span.level === level).map((span) => drawSpan(span, levelColours[level], level === "ok" ? 0 : 2)),
   );
   const key = [
-    ...used.map((level) => [colours[level], `report/level.${level}`] as const),
+    ...used.map((level) => [levelColours[level], `report/level.${level}`] as const),
     ...(planned.length > 0 ? [[plannedColour, "report/planned"] as const] : []),
   ].map(([colour, code]) => `<span style="color:${colour}">■</span> ${word(code)}`);
-  const time = (atMs: number): string => escape(formatUnit(atMs, "instant", report.language));
-  return `<svg viewBox="0 0 ${width} 32" role="img" aria-label="${word("report/timeline")}"><rect y="7.5" width="${width}" height="1" fill="#8796a5"/>${spans.join("")}${planned.map((span) => drawSpan(span, plannedColour, 2)).join("")}<text y="29">${time(fromMs)}</text><text x="${width}" y="29" text-anchor="end">${time(untilMs)}</text></svg><p class="small">${key.join(" &emsp;")}</p>`;
+  const time = (atMs: number): string => escapeHtml(formatUnit(atMs, "instant", report.language));
+  return `<svg viewBox="0 0 ${chartWidth} 32" role="img" aria-label="${word("report/timeline")}"><rect y="7.5" width="${chartWidth}" height="1" fill="#8796a5"/>${spans.join("")}${planned.map((span) => drawSpan(span, plannedColour, 2)).join("")}<text y="29">${time(fromMs)}</text><text x="${chartWidth}" y="29" text-anchor="end">${time(untilMs)}</text></svg><p class="small">${key.join(" &emsp;")}</p>`;
 }
 
 /** Draws each server group as a row of boxes: replication sources first, then replicas with their replication state. */
-export function drawTopology(page: Page): string {
+export function drawTopology(page: HtmlContext): string {
   const { assessment } = page.report;
   const members = new Map(assessment.members.map((one) => [one.member, one]));
-  const { groups } = topologyOf(assessment);
+  const { groups } = buildTopology(assessment);
   const standalone = groups.filter(({ title, links }) => title === null && links.length === 0);
   const rows = [
     ...groups.filter((group) => !standalone.includes(group)),
@@ -60,8 +60,8 @@ export function drawTopology(page: Page): string {
       const role = member.role.state === "known" ? page.figure(member.role) : page.word("report/unknown");
       const lag = link?.state === "flows" && link.lag?.state === "known" ? ` (${page.figure(link.lag)})` : "";
       const source =
-        link === undefined ? "" : `<br>${page.said(sentence(`report/link.${link.state}`, { from: link.from }))}${lag}`;
-      return `<div class="box" style="border-color:${colours[member.level]}"><b>${marks[member.level]} ${escape(name)}</b> ${role}${source}</div>`;
+        link === undefined ? "" : `<br>${page.said(createMessage(`report/link.${link.state}`, { from: link.from }))}${lag}`;
+      return `<div class="box" style="border-color:${levelColours[member.level]}"><b>${levelSymbols[member.level]} ${escapeHtml(name)}</b> ${role}${source}</div>`;
     };
     const isReplica = (name: string): number => Number(links.some(({ to }) => to === name));
     const isHealthy = (name: string): number => Number(members.get(name)?.level === "ok");
@@ -70,7 +70,7 @@ export function drawTopology(page: Page): string {
       all.length <= maxBoxes ? all : all.toSorted((one, other) => isHealthy(one) - isHealthy(other)).slice(0, maxBoxes);
     const boxes = shown.toSorted((one, other) => isReplica(one) - isReplica(other)).map(drawBox);
     const more =
-      all.length > shown.length ? page.said(sentence("report/more", { count: all.length - shown.length })) : "";
+      all.length > shown.length ? page.said(createMessage("report/more", { count: all.length - shown.length })) : "";
     const heading =
       title === null
         ? ""
@@ -84,7 +84,7 @@ export function drawTopology(page: Page): string {
  * Draws horizontal bars with the mean and the allowed range. If there are too many servers, only those farthest from
  * the mean are shown.
  */
-export function drawBalance(page: Page, balance: Balance): string {
+export function drawBalance(page: HtmlContext, balance: Balance): string {
   const { language } = page.report;
   const limits = computeLimits(balance);
   const { above, below } = findOutliers(balance);
@@ -103,37 +103,37 @@ export function drawBalance(page: Page, balance: Balance): string {
   const height = bars.length * rowHeight;
   const rows = bars.map(({ member, value }, at) => {
     const y = at * rowHeight;
-    const colour = above.includes(member) || below.includes(member) ? colours.degraded : "#74a9dc";
+    const colour = above.includes(member) || below.includes(member) ? levelColours.degraded : "#74a9dc";
     const bar =
       value === null
         ? ""
-        : `<rect x="${left}" y="${y + 3}" width="${round(x(value) - left)}" height="10" fill="${colour}"/>`;
+        : `<rect x="${left}" y="${y + 3}" width="${formatCoordinate(x(value) - left)}" height="10" fill="${colour}"/>`;
     const name = member.length > 28 ? `…${member.slice(-27)}` : member;
-    return `<text x="${left - 6}" y="${y + 12}" text-anchor="end">${escape(name)}</text>${bar}<text x="${left + plotWidth + 8}" y="${y + 12}">${value === null ? page.word("report/unknown") : escape(format(value))}</text>`;
+    return `<text x="${left - 6}" y="${y + 12}" text-anchor="end">${escapeHtml(name)}</text>${bar}<text x="${left + plotWidth + 8}" y="${y + 12}">${value === null ? page.word("report/unknown") : escapeHtml(format(value))}</text>`;
   });
   const range =
     limits?.high == null
       ? ""
-      : `<rect x="${round(x(limits.low ?? 0))}" width="${round(x(limits.high) - x(limits.low ?? 0))}" height="${height}" fill="#e2f5ec"/>`;
+      : `<rect x="${formatCoordinate(x(limits.low ?? 0))}" width="${formatCoordinate(x(limits.high) - x(limits.low ?? 0))}" height="${height}" fill="#e2f5ec"/>`;
   const mean =
-    limits === null ? "" : `<path d="M${round(x(limits.mean))} 0v${height}" stroke="#1c2733" stroke-dasharray="3 2"/>`;
+    limits === null ? "" : `<path d="M${formatCoordinate(x(limits.mean))} 0v${height}" stroke="#1c2733" stroke-dasharray="3 2"/>`;
   const notes = [
-    ...(limits === null ? [] : [sentence("report/mean", { mean: format(limits.mean) })]),
+    ...(limits === null ? [] : [createMessage("report/mean", { mean: format(limits.mean) })]),
     ...(limits?.high == null
       ? []
-      : [sentence("report/allowed", { low: format(limits.low ?? 0), high: format(limits.high) })]),
-    ...(all.length > bars.length ? [sentence("report/more", { count: all.length - bars.length })] : []),
+      : [createMessage("report/allowed", { low: format(limits.low ?? 0), high: format(limits.high) })]),
+    ...(all.length > bars.length ? [createMessage("report/more", { count: all.length - bars.length })] : []),
   ];
-  return `<figure><h3>${page.word(balance.measure)}</h3><svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${page.word(balance.measure)}">${range}${rows.join("")}${mean}</svg><p class="small">${notes.map(page.said).join(" ")}</p></figure>`;
+  return `<figure><h3>${page.word(balance.measure)}</h3><svg viewBox="0 0 ${chartWidth} ${height}" role="img" aria-label="${page.word(balance.measure)}">${range}${rows.join("")}${mean}</svg><p class="small">${notes.map(page.said).join(" ")}</p></figure>`;
 }
 
 /** Draws the number of partitions or blocks in each state. */
-export function drawStates(page: Page): string {
+export function drawStates(page: HtmlContext): string {
   return (page.report.assessment.consistency.states ?? [])
     .map(({ of, counts }) => {
       const boxes = counts.map(({ state, level, count }) => {
         const value = readNumber(count);
-        const border = level !== "ok" && (value ?? 0) > 0 ? ` style="border-color:${colours[level]}"` : "";
+        const border = level !== "ok" && (value ?? 0) > 0 ? ` style="border-color:${levelColours[level]}"` : "";
         return `<div class="box"${border}><b>${value === null ? page.word("report/unknown") : page.figure(count)}</b> ${page.word(`report/state.${state}`)}</div>`;
       });
       return `<h3>${page.word(`report/data.${of}`)}</h3><div class="boxes">${boxes.join("")}</div>`;

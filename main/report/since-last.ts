@@ -1,31 +1,31 @@
 import type { Assessment } from "../../contract/model/assessment";
-import type { Report, Reported } from "../../contract/model/report";
-import { sentence, type Sentence } from "../../contract/i18n/message";
+import type { Report, ReportBaseline } from "../../contract/model/report";
+import { createMessage, type Message } from "../../contract/i18n/message";
 
 /** Exports within this interval count as one report, for example the same report saved in several formats. */
-const oneSittingMs = 15 * 60_000;
+const sameReportWindowMs = 15 * 60_000;
 
 /**
  * Returns the cluster's previous report, or null if there is none. Reports dated in the future because of a clock
  * change are ignored.
  */
-export function lastReport(kept: readonly Reported[], clusterId: string, nowMs: number): Reported | null {
+export function findPreviousReport(saved: readonly ReportBaseline[], clusterId: string, nowMs: number): ReportBaseline | null {
   return (
-    kept
-      .filter((one) => one.clusterId === clusterId && nowMs - one.untilMs >= oneSittingMs)
+    saved
+      .filter((one) => one.clusterId === clusterId && nowMs - one.untilMs >= sameReportWindowMs)
       .toSorted((one, other) => one.untilMs - other.untilMs)
       .at(-1) ?? null
   );
 }
 
 /** Adds a report to the saved list. Only this report and the previous one are retained per cluster. */
-export function withReport(kept: readonly Reported[], now: Reported): Reported[] {
-  const last = lastReport(kept, now.clusterId, now.untilMs);
-  return [...kept.filter(({ clusterId }) => clusterId !== now.clusterId), ...(last === null ? [] : [last]), now];
+export function addReportRecord(saved: readonly ReportBaseline[], now: ReportBaseline): ReportBaseline[] {
+  const last = findPreviousReport(saved, now.clusterId, now.untilMs);
+  return [...saved.filter(({ clusterId }) => clusterId !== now.clusterId), ...(last === null ? [] : [last]), now];
 }
 
 /** Extracts the values that the next report compares to detect changes. */
-export function reportedOf({ clusterId, members, tolerances }: Assessment, untilMs: number): Reported {
+export function toReportRecord({ clusterId, members, tolerances }: Assessment, untilMs: number): ReportBaseline {
   return {
     clusterId,
     untilMs,
@@ -40,24 +40,24 @@ export function reportedOf({ clusterId, members, tolerances }: Assessment, until
 }
 
 /** Lists the changes between two reports. A value that is unknown in either report does not count as a change. */
-export function changesSince(last: Reported, now: Reported): NonNullable<Report["changes"]> {
-  const names = ({ members }: Reported): readonly string[] => members.map(({ member }) => member);
-  const [before, after] = [new Set(names(last)), new Set(names(now))];
+export function compareReports(last: ReportBaseline, now: ReportBaseline): NonNullable<Report["changes"]> {
+  const listMemberNames = ({ members }: ReportBaseline): readonly string[] => members.map(({ member }) => member);
+  const [before, after] = [new Set(listMemberNames(last)), new Set(listMemberNames(now))];
   return {
     sinceMs: last.untilMs,
-    joined: names(now).filter((one) => !before.has(one)),
-    left: names(last).filter((one) => !after.has(one)),
-    others: [...changedFigures(last, now), ...changedTolerances(last, now)],
+    joined: listMemberNames(now).filter((one) => !before.has(one)),
+    left: listMemberNames(last).filter((one) => !after.has(one)),
+    others: [...describeMetricChanges(last, now), ...describeToleranceChanges(last, now)],
   };
 }
 
 /** Describes changed values, grouping identical changes so that an upgrade of ten servers is one line. */
-function changedFigures(last: Reported, now: Reported): readonly Sentence[] {
+function describeMetricChanges(last: ReportBaseline, now: ReportBaseline): readonly Message[] {
   const changed = new Map<string, { readonly facts: Record<string, string>; readonly members: string[] }>();
   for (const { member, figures } of now.members) {
-    const then = last.members.find((one) => one.member === member)?.figures ?? [];
+    const previousMetrics = last.members.find((one) => one.member === member)?.figures ?? [];
     for (const { name, value } of figures) {
-      const before = then.find((one) => one.name === name)?.value ?? value;
+      const before = previousMetrics.find((one) => one.name === name)?.value ?? value;
       if (before === value) continue;
       const facts = { figure: name, before, after: value };
       const key = JSON.stringify(facts);
@@ -65,15 +65,15 @@ function changedFigures(last: Reported, now: Reported): readonly Sentence[] {
     }
   }
   return [...changed.values()].map(({ facts, members }) =>
-    sentence("report/changed-figure", { ...facts, members: members.join(", ") }),
+    createMessage("report/changed-figure", { ...facts, members: members.join(", ") }),
   );
 }
 
-function changedTolerances(last: Reported, now: Reported): readonly Sentence[] {
+function describeToleranceChanges(last: ReportBaseline, now: ReportBaseline): readonly Message[] {
   return now.tolerances.flatMap(({ object, tolerates }) => {
     const before = last.tolerances.find((one) => JSON.stringify(one.object) === JSON.stringify(object))?.tolerates;
     return before === undefined || before === tolerates
       ? []
-      : [sentence("report/changed-tolerance", { ...object.facts, object: object.code, before, after: tolerates })];
+      : [createMessage("report/changed-tolerance", { ...object.facts, object: object.code, before, after: tolerates })];
   });
 }

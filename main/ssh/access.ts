@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
 import type { Login } from "../../contract/model/inventory";
-import type { Sentence } from "../../contract/i18n/message";
+import type { Message } from "../../contract/i18n/message";
 import type { ResolvedLogin } from "./config/resolved-login";
 
 /** A command as an argument list. Arguments are quoted only in `quote.ts`, and never joined by string concatenation. */
@@ -16,7 +16,7 @@ export interface Command {
   readonly checksPermissionOnly?: true;
 }
 
-export interface Limits {
+export interface CommandLimits {
   /**
    * The timeout from the call to the last byte of output. If the connection is unresponsive for that long, it is closed
    * as well.
@@ -30,7 +30,7 @@ export interface Limits {
  * How a command ended according to the node's shell (`exited`, `killed`, `start-failed`), or the reason that no exit
  * status was received. In the latter case the outcome is unknown and must not be treated as success or failure.
  */
-export type Ending =
+export type CommandEnding =
   | { readonly kind: "exited"; readonly code: number }
   /**
    * The signal name, without the SIG prefix. This cannot be distinguished from a program that exits with 128 plus a
@@ -48,10 +48,10 @@ export type Ending =
   /** The node closed the channel without the end marker, so the shell was interrupted, regardless of its exit code. */
   | { readonly kind: "no-frame" };
 
-export interface Output {
+export interface CommandOutput {
   readonly stdout: string;
   readonly stderr: string;
-  readonly ending: Ending;
+  readonly ending: CommandEnding;
   /** The number of output bytes discarded beyond the limit. */
   readonly droppedBytes: number;
   /** The local wall-clock time at which the response was complete, in milliseconds since the Unix epoch. */
@@ -76,7 +76,7 @@ export type DurableState =
   | { readonly kind: "dead"; readonly isRebooted: boolean; readonly output: string }
   | {
       readonly kind: "done";
-      readonly ending: Ending & { kind: "exited" | "killed" | "start-failed" };
+      readonly ending: CommandEnding & { kind: "exited" | "killed" | "start-failed" };
       /**
        * What ended the command: its own exit, its timeout, or a cancellation. The last two are reported only once all
        * its processes have exited.
@@ -99,7 +99,7 @@ export type DurableState =
  * acquires a free lease, `keep` renews it and `end` releases it. A lease expires if it is not renewed for `livesMs`, by
  * the host's clock.
  */
-export interface LeaseAsk {
+export interface LeaseRequest {
   readonly act: "take" | "keep" | "end";
   /** Unique for each acquisition, so that a run that lost the lease cannot be mistaken for the next holder. */
   readonly id: string;
@@ -156,7 +156,7 @@ export interface SocketRelay {
   readonly locate: string;
 }
 
-export interface ReadOptions extends Limits {
+export interface ReadOptions extends CommandLimits {
   /**
    * Runs the script in a persistent shell of this account, started once through sudo. A root login always runs it as
    * root.
@@ -181,8 +181,8 @@ export type LinkState =
     }
   | { readonly state: "broken"; readonly since: number; readonly error: Error };
 
-export interface Client {
-  readonly how: Sentence;
+export interface SshClientInfo {
+  readonly how: Message;
   /** True if this client has an open connection. Otherwise it is the client that was tried last. */
   readonly isOpen: boolean;
 }
@@ -198,7 +198,7 @@ export interface NodeAccess {
    * Returns the SSH client used for this node and the reason it was chosen, or null before the first connection
    * attempt.
    */
-  transport(): Client | null;
+  transport(): SshClientInfo | null;
   /** Returns the login of the open connection, or null if there is none. */
   login(): ResolvedLogin | null;
   /**
@@ -213,9 +213,9 @@ export interface NodeAccess {
    * POSIX shell builtins, so that no process is started on the node. The script must not exit, change directory or set
    * shell options.
    */
-  read(script: string, options: ReadOptions): Promise<Output>;
+  read(script: string, options: ReadOptions): Promise<CommandOutput>;
   /** Runs a read-only command in a new process. Resolves even if no exit status was received. */
-  run(command: Command, limits: Limits): Promise<Output>;
+  run(command: Command, limits: CommandLimits): Promise<CommandOutput>;
   /**
    * Runs a command that changes the node, at most once per `id`. Repeated calls only return the command's state. The
    * command survives a lost connection, and the node kills it at its timeout. Rejects with SshError only if nothing was
@@ -225,8 +225,8 @@ export interface NodeAccess {
   runDurably(
     id: string,
     command: Command,
-    limits: Limits,
-    lease?: Pick<LeaseAsk, "id" | "livesMs">,
+    limits: CommandLimits,
+    lease?: Pick<LeaseRequest, "id" | "livesMs">,
   ): Promise<DurableState>;
   /** Returns the state of a durable command without changing anything. */
   reattach(id: string): Promise<DurableState>;
@@ -240,18 +240,18 @@ export interface NodeAccess {
   /** Ensures that the node can store command records. Rejects with SshError if it cannot, or if it is unreachable. */
   provideRoom(): Promise<void>;
   /** Acquires, renews or releases the node's lease. Rejects with SshError if no response is received. */
-  lease(ask: LeaseAsk): Promise<LeaseState>;
+  lease(ask: LeaseRequest): Promise<LeaseState>;
   /**
    * Returns the exact command line that `run` and `runDurably` would pass to the node's shell, for display before
    * approval.
    */
   shown(command: Command): string;
   /** Opens a TCP or Unix socket connection from the node, as a stream with Nagle's algorithm disabled. */
-  dial(target: DialTarget, limits: Pick<Limits, "deadlineMs">): Promise<Duplex>;
+  dial(target: DialTarget, limits: Pick<CommandLimits, "deadlineMs">): Promise<Duplex>;
 }
 
 /** Provides access to every node that has a registered login. Each node has one connection, shared by all callers. */
-export interface Access {
+export interface SshAccess {
   node(name: string): NodeAccess;
   /** Registers a node's login. Changing the login closes the existing connection. */
   know(name: string, login: Login): void;

@@ -10,37 +10,37 @@ export interface LoginLimiter {
  * By default sshd randomly drops connections beyond ten unauthenticated ones (MaxStartups 10:30:100). The limit here is
  * lower, because sshd counts a login slightly longer than the client does.
  */
-const unauthenticatedAtOnce = 5;
+const maxConcurrentLogins = 5;
 
-export function createLoginLimiter(atMost = unauthenticatedAtOnce): LoginLimiter {
-  let places = atMost;
-  let inside = 0;
-  const line: (() => void)[] = [];
+export function createLoginLimiter(initialLimit = maxConcurrentLogins): LoginLimiter {
+  let slots = initialLimit;
+  let activeCount = 0;
+  const queue: (() => void)[] = [];
 
-  async function enter(): Promise<void> {
-    if (inside >= places) await new Promise<void>((resolve) => line.push(resolve));
-    else inside += 1;
+  async function acquireSlot(): Promise<void> {
+    if (activeCount >= slots) await new Promise<void>((resolve) => queue.push(resolve));
+    else activeCount += 1;
   }
 
   /** Passes the slot to the next waiting login, unless the limit has been lowered. */
-  function leave(): void {
-    const next = inside <= places ? line.shift() : undefined;
-    if (next === undefined) inside -= 1;
+  function releaseSlot(): void {
+    const next = activeCount <= slots ? queue.shift() : undefined;
+    if (next === undefined) activeCount -= 1;
     else next();
   }
 
   return {
     through: async (work) => {
-      await enter();
+      await acquireSlot();
       try {
         return await work();
       } finally {
-        leave();
+        releaseSlot();
       }
     },
-    narrow: () => (places = Math.max(1, Math.floor(places / 2))),
+    narrow: () => (slots = Math.max(1, Math.floor(slots / 2))),
     get places() {
-      return places;
+      return slots;
     },
   };
 }

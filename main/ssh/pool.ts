@@ -1,22 +1,22 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Login } from "../../contract/model/inventory";
 import type { Clock } from "../clock";
-import { createLine } from "../line";
-import type { Access, LinkState, NodeAccess } from "./access";
+import { createLimiter } from "../line";
+import type { SshAccess, LinkState, NodeAccess } from "./access";
 import type { Prompter } from "./prompter";
 import { connect } from "./built-in/connection";
 import { createLoginLimiter, type LoginLimiter } from "./login-limiter";
 import type { HostKeyCheck } from "./host-keys/host-key-check";
 import { createNodeLink, type NodeLink } from "./node-link";
-import type { ResolvedLogin, SystemSshNeed } from "./config/resolved-login";
+import type { ResolvedLogin, SystemSshRequirement } from "./config/resolved-login";
 import { createSessionSecrets, type SessionSecrets } from "./session-secrets";
 import { SshError } from "./ssh-error";
 import { createSudoPasswords } from "./shell/sudo";
 import type { SystemSsh } from "./system/system-ssh";
-import { mayDoWithout, needShownBy, sentenceOf, transportOf, whyFacts, withUntried } from "./transport";
-import type { Connection, Facts, TransportChoice } from "./transport";
+import { isOptionalNeed, inferSystemSshNeed, describeTransport, selectTransport, getSystemSshReasonParams, explainUntriedMethod } from "./transport";
+import type { SshConnection, SshMessageParams, TransportChoice } from "./transport";
 
-export interface AccessParts {
+export interface SshAccessDeps {
   readonly clock: Clock;
   /** Returns a random number from 0 to 1, used for reconnect jitter. */
   readonly random: () => number;
@@ -34,49 +34,49 @@ export interface AccessParts {
 }
 
 /** How long to retry a server that drops logins. Retrying is safe, because no command has been sent. */
-const dropsBorneMs = 10_000;
+const dropRetryLimitMs = 10_000;
 const firstDropPauseMs = 300;
-const longestDropPauseMs = 3_000;
+const maxDropPauseMs = 3_000;
 
 /**
  * Limits concurrent logins. Each uses about 11 ms of local CPU, so starting a thousand at once would make them all time
  * out.
  */
-const loginsAtOnce = 32;
+const maxConcurrentLogins = 32;
 /**
  * A login releases its slot after this long, so that an unresponsive data center cannot block the logins to all other
  * hosts.
  */
-const loginWorkMs = 400;
+const maxLoginSlotMs = 400;
 
-type Attempt = (gateOf: (hop: ResolvedLogin) => LoginLimiter) => Promise<Connection>;
+type ConnectAttempt = (gateOf: (hop: ResolvedLogin) => LoginLimiter) => Promise<SshConnection>;
 
 /**
  * Creates the SSH connection pool. Each node has one connection, opened on first use. Logins are throttled so that
  * servers do not drop them.
  */
-export function createAccess(parts: AccessParts): Access {
+export function createSshAccess(deps: SshAccessDeps): SshAccess {
   const links = new Map<string, NodeLink>();
   const logins = new Map<string, string>();
   const listeners = new Set<(node: string, state: LinkState) => void>();
-  const secrets = parts.secrets ?? createSessionSecrets();
+  const secrets = deps.secrets ?? createSessionSecrets();
   const gates = new Map<string, LoginLimiter>();
-  const inTurn = createLine(loginsAtOnce, loginWorkMs);
+  const limitLogins = createLimiter(maxConcurrentLogins, maxLoginSlotMs);
   const shellGates = new Map<string, LoginLimiter>();
-  const sudo = createSudoPasswords(parts.prompter);
+  const sudo = createSudoPasswords(deps.prompter);
 
   /**
    * Returns the login limiter for a route. The key includes every hop, because the same private address behind two
    * bastions is two different servers.
    */
-  function gateIn(some: Map<string, LoginLimiter>, hops: readonly ResolvedLogin[]): LoginLimiter {
-    const way = hops.map(({ hostName, port }) => `${hostName}:${port}`).join(" ");
-    const gate = some.get(way) ?? createLoginLimiter();
-    some.set(way, gate);
+  function getRouteLimiter(limiters: Map<string, LoginLimiter>, hops: readonly ResolvedLogin[]): LoginLimiter {
+    const routeKey = hops.map(({ hostName, port }) => `${hostName}:${port}`).join(" ");
+    const gate = limiters.get(routeKey) ?? createLoginLimiter();
+    limiters.set(routeKey, gate);
     return gate;
   }
 
-  async function connectPatiently(resolved: ResolvedLogin, attempt: Attempt): Promise<Connection> {
+  async function connectWithRetry(resolved: ResolvedLogin, attempt: ConnectAttempt): Promise<SshConnection> {
     const hops = [...resolved.jumps, resolved];
     let firstDropAtMs: number | null = null;
     for (let drops = 0; ; drops += 1) {
@@ -84,16 +84,16 @@ export function createAccess(parts: AccessParts): Access {
       try {
         return await attempt((hop) => {
           const at = hops.findIndex((one) => one.hostName === hop.hostName && one.port === hop.port);
-          last = gateIn(gates, [...hops.slice(0, Math.max(0, at)), hop]);
+          last = getRouteLimiter(gates, [...hops.slice(0, Math.max(0, at)), hop]);
           return last;
         });
       } catch (error) {
         if (!(error instanceof SshError) || error.kind !== "dropped") throw error;
-        const nowMs = parts.clock.monotonicMs();
+        const nowMs = deps.clock.monotonicMs();
         firstDropAtMs ??= nowMs;
-        if (nowMs - firstDropAtMs > dropsBorneMs) throw error;
+        if (nowMs - firstDropAtMs > dropRetryLimitMs) throw error;
         (last as LoginLimiter | null)?.narrow();
-        await pause(Math.min(longestDropPauseMs, firstDropPauseMs * 2 ** drops) * (0.5 + parts.random()));
+        await pause(Math.min(maxDropPauseMs, firstDropPauseMs * 2 ** drops) * (0.5 + deps.random()));
       }
     }
   }
@@ -102,31 +102,31 @@ export function createAccess(parts: AccessParts): Access {
    * Chooses the SSH client. If the system ssh is needed only for one authentication method and is unavailable, the
    * built-in client tries the other methods.
    */
-  async function choose(login: Login, resolved: ResolvedLogin): Promise<TransportChoice> {
-    const choice = transportOf(login, resolved);
-    if (choice.kind === "built-in" || choice.isByHand || choice.need === null || !mayDoWithout(choice.need))
+  async function chooseTransport(login: Login, resolved: ResolvedLogin): Promise<TransportChoice> {
+    const choice = selectTransport(login, resolved);
+    if (choice.kind === "built-in" || choice.isByHand || choice.need === null || !isOptionalNeed(choice.need))
       return choice;
-    const problem = await unusable();
+    const problem = await findSystemSshProblem();
     return problem === null ? choice : { kind: "built-in", isByHand: false, insteadOf: { need: choice.need, problem } };
   }
 
-  async function unusable(): Promise<Facts | null> {
-    return parts.systemSsh === undefined ? { problem: "ssh/system-ssh.not-here" } : parts.systemSsh.unusable();
+  async function findSystemSshProblem(): Promise<SshMessageParams | null> {
+    return deps.systemSsh === undefined ? { problem: "ssh/system-ssh.not-here" } : deps.systemSsh.unusable();
   }
 
-  function attemptBy(choice: TransportChoice, login: Login, resolved: ResolvedLogin, unwanted: AbortSignal): Attempt {
+  function createConnectAttempt(choice: TransportChoice, login: Login, resolved: ResolvedLogin, unwanted: AbortSignal): ConnectAttempt {
     switch (choice.kind) {
       case "built-in": {
-        const isLeaving = mayBeLeft(choice) && parts.systemSsh !== undefined;
-        return (gateOf) => connect(resolved, { ...parts, secrets, gateOf, unwanted, isLeaving, hostCount: links.size });
+        const isLeaving = canFallBackToSystemSsh(choice) && deps.systemSsh !== undefined;
+        return (gateOf) => connect(resolved, { ...deps, secrets, gateOf, unwanted, isLeaving, hostCount: links.size });
       }
       case "system":
         return (gate) => {
-          const { systemSsh } = parts;
-          const why = whyFacts(choice.need);
+          const { systemSsh } = deps;
+          const why = getSystemSshReasonParams(choice.need);
           if (systemSsh === undefined)
             throw new SshError("system-ssh-unavailable", resolved.host, { ...why, problem: "ssh/system-ssh.not-here" });
-          const asks = { prompter: parts.prompter, secrets, unwanted };
+          const asks = { prompter: deps.prompter, secrets, unwanted };
           return gate(resolved.jumps[0] ?? resolved).through(() => systemSsh.connect(login, resolved, asks, why));
         };
     }
@@ -140,24 +140,24 @@ export function createAccess(parts: AccessParts): Access {
      * A need for the system ssh client that was detected during a login. It is cached so that later logins do not fail
      * the same way first.
      */
-    let learned: SystemSshNeed | null = null;
+    let learned: SystemSshRequirement | null = null;
 
     async function attempt(
       resolved: ResolvedLogin,
-      need: SystemSshNeed | null,
+      need: SystemSshRequirement | null,
       unwanted: AbortSignal,
-    ): Promise<Connection> {
+    ): Promise<SshConnection> {
       const needing = { ...resolved, needsSystemSsh: need };
-      const chosen = (choice = await choose(login, needing));
+      const chosen = (choice = await chooseTransport(login, needing));
       try {
-        return await connectPatiently(needing, attemptBy(chosen, login, needing, unwanted));
+        return await connectWithRetry(needing, createConnectAttempt(chosen, login, needing, unwanted));
       } catch (error) {
         if (!(error instanceof SshError)) throw error;
         if (error.kind === "login-refused") learned = null;
-        const shown = parts.systemSsh === undefined ? null : needShownBy(error);
+        const shown = deps.systemSsh === undefined ? null : inferSystemSshNeed(error);
         // Retry with the system ssh client if the error calls for it. This is safe, because no password has been
         // requested and no host key accepted yet.
-        if (shown === null || !mayBeLeft(chosen)) throw withUntried(error, chosen, resolved.host);
+        if (shown === null || !canFallBackToSystemSsh(chosen)) throw explainUntriedMethod(error, chosen, resolved.host);
         const connection = await attempt(resolved, shown, unwanted);
         learned = shown.kind === "certificates" ? null : shown;
         return connection;
@@ -166,17 +166,17 @@ export function createAccess(parts: AccessParts): Access {
 
     return createNodeLink({
       node,
-      clock: parts.clock,
-      random: parts.random,
-      newNonce: parts.newNonce,
+      clock: deps.clock,
+      random: deps.random,
+      newNonce: deps.newNonce,
       sudo,
       settle: (work) => firstShells.through(work),
       changed: (state) => listeners.forEach((listener) => listener(node, state)),
-      transport: () => choice && sentenceOf(choice),
+      transport: () => choice && describeTransport(choice),
       connect: (unwanted) =>
-        inTurn(async () => {
-          const resolved = { ...(await parts.resolve(login)), host: node };
-          firstShells = gateIn(shellGates, [...resolved.jumps, resolved]);
+        limitLogins(async () => {
+          const resolved = { ...(await deps.resolve(login)), host: node };
+          firstShells = getRouteLimiter(shellGates, [...resolved.jumps, resolved]);
           return attempt(resolved, resolved.needsSystemSsh ?? learned, unwanted);
         }),
     });
@@ -209,7 +209,7 @@ export function createAccess(parts: AccessParts): Access {
     },
     close: async () => {
       for (const link of links.values()) link.close();
-      await parts.systemSsh?.close();
+      await deps.systemSsh?.close();
       links.clear();
     },
   };
@@ -219,6 +219,6 @@ export function createAccess(parts: AccessParts): Access {
  * Returns true if the built-in client was only the default: the user did not choose it, and it is not a fallback for an
  * unavailable system ssh.
  */
-function mayBeLeft(choice: TransportChoice): boolean {
+function canFallBackToSystemSsh(choice: TransportChoice): boolean {
   return choice.kind === "built-in" && !choice.isByHand && choice.insteadOf === null;
 }

@@ -1,17 +1,17 @@
-import type { Answer, Question } from "../../contract/model/inventory";
+import type { PromptResponse, UserPrompt } from "../../contract/model/inventory";
 
-type WithoutId<Q> = Q extends Question ? Omit<Q, "questionId"> : never;
+type WithoutId<Q> = Q extends UserPrompt ? Omit<Q, "questionId"> : never;
 
 /**
  * Called when a secret has been accepted or rejected, by the server or by decrypting the key. It is not called if the
  * result never becomes known.
  */
-export type Judged = (isRight: boolean) => void;
+export type SecretResultCallback = (isRight: boolean) => void;
 
 /** The response to a prompt, with an optional callback that learns whether its secret was correct. */
-export type Given = Answer & { readonly judged?: Judged };
+export type PrompterResult = PromptResponse & { readonly judged?: SecretResultCallback };
 
 /** Prompts the user. If no user is present, as under cron, it returns `refuse` immediately. */
 export interface Prompter {
-  ask(question: WithoutId<Question>, signal?: AbortSignal): Promise<Given>;
+  ask(question: WithoutId<UserPrompt>, signal?: AbortSignal): Promise<PrompterResult>;
 }

@@ -5,7 +5,7 @@ const plainWord = /^[A-Za-z0-9_@%+:,./-]+$/;
  * Builds a POSIX shell command line whose arguments are exactly `argv`. No other code joins arguments. Throws
  * RangeError for a NUL, which an argument cannot contain, or a lone surrogate, which cannot be encoded.
  */
-export function quote(argv: readonly string[]): string {
+export function quoteShellArgs(argv: readonly string[]): string {
   return argv.map(quoteWord).join(" ");
 }
 

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import type { Judged } from "./prompter";
+import type { SecretResultCallback } from "./prompter";
 import type { PrivateKey } from "./keys/private-key";
 
 /** An account whose password logins have been suspended, for display to the user. */
-export interface StoppedPassword {
+export interface SuspendedPasswordLogin {
   readonly user: string;
   /** The number of wrong passwords before logins were suspended. It is below two if the user dismissed a prompt. */
   readonly refusals: number;
@@ -12,11 +12,11 @@ export interface StoppedPassword {
 /** A password that the user entered, with a callback that learns whether it was correct. */
 export interface KnownPassword {
   readonly bytes: Buffer;
-  readonly judged: Judged | undefined;
+  readonly judged: SecretResultCallback | undefined;
 }
 
 /** The password state that a login sees while it holds the account's password lock. */
-export interface PasswordTurn {
+export interface PasswordAttemptState {
   /**
    * The password to try without prompting: the one entered for this host, or the one entered for all hosts of this
    * account.
@@ -43,7 +43,7 @@ export interface SessionSecrets {
   passphraseOf(identityFile: string): string | null;
   keepPassphrase(identityFile: string, passphrase: string): void;
   /** Waits until no other login is trying a password for this account. The caller must call `done`. */
-  turn(user: string, host: string): Promise<{ read(): PasswordTurn; done(): void }>;
+  turn(user: string, host: string): Promise<{ read(): PasswordAttemptState; done(): void }>;
   given(user: string, host: string, password: KnownPassword, forAllHosts: boolean): void;
   accepted(user: string, tried: KnownPassword): void;
   /** Returns the number of consecutive wrong passwords for this account. */
@@ -51,16 +51,16 @@ export interface SessionSecrets {
   refused(user: string, host: string, tried: KnownPassword): void;
   /** Records that the user dismissed a prompt, which stops further prompts for this account. */
   declined(user: string): void;
-  stopped(): readonly StoppedPassword[];
+  stopped(): readonly SuspendedPasswordLogin[];
   /** Re-enables all prompts. Called only at the user's request. */
   askAgain(): void;
   /** Zeroes and discards all stored secrets. */
   wipe(): void;
 }
 
-const mostRefusals = 2;
+const maxRejections = 2;
 /** A password that was accepted within this time may be tried on other hosts in parallel. */
-const freshMs = 60_000;
+const recentSuccessMs = 60_000;
 
 interface Account {
   refusals: number;
@@ -77,7 +77,7 @@ export function createSessionSecrets(nowMs: () => number = () => performance.now
   const passphrases = new Map<string, Buffer>();
   const passphraseTurns = new Map<string, Promise<void>>();
 
-  function accountOf(user: string): Account {
+  function getAccount(user: string): Account {
     const known = accounts.get(user);
     if (known !== undefined) return known;
     const made: Account = {
@@ -96,7 +96,7 @@ export function createSessionSecrets(nowMs: () => number = () => performance.now
    * Discards a rejected password, both the host's own and the shared one. Does nothing if it has already been replaced
    * by a newer password.
    */
-  function forget(account: Account, host: string, tried: KnownPassword): void {
+  function discardPassword(account: Account, host: string, tried: KnownPassword): void {
     const own = account.ofHost.get(host);
     if (tried !== own && tried !== account.shared) return;
     own?.bytes.fill(0);
@@ -125,45 +125,45 @@ export function createSessionSecrets(nowMs: () => number = () => performance.now
       passphrases.set(identityFile, Buffer.from(passphrase, "utf8"));
     },
     turn: async (user, host) => {
-      const account = accountOf(user);
-      const isFresh = account.shared !== null && nowMs() - account.provenAtMs < freshMs;
+      const account = getAccount(user);
+      const isFresh = account.shared !== null && nowMs() - account.provenAtMs < recentSuccessMs;
       const before = account.last;
       let done: () => void = () => undefined;
       if (!isFresh) {
         account.last = new Promise((resolve) => (done = resolve));
         await before;
       }
-      const read = (): PasswordTurn => ({
+      const read = (): PasswordAttemptState => ({
         known: account.ofHost.get(host) ?? account.shared,
-        left: account.declined ? 0 : mostRefusals - account.refusals,
+        left: account.declined ? 0 : maxRejections - account.refusals,
       });
       return { read, done };
     },
     given: (user, host, password, forAllHosts) => {
-      const account = accountOf(user);
+      const account = getAccount(user);
       if (forAllHosts) account.shared = password;
       else account.ofHost.set(host, password);
     },
-    refusals: (user) => accountOf(user).refusals,
+    refusals: (user) => getAccount(user).refusals,
     accepted: (user, tried) => {
-      const account = accountOf(user);
+      const account = getAccount(user);
       tried.judged?.(true);
       account.refusals = 0;
       account.provenAtMs = nowMs();
     },
     refused: (user, host, tried) => {
-      const account = accountOf(user);
+      const account = getAccount(user);
       tried.judged?.(false);
       account.refusals += 1;
       account.provenAtMs = Number.NEGATIVE_INFINITY;
-      forget(account, host, tried);
+      discardPassword(account, host, tried);
     },
     declined: (user) => {
-      accountOf(user).declined = true;
+      getAccount(user).declined = true;
     },
     stopped: () =>
       [...accounts]
-        .filter(([, { declined, refusals }]) => declined || refusals >= mostRefusals)
+        .filter(([, { declined, refusals }]) => declined || refusals >= maxRejections)
         .map(([user, { refusals }]) => ({ user, refusals })),
     askAgain: () => {
       for (const account of accounts.values()) {

@@ -1,4 +1,4 @@
-import { sentence, type Fact, type Sentence } from "../../contract/i18n/message";
+import { createMessage, type MessageParam, type Message } from "../../contract/i18n/message";
 
 /** Each error kind has a message `ssh/<kind>` that gives the problem, the host and the remedy. */
 export const sshErrorKinds = [
@@ -66,9 +66,9 @@ export type SshErrorKind = (typeof sshErrorKinds)[number];
 export class SshError extends Error {
   readonly kind: SshErrorKind;
   readonly node: string;
-  readonly facts: Readonly<Record<string, Fact>>;
+  readonly facts: Readonly<Record<string, MessageParam>>;
 
-  constructor(kind: SshErrorKind, node: string, facts: Readonly<Record<string, Fact>> = {}, cause?: unknown) {
+  constructor(kind: SshErrorKind, node: string, facts: Readonly<Record<string, MessageParam>> = {}, cause?: unknown) {
     super(`${node}: ${kind} ${JSON.stringify(facts)}`, cause === undefined ? undefined : { cause });
     this.name = "SshError";
     this.kind = kind;
@@ -76,12 +76,12 @@ export class SshError extends Error {
     this.facts = facts;
   }
 
-  get sentence(): Sentence {
-    return sentence(`ssh/${this.kind}`, { node: this.node, ...this.facts });
+  get sentence(): Message {
+    return createMessage(`ssh/${this.kind}`, { node: this.node, ...this.facts });
   }
 }
 
 /** Returns an error's text for use as the `problem` parameter of a message. The text may itself be a message code. */
-export function problemOf(error: unknown): string {
+export function getErrorText(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

@@ -1,8 +1,8 @@
 import type { Duplex, Readable } from "node:stream";
 import type { Login } from "../../contract/model/inventory";
-import { sentence, type Fact, type Sentence } from "../../contract/i18n/message";
+import { createMessage, type MessageParam, type Message } from "../../contract/i18n/message";
 import type { DialTarget } from "./access";
-import type { ResolvedLogin, SystemSshNeed } from "./config/resolved-login";
+import type { ResolvedLogin, SystemSshRequirement } from "./config/resolved-login";
 import { SshError } from "./ssh-error";
 
 /**
@@ -18,7 +18,7 @@ export interface ShellChannel extends Duplex {
  * An authenticated SSH connection, made by either ssh2 or the system ssh client. The higher layers (shell worker,
  * commands, streams) use only this interface.
  */
-export interface Connection {
+export interface SshConnection {
   readonly login: ResolvedLogin;
   /**
    * The local wall-clock time at which the first SSH certificate used on this route expires. Null if none was used or
@@ -52,19 +52,19 @@ export type TransportChoice =
    * The user chose the built-in client. `need` is a feature that would require the system client and is therefore not
    * used.
    */
-  | { readonly kind: "built-in"; readonly isByHand: true; readonly need: SystemSshNeed | null }
+  | { readonly kind: "built-in"; readonly isByHand: true; readonly need: SystemSshRequirement | null }
   | {
       readonly kind: "built-in";
       readonly isByHand: false;
       /** Set if the system ssh client was needed but is unavailable on this computer. */
-      readonly insteadOf: { readonly need: SystemSshNeed; readonly problem: Facts } | null;
+      readonly insteadOf: { readonly need: SystemSshRequirement; readonly problem: SshMessageParams } | null;
     }
-  | { readonly kind: "system"; readonly isByHand: boolean; readonly need: SystemSshNeed | null };
+  | { readonly kind: "system"; readonly isByHand: boolean; readonly need: SystemSshRequirement | null };
 
 /** Message parameters. `problem` and `why` are themselves message codes, formatted with the other parameters. */
-export type Facts = Readonly<Record<string, Fact>>;
+export type SshMessageParams = Readonly<Record<string, MessageParam>>;
 
-export function whyFacts(need: SystemSshNeed | null): Facts {
+export function getSystemSshReasonParams(need: SystemSshRequirement | null): SshMessageParams {
   switch (need?.kind) {
     case undefined:
       return { why: "ssh/transport.by-hand" };
@@ -79,21 +79,21 @@ export function whyFacts(need: SystemSshNeed | null): Facts {
   }
 }
 
-export function sentenceOf(choice: TransportChoice): Sentence {
+export function describeTransport(choice: TransportChoice): Message {
   switch (choice.kind) {
     case "built-in": {
       if (choice.isByHand)
         return choice.need === null
-          ? sentence("ssh/transport.built-in-by-hand")
-          : sentence("ssh/transport.built-in-although", whyFacts(choice.need));
+          ? createMessage("ssh/transport.built-in-by-hand")
+          : createMessage("ssh/transport.built-in-although", getSystemSshReasonParams(choice.need));
       const { insteadOf } = choice;
-      if (insteadOf === null) return sentence("ssh/transport.built-in");
-      return sentence("ssh/transport.built-in-instead", { ...insteadOf.problem, ...whyFacts(insteadOf.need) });
+      if (insteadOf === null) return createMessage("ssh/transport.built-in");
+      return createMessage("ssh/transport.built-in-instead", { ...insteadOf.problem, ...getSystemSshReasonParams(insteadOf.need) });
     }
     case "system":
       return choice.isByHand
-        ? sentence("ssh/transport.system-by-hand")
-        : sentence("ssh/transport.system", whyFacts(choice.need));
+        ? createMessage("ssh/transport.system-by-hand")
+        : createMessage("ssh/transport.system", getSystemSshReasonParams(choice.need));
   }
 }
 
@@ -101,14 +101,14 @@ export function sentenceOf(choice: TransportChoice): Sentence {
  * Chooses the SSH client from the login's needs, unless the login specifies one. Throws SshError if the specified
  * client lacks a required feature.
  */
-export function transportOf(login: Login, { host, needsSystemSsh: need }: ResolvedLogin): TransportChoice {
+export function selectTransport(login: Login, { host, needsSystemSsh: need }: ResolvedLogin): TransportChoice {
   switch (login.transport ?? "auto") {
     case "system":
       return { kind: "system", isByHand: true, need };
     case "built-in":
-      if (need === null || mayDoWithout(need)) return { kind: "built-in", isByHand: true, need };
+      if (need === null || isOptionalNeed(need)) return { kind: "built-in", isByHand: true, need };
       throw new SshError("system-ssh-unavailable", host, {
-        ...whyFacts(need),
+        ...getSystemSshReasonParams(need),
         problem: "ssh/transport.problem-by-hand",
       });
     case "auto":
@@ -121,44 +121,44 @@ export function transportOf(login: Login, { host, needsSystemSsh: need }: Resolv
  * Returns true if the built-in client may be used despite this need. That is allowed if only one authentication method
  * is missing, but not if the route, host key check or key exchange would differ from the config.
  */
-export function mayDoWithout(need: SystemSshNeed): boolean {
+export function isOptionalNeed(need: SystemSshRequirement): boolean {
   return need.kind === "setting" ? need.hasOtherWays : need.kind !== "certificates";
 }
 
 /** Returns the first need that rules out the built-in client. If there is none, returns the first need of any kind. */
-export function deciding(needs: readonly (SystemSshNeed | null)[]): SystemSshNeed | null {
+export function pickDecisiveNeed(needs: readonly (SystemSshRequirement | null)[]): SystemSshRequirement | null {
   const given = needs.filter((need) => need !== null);
-  return given.find((need) => !mayDoWithout(need)) ?? given[0] ?? null;
+  return given.find((need) => !isOptionalNeed(need)) ?? given[0] ?? null;
 }
 
 /**
  * If a login was refused and the config specifies an authentication method that the built-in client lacks, returns an
  * error that names that method and the hop.
  */
-export function withUntried(error: SshError, choice: TransportChoice, target: string): SshError {
+export function explainUntriedMethod(error: SshError, choice: TransportChoice, target: string): SshError {
   if (choice.kind === "system" || error.kind !== "login-refused") return error;
   const need = choice.isByHand ? choice.need : choice.insteadOf?.need;
   if (need?.kind !== "setting") return error;
-  const facts = { ...error.facts, ...whyFacts(need), hop: error.node };
+  const facts = { ...error.facts, ...getSystemSshReasonParams(need), hop: error.node };
   return new SshError("setting-needs-system-ssh", target, facts, error);
 }
 
 /** Returns the need for the system ssh client that an error from the built-in client reveals, or null. */
-export function needShownBy(error: SshError): SystemSshNeed | null {
+export function inferSystemSshNeed(error: SshError): SystemSshRequirement | null {
   if (error.kind === "host-certificate-needed") return { kind: "certificates" };
   if (error.kind === "ticket-needs-system-ssh") return { kind: "ticket" };
   return error.kind === "key-needs-system-ssh" ? { kind: "security-key", key: String(error.facts["file"]) } : null;
 }
 
 /** The timeout for opening a channel. It is shorter than the time that keepalives take to detect a dead connection. */
-export const channelOpenMs = 10_000;
+export const channelOpenTimeoutMs = 10_000;
 
 /**
  * Waits for an operation on a connection, and rejects if the connection is lost or `limit` expires. Timers and
  * listeners are always cleaned up, and a late result is passed to `discard`.
  */
-export function whileLinked<T>(
-  onLost: Connection["onLost"],
+export function awaitWhileConnected<T>(
+  onLost: SshConnection["onLost"],
   limit: { readonly ms: number; readonly error: () => SshError },
   discard: (late: T) => void,
   start: (resolve: (value: T) => void, reject: (error: SshError) => void) => void,
@@ -184,20 +184,20 @@ export function whileLinked<T>(
  * Notifies all listeners once when a connection is lost. ssh2 does not do this for a client that is tunnelled through
  * another.
  */
-export interface Loss {
+export interface ConnectionLossNotifier {
   lose(error: SshError): void;
-  readonly listen: Connection["onLost"];
+  readonly listen: SshConnection["onLost"];
 }
 
 /** Closes the connection, even during login, when `unwanted` is aborted. */
-export function loseWhenUnwanted(loss: Loss, node: string, unwanted: AbortSignal): void {
+export function closeOnAbort(loss: ConnectionLossNotifier, node: string, unwanted: AbortSignal): void {
   const giveUp = (): void => loss.lose(new SshError("closed", node));
   unwanted.addEventListener("abort", giveUp, { once: true });
   loss.listen(() => unwanted.removeEventListener("abort", giveUp));
   if (unwanted.aborted) giveUp();
 }
 
-export function createLoss(): Loss {
+export function createLossNotifier(): ConnectionLossNotifier {
   let lost: SshError | null = null;
   const listeners = new Set<(error: SshError) => void>();
   return {

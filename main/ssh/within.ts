@@ -4,7 +4,7 @@ import { SshError } from "./ssh-error";
  * Runs `work` and rejects with a `deadline` SshError if it takes too long. `signal` is then aborted, and a late result
  * is passed to `discard`. `leftMs` is the time remaining until the deadline.
  */
-export function within<T>(
+export function runWithDeadline<T>(
   node: string,
   deadlineMs: number,
   work: (signal: AbortSignal) => Promise<T>,

@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { closeSync, existsSync, fsyncSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import type { z } from "zod";
-import { isTorn } from "../files/chained-lines";
-import { currentFormat, readFormat } from "../files/format-version";
-import { parseKnown } from "../files/unknown-keys";
+import { isTornWrite } from "../files/chained-lines";
+import { currentFormatVersion, readFormatVersion } from "../files/format-version";
+import { parseKnownKeys } from "../files/unknown-keys";
 import { NewerFormatError, StoreError } from "./store-error";
 
 /** An append-only log of who did what. Each line is hash-chained to the previous one. */
@@ -30,25 +30,25 @@ const chainStart = "0".repeat(64);
 export function openAuditLog<T>(path: string, schema: z.ZodType<T>): AuditLog<T> {
   const read = (): Chain<T> => {
     const bytes = existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
-    const whole = bytes.subarray(0, bytes.lastIndexOf(0x0a) + 1);
-    const chain = verifyAuditLog(whole.toString("utf8"), schema);
+    const completeLines = bytes.subarray(0, bytes.lastIndexOf(0x0a) + 1);
+    const chain = verifyAuditLog(completeLines.toString("utf8"), schema);
     if (chain.unknown !== null) {
       const { line, format } = chain.unknown;
-      if (format > currentFormat) throw new NewerFormatError(path, format, currentFormat);
+      if (format > currentFormatVersion) throw new NewerFormatError(path, format, currentFormatVersion);
       throw new StoreError("audit-unknown-record", { path, line });
     }
-    const tail = bytes.subarray(whole.length);
-    const damagedLine = chain.damagedLine ?? (isTorn(tail, chain.head) ? null : chain.records.length + 1);
+    const tail = bytes.subarray(completeLines.length);
+    const damagedLine = chain.damagedLine ?? (isTornWrite(tail, chain.head) ? null : chain.records.length + 1);
     if (damagedLine !== null) throw new StoreError("audit-damaged", { path, line: damagedLine });
-    return { ...chain, wholeBytes: whole.length };
+    return { ...chain, wholeBytes: completeLines.length };
   };
   return {
     records: () => read().records,
     append: (record) => {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       const { head, wholeBytes } = read();
-      const body = JSON.stringify({ previous: head, format: currentFormat, record });
-      const line = Buffer.from(`${digestOf(body)} ${body}\n`);
+      const body = JSON.stringify({ previous: head, format: currentFormatVersion, record });
+      const line = Buffer.from(`${computeDigest(body)} ${body}\n`);
       const handle = openSync(path, "a", 0o600);
       try {
         ftruncateSync(handle, wholeBytes);
@@ -70,21 +70,21 @@ interface Chain<T> {
   readonly wholeBytes: number;
 }
 
-interface Verified<T> extends Omit<Chain<T>, "wholeBytes"> {
+interface VerificationResult<T> extends Omit<Chain<T>, "wholeBytes"> {
   readonly damagedLine: number | null;
   /** The first intact line that this version cannot read. */
   readonly unknown: { readonly line: number; readonly format: number } | null;
 }
 
 /** Verifies each line's digest and its link to the previous line. Line numbers start at 1. */
-export function verifyAuditLog<T>(text: string, schema: z.ZodType<T>): Verified<T> {
+export function verifyAuditLog<T>(text: string, schema: z.ZodType<T>): VerificationResult<T> {
   const records: T[] = [];
   let head = chainStart;
   for (const [index, line] of text.split("\n").slice(0, -1).entries()) {
     const body = parseLine(line, head);
     if (body === null) return { records, head, damagedLine: index + 1, unknown: null };
-    const format = readFormat(body);
-    const record = format > currentFormat ? null : parseKnown(schema, body.record);
+    const format = readFormatVersion(body);
+    const record = format > currentFormatVersion ? null : parseKnownKeys(schema, body.record);
     if (record === null) return { records, head, damagedLine: null, unknown: { line: index + 1, format } };
     head = line.slice(0, 64);
     records.push(record.value);
@@ -95,11 +95,11 @@ export function verifyAuditLog<T>(text: string, schema: z.ZodType<T>): Verified<
 /** Parses one line. Returns null if its digest or its link to the previous line is wrong. */
 function parseLine(line: string, previous: string): { readonly record?: unknown } | null {
   const body = line.slice(65);
-  if (line[64] !== " " || digestOf(body) !== line.slice(0, 64)) return null;
+  if (line[64] !== " " || computeDigest(body) !== line.slice(0, 64)) return null;
   const parsed = JSON.parse(body) as { readonly previous?: unknown; readonly record?: unknown };
   return parsed.previous === previous ? parsed : null;
 }
 
-function digestOf(body: string): string {
+function computeDigest(body: string): string {
   return createHash("sha256").update(body).digest("hex");
 }

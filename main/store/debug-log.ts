@@ -1,6 +1,6 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, statSync } from "node:fs";
 import { redactAll } from "../../contract/logic/redact";
-import { currentFormat } from "../files/format-version";
+import { currentFormatVersion } from "../files/format-version";
 
 /**
  * A troubleshooting log of the core process's activity, with one JSON object per line. Disabled unless the user turns
@@ -13,7 +13,7 @@ export interface DebugLog {
   read(): { readonly lines: readonly string[]; readonly problem: string | null };
 }
 
-export interface DebugLogParts {
+export interface DebugLogDeps {
   readonly path: string;
   readonly isOn: () => boolean;
   readonly nowMs: () => number;
@@ -25,10 +25,10 @@ export interface DebugLogParts {
  * Creates the debug log. Secrets are redacted. A line looks like
  * `{"at":"2026-01-31T03:00:00.000Z","event":"request","name":"fleet:read","tookMs":3,"format":3}`.
  */
-export function createDebugLog({ path, isOn, nowMs, maxBytes }: DebugLogParts): DebugLog {
-  const before = `${path}.1`;
+export function createDebugLog({ path, isOn, nowMs, maxBytes }: DebugLogDeps): DebugLog {
+  const rotatedPath = `${path}.1`;
   let problem: string | null = null;
-  const linesOf = (file: string): readonly string[] =>
+  const readLines = (file: string): readonly string[] =>
     existsSync(file)
       ? readFileSync(file, "utf8")
           .split("\n")
@@ -37,9 +37,9 @@ export function createDebugLog({ path, isOn, nowMs, maxBytes }: DebugLogParts): 
   return {
     note: (event, facts) => {
       if (!isOn()) return;
-      const line = `${JSON.stringify(redactAll({ at: new Date(nowMs()).toISOString(), event, ...facts, format: currentFormat }))}\n`;
+      const line = `${JSON.stringify(redactAll({ at: new Date(nowMs()).toISOString(), event, ...facts, format: currentFormatVersion }))}\n`;
       try {
-        if (existsSync(path) && statSync(path).size + Buffer.byteLength(line) > maxBytes) renameSync(path, before);
+        if (existsSync(path) && statSync(path).size + Buffer.byteLength(line) > maxBytes) renameSync(path, rotatedPath);
         appendFileSync(path, line, { mode: 0o600 });
       } catch (error) {
         problem = (error as Error).message;
@@ -47,7 +47,7 @@ export function createDebugLog({ path, isOn, nowMs, maxBytes }: DebugLogParts): 
     },
     read: () => {
       try {
-        return { lines: [...linesOf(before), ...linesOf(path)], problem };
+        return { lines: [...readLines(rotatedPath), ...readLines(path)], problem };
       } catch (error) {
         return { lines: [], problem: (error as Error).message };
       }

@@ -1,20 +1,20 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { currentFormat, isRecord, readFormat, stampFormat } from "../files/format-version";
-import { writeWhole } from "./durable-file";
-import { directoryMarker } from "./newer-data";
+import { currentFormatVersion, isRecord, readFormatVersion, addFormatVersion } from "../files/format-version";
+import { writeFileAtomically } from "./durable-file";
+import { formatMarkerFileName } from "./newer-data";
 import { NewerFormatError } from "./store-error";
 
 /**
  * Records the current format version for the data directory. Call it before writing any file there. Throws StoreError
  * if the write fails or the directory has a newer format.
  */
-export function markDirectory(directory: string): void {
-  const path = join(directory, directoryMarker);
+export function writeDirectoryFormat(directory: string): void {
+  const path = join(directory, formatMarkerFileName);
   const marker = existsSync(path) ? parseMarker(readFileSync(path, "utf8")) : {};
-  const format = readFormat(marker);
-  if (format > currentFormat) throw new NewerFormatError(path, format, currentFormat);
-  if (format < currentFormat) writeWhole(path, `${JSON.stringify(stampFormat(marker, currentFormat))}\n`);
+  const format = readFormatVersion(marker);
+  if (format > currentFormatVersion) throw new NewerFormatError(path, format, currentFormatVersion);
+  if (format < currentFormatVersion) writeFileAtomically(path, `${JSON.stringify(addFormatVersion(marker, currentFormatVersion))}\n`);
 }
 
 /** A corrupt marker is simply rewritten, because it holds no user data and every file also records its own format. */

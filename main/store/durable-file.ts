@@ -15,17 +15,17 @@ import { randomUUID } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { z } from "zod";
-import { currentFormat, readFormat, stampFormat } from "../files/format-version";
-import { syncDirectory, writeSynced } from "../files/synced";
-import { parseKnown, restoreUnknownKeys } from "../files/unknown-keys";
-import { moveAside, wasMovedAside, type Found } from "./damage-log";
-import { takeLock, type Lock } from "./lock";
+import { currentFormatVersion, readFormatVersion, addFormatVersion } from "../files/format-version";
+import { syncDirectory, createFileDurably } from "../files/synced";
+import { parseKnownKeys, restoreUnknownKeys } from "../files/unknown-keys";
+import { quarantineFile, wasQuarantined, type CorruptFileReport } from "./damage-log";
+import { tryAcquireLock, type LockResult } from "./lock";
 import { NewerFormatError, StoreError } from "./store-error";
 
 export { StoreError };
 
 /** A JSON document on disk, validated against its schema on every read and write. */
-export interface Document<T> {
+export interface JsonDocument<T> {
   /** Returns the current value. The same object is returned until the file changes. */
   read(): T;
   /**
@@ -37,9 +37,9 @@ export interface Document<T> {
 }
 
 /** Options for handling a document that is corrupt or has a different format version. */
-export interface DamageCare<T> {
+export interface DocumentOptions<T> {
   readonly nowMs: () => number;
-  readonly noted: (found: Found) => void;
+  readonly noted: (found: CorruptFileReport) => void;
   /** Adjusts the backup or default value that replaces a corrupt file. Applies until a new value is written. */
   readonly standIn?: (value: T) => T;
   /**
@@ -49,7 +49,7 @@ export interface DamageCare<T> {
   readonly notedNewer?: (newer: NewerFormatError) => void;
   /** Called before anything is written; throws StoreError to refuse the write. */
   readonly beforeWrite?: () => void;
-  /** The file's format version, if it is versioned separately from `currentFormat`. */
+  /** The file's format version, if it is versioned separately from `currentFormatVersion`. */
   readonly format?: number;
 }
 
@@ -58,22 +58,22 @@ export interface DamageCare<T> {
  * file, which is kept as `.bak`. Common settings libraries instead save a truncated file on a full disk and report
  * success. Throws NewerFormatError if a newer version wrote the file.
  */
-export function openDocument<T>(path: string, schema: z.ZodType<T>, standard: T, care: DamageCare<T>): Document<T> {
+export function openDocument<T>(path: string, schema: z.ZodType<T>, defaultValue: T, options: DocumentOptions<T>): JsonDocument<T> {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  let loaded = load(path, schema, standard, care);
-  let seen = stampOf(path);
+  let loaded = loadDocument(path, schema, defaultValue, options);
+  let seen = getFileFingerprint(path);
   let newer: NewerFormatError | null = null;
   const read = (): T => {
-    if (stampOf(path) === seen) return loaded.value;
+    if (getFileFingerprint(path) === seen) return loaded.value;
     try {
-      loaded = load(path, schema, standard, care);
+      loaded = loadDocument(path, schema, defaultValue, options);
       newer = null;
     } catch (error) {
       if (!(error instanceof NewerFormatError)) throw error;
       newer = error;
     }
-    seen = stampOf(path);
-    if (newer !== null) care.notedNewer?.(newer);
+    seen = getFileFingerprint(path);
+    if (newer !== null) options.notedNewer?.(newer);
     return loaded.value;
   };
   const readForUpdate = (): T => {
@@ -83,15 +83,15 @@ export function openDocument<T>(path: string, schema: z.ZodType<T>, standard: T,
   };
   const update = async (change: (now: T) => T): Promise<T> => {
     readForUpdate();
-    care.beforeWrite?.();
-    const release = await lockFor(path);
+    options.beforeWrite?.();
+    const release = await acquireLock(path);
     try {
       const next = schema.parse(change(readForUpdate()));
-      const stored = stampFormat(restoreUnknownKeys(loaded.stored, loaded.known, next), care.format ?? currentFormat);
-      replace(path, `${JSON.stringify(stored, null, 2)}\n`);
-      rmSync(backupInUse(path), { force: true });
+      const stored = addFormatVersion(restoreUnknownKeys(loaded.stored, loaded.known, next), options.format ?? currentFormatVersion);
+      replaceFileWithBackup(path, `${JSON.stringify(stored, null, 2)}\n`);
+      rmSync(getBackupMarkerPath(path), { force: true });
       loaded = { stored, known: next, value: next };
-      seen = stampOf(path);
+      seen = getFileFingerprint(path);
       return next;
     } finally {
       release();
@@ -100,16 +100,16 @@ export function openDocument<T>(path: string, schema: z.ZodType<T>, standard: T,
   return { read, update, write: async (next) => void (await update(() => next)) };
 }
 
-function tryLock(path: string): Lock {
+function tryLock(path: string): LockResult {
   try {
-    return takeLock(`${path}.lock`, randomUUID());
+    return tryAcquireLock(`${path}.lock`, randomUUID());
   } catch (error) {
     throw new StoreError("unwritable", { path, problem: (error as Error).message });
   }
 }
 
 /** Returns a fingerprint (inode, size and modification time) that changes whenever the file is replaced. */
-function stampOf(path: string): string {
+function getFileFingerprint(path: string): string {
   const stat = statSync(path, { throwIfNoEntry: false, bigint: true });
   return stat === undefined ? "" : `${stat.ino} ${stat.size} ${stat.mtimeNs}`;
 }
@@ -121,7 +121,7 @@ const lockPauseMs = 25;
  * Acquires the document's lock. A write takes only a few milliseconds, so this waits asynchronously if another process
  * holds the lock.
  */
-async function lockFor(path: string): Promise<() => void> {
+async function acquireLock(path: string): Promise<() => void> {
   for (let left = lockTries; ; left -= 1) {
     const lock = tryLock(path);
     if (lock.kind === "held") return lock.release;
@@ -146,7 +146,7 @@ interface Parsed<T> {
  * Returns the path of an empty marker file that exists while the backup is in use, so that the fallback is reported
  * only once.
  */
-function backupInUse(path: string): string {
+function getBackupMarkerPath(path: string): string {
   return `${path}.bak.in-use`;
 }
 
@@ -154,34 +154,34 @@ function backupInUse(path: string): string {
  * Loads the file, falling back to its backup and then to the default. A corrupt file is moved aside, never overwritten,
  * and every fallback is reported.
  */
-function load<T>(
+function loadDocument<T>(
   path: string,
   schema: z.ZodType<T>,
-  standard: T,
-  care: DamageCare<T>,
+  defaultValue: T,
+  options: DocumentOptions<T>,
 ): Parsed<T> & { readonly value: T } {
-  const parse = (file: string): Parsed<T> | null => parseFile(file, schema, care.format ?? currentFormat);
+  const parse = (file: string): Parsed<T> | null => parseFile(file, schema, options.format ?? currentFormatVersion);
   const current = parse(path);
   if (current !== null) {
-    if (existsSync(backupInUse(path))) rmSync(backupInUse(path), { force: true });
+    if (existsSync(getBackupMarkerPath(path))) rmSync(getBackupMarkerPath(path), { force: true });
     return { ...current, value: current.known };
   }
   const backup = parse(`${path}.bak`);
   const corrupt = (backup === null ? [path, `${path}.bak`] : [path]).filter((file) => existsSync(file));
-  const [aside] = corrupt.map((file) => moveAside(file, care.nowMs()));
-  if (aside !== undefined) care.noted({ path, aside, standIn: backup === null ? "nothing" : "copy-before" });
-  if (backup !== null && !existsSync(backupInUse(path))) {
-    if (aside === undefined) care.noted({ path, aside: `${path}.${care.nowMs()}`, standIn: "missing" });
+  const [aside] = corrupt.map((file) => quarantineFile(file, options.nowMs()));
+  if (aside !== undefined) options.noted({ path, aside, standIn: backup === null ? "nothing" : "copy-before" });
+  if (backup !== null && !existsSync(getBackupMarkerPath(path))) {
+    if (aside === undefined) options.noted({ path, aside: `${path}.${options.nowMs()}`, standIn: "missing" });
     markBackupInUse(path);
   }
-  const found = backup ?? { stored: undefined, known: standard };
-  const isFallback = backup !== null || wasMovedAside(path);
-  return { ...found, value: isFallback && care.standIn !== undefined ? care.standIn(found.known) : found.known };
+  const found = backup ?? { stored: undefined, known: defaultValue };
+  const isFallback = backup !== null || wasQuarantined(path);
+  return { ...found, value: isFallback && options.standIn !== undefined ? options.standIn(found.known) : found.known };
 }
 
 function markBackupInUse(path: string): void {
   try {
-    writeFileSync(backupInUse(path), "", { mode: 0o600 });
+    writeFileSync(getBackupMarkerPath(path), "", { mode: 0o600 });
   } catch (error) {
     // On a full or read-only disk the fallback is reported again at the next start, which is safe.
     if (!(error instanceof Error && "syscall" in error)) throw error;
@@ -196,9 +196,9 @@ function parseFile<T>(path: string, schema: z.ZodType<T>, supported: number): Pa
   if (!existsSync(path)) return null;
   try {
     const stored: unknown = JSON.parse(readFileSync(path, "utf8"));
-    const format = readFormat(stored);
+    const format = readFormatVersion(stored);
     if (format > supported) throw new NewerFormatError(path, format, supported);
-    const parsed = parseKnown(schema, stored);
+    const parsed = parseKnownKeys(schema, stored);
     return parsed === null ? null : { stored, known: parsed.value };
   } catch (error) {
     if (error instanceof SyntaxError) return null;
@@ -207,21 +207,21 @@ function parseFile<T>(path: string, schema: z.ZodType<T>, supported: number): Pa
 }
 
 /** Atomically replaces one of Evenkeel's own files, and keeps the previous version as `.bak`. */
-export function replace(path: string, text: string): void {
-  place(path, `${path}.new`, Buffer.from(text), true);
+export function replaceFileWithBackup(path: string, text: string): void {
+  writeAndRename(path, `${path}.new`, Buffer.from(text), true);
 }
 
 /**
  * Atomically writes a user's file, without leaving a backup or changing any other file. A symbolic link is preserved
  * and its target is written. A device or pipe, such as /dev/stdout, is written to directly.
  */
-export function writeWhole(path: string, content: string | Uint8Array): void {
+export function writeFileAtomically(path: string, content: string | Uint8Array): void {
   try {
     const stat = statSync(path, { throwIfNoEntry: false });
     if (stat?.isDirectory() === true) throw new Error("files/directory");
     if (stat !== undefined && !stat.isFile()) return writeFileSync(path, content);
     const target = followLinks(path);
-    place(target, `${target}.${randomUUID()}.new`, Buffer.from(content), false);
+    writeAndRename(target, `${target}.${randomUUID()}.new`, Buffer.from(content), false);
   } catch (error) {
     throw error instanceof StoreError
       ? error
@@ -235,12 +235,12 @@ function followLinks(path: string): string {
   return followLinks(resolve(realpathSync(dirname(path)), readlinkSync(path)));
 }
 
-function place(path: string, temporary: string, bytes: Buffer, keepsCopy: boolean): void {
+function writeAndRename(path: string, temporary: string, bytes: Buffer, keepBackup: boolean): void {
   try {
     rmSync(temporary, { force: true });
-    writeSynced(temporary, bytes);
+    createFileDurably(temporary, bytes);
     if (!readFileSync(temporary).equals(bytes)) throw new Error("what was read back is not what was written");
-    if (keepsCopy && existsSync(path)) {
+    if (keepBackup && existsSync(path)) {
       rmSync(`${path}.bak`, { force: true });
       linkSync(path, `${path}.bak`);
     }

@@ -1,8 +1,8 @@
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
-import { inTransaction, usedBytes } from "./sqlite-file";
+import { runInTransaction, getUsedBytes } from "./sqlite-file";
 
-const fullShare = 0.8;
-const alwaysKeptMs = 3_600_000;
+const pruneThreshold = 0.8;
+const minRetentionMs = 3_600_000;
 
 /**
  * Creates a function that frees space when the database is nearly full, because a large fleet's rings do not all fit
@@ -10,7 +10,7 @@ const alwaysKeptMs = 3_600_000;
  * series. The finest resolution goes first, oldest first, because forecasts need the coarse data. The last hour and
  * cluster-wide series, such as the health level, are always kept.
  */
-export function roomIn(database: DatabaseSyncInstance, maxBytes: number): (count: number, nowMs: number) => void {
+export function createMetricPruner(database: DatabaseSyncInstance, maxBytes: number): (count: number, nowMs: number) => void {
   const next = database.prepare(
     "SELECT id FROM series WHERE id > ? AND (name LIKE 'member/%' OR name LIKE 'node/%') ORDER BY id LIMIT ?",
   );
@@ -22,9 +22,9 @@ export function roomIn(database: DatabaseSyncInstance, maxBytes: number): (count
   );
   let lastId = 0;
   return (count, nowMs) => {
-    if (usedBytes(database) <= fullShare * maxBytes) return;
+    if (getUsedBytes(database) <= pruneThreshold * maxBytes) return;
     const due = next.all(lastId, count) as readonly { id: number }[];
-    inTransaction(database, () => due.forEach(({ id }) => shorten.run(id, nowMs - alwaysKeptMs)));
+    runInTransaction(database, () => due.forEach(({ id }) => shorten.run(id, nowMs - minRetentionMs)));
     lastId = due[count - 1]?.id ?? 0;
   };
 }

@@ -1,21 +1,21 @@
 import { setImmediate as pause } from "node:timers/promises";
 import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
 import type { Assessment } from "../../contract/model/assessment";
-import type { DayMean, History, HistoryPoint, HourRange } from "../../contract/model/history";
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import { figuresOf } from "./history-figures";
-import { hoursIn } from "./history-hours";
-import { roomIn } from "./history-room";
-import { inTransaction, openSqlite } from "./sqlite-file";
+import type { DayMean, MetricHistory, HistoryPoint, HourRange } from "../../contract/model/history";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { extractMetricSamples } from "./history-figures";
+import { createHourlyReader } from "./history-hours";
+import { createMetricPruner } from "./history-room";
+import { runInTransaction, openSqlite } from "./sqlite-file";
 
 /** Stores metric history in fixed-length ring buffers, so that its size is bounded. */
-export interface HistoryStore {
+export interface MetricHistoryStore {
   /** Buffers an assessment's metrics in memory until the next `flush`, so that polling never waits for the disk. */
   note(assessment: Assessment): void;
   /** Writes the buffered samples. Never rejects: a failure is reported as the `problem` of the next read. */
   flush(): Promise<void>;
   /** Reads series from `fromMs` until now. `paceMs` is the expected poll interval, which is used to detect gaps. */
-  read(clusterId: string, series: readonly string[], fromMs: number, paceMs: number): Promise<History>;
+  read(clusterId: string, series: readonly string[], fromMs: number, paceMs: number): Promise<MetricHistory>;
   /** Returns each series' daily means, counted back from now. The most recent day is day 0. */
   days(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly DayMean[]>>;
   /** Returns each series' hourly ranges around the current time of day over the last few weeks. */
@@ -24,7 +24,7 @@ export interface HistoryStore {
   close(): Promise<void>;
 }
 
-export interface HistoryParts {
+export interface MetricHistoryDeps {
   readonly path: string;
   readonly nowMs: () => number;
   readonly maxBytes: number;
@@ -38,13 +38,13 @@ const rings = [
 ] as const;
 const dayMs = 86_400_000;
 const flushEveryMs = rings[0].stepMs;
-const longestMs = Math.max(...rings.map(({ stepMs, slots }) => stepMs * slots));
+const maxRetentionMs = Math.max(...rings.map(({ stepMs, slots }) => stepMs * slots));
 /** The maximum number of expired series deleted per flush, because the deletion blocks the core process. */
-const sweptAtOnce = 8;
+const expiryBatchSize = 8;
 /** Pruning one series frees more space than this many new points need. */
-const pointsForOneShortened = 8;
+const pointsPerPrunedSeries = 8;
 /** The number of series whose hourly data is read before yielding to the event loop. */
-const askedAtOnce = 50;
+const readBatchSize = 50;
 
 const layout = `
   CREATE TABLE IF NOT EXISTS series (
@@ -57,7 +57,7 @@ const layout = `
   ) STRICT, WITHOUT ROWID;`;
 
 /** Migrates a database from an older version, which did not record when each series was last updated. */
-const addNewest = `
+const addNewestColumnSql = `
   ALTER TABLE series ADD COLUMN newest INTEGER;
   UPDATE series SET newest = (SELECT max(at) FROM step WHERE step.series = series.id AND ring = ${rings.length - 1});`;
 
@@ -71,7 +71,7 @@ const addToStep = `
     count = iif(at = excluded.at, count, 0) + excluded.count,
     at = excluded.at`;
 
-interface Noted {
+interface BufferedSample {
   readonly clusterId: string;
   readonly series: string;
   readonly atMs: number;
@@ -81,7 +81,7 @@ interface Noted {
   count: number;
 }
 
-interface Open {
+interface OpenDatabase {
   readonly database: DatabaseSyncInstance;
   readonly addSeries: StatementSyncInstance;
   readonly findSeries: StatementSyncInstance;
@@ -89,9 +89,9 @@ interface Open {
   readonly addToStep: StatementSyncInstance;
   readonly readSteps: StatementSyncInstance;
   readonly readDays: StatementSyncInstance;
-  readonly hoursOf: ReturnType<typeof hoursIn>;
-  readonly makeRoom: ReturnType<typeof roomIn>;
-  readonly longGone: LongGone;
+  readonly hoursOf: ReturnType<typeof createHourlyReader>;
+  readonly makeRoom: ReturnType<typeof createMetricPruner>;
+  readonly longGone: ExpiredSeries;
 }
 
 /**
@@ -99,7 +99,7 @@ interface Open {
  * at startup. The current time is not used, because a wrong clock or a long shutdown would make every series look
  * expired.
  */
-interface LongGone {
+interface ExpiredSeries {
   readonly beforeMs: number;
   /** A series is removed from this set when it receives a new sample. */
   readonly ids: Set<number>;
@@ -109,18 +109,18 @@ interface LongGone {
  * Creates the metric history store. The database is opened on first use, so that startup is not delayed and does not
  * fail if the native SQLite module is missing.
  */
-export function createHistory(parts: HistoryParts): HistoryStore {
-  let noted = new Map<string, Noted>();
-  let opening: Promise<Open> | null = null;
-  let problem: Sentence | null = null;
-  let moved: Sentence | null = null;
+export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistoryStore {
+  let buffered = new Map<string, BufferedSample>();
+  let opening: Promise<OpenDatabase> | null = null;
+  let problem: Message | null = null;
+  let moved: Message | null = null;
   let timer: NodeJS.Timeout | null = null;
 
-  const opened = (): Promise<Open> => {
+  const getDatabase = (): Promise<OpenDatabase> => {
     opening ??= openSqlite(
-      { ...parts, layout },
-      (database) => prepare(database, parts),
-      (path) => (moved = sentence("store/history-damaged", { path })),
+      { ...deps, layout },
+      (database) => prepare(database, deps),
+      (path) => (moved = createMessage("store/history-damaged", { path })),
     ).catch((error: unknown) => {
       opening = null;
       throw error;
@@ -128,21 +128,21 @@ export function createHistory(parts: HistoryParts): HistoryStore {
     return opening;
   };
   /** Storage errors are reported only where history is displayed, and must not affect anything else. */
-  const attempt = async (work: (store: Open) => void): Promise<void> => {
+  const withDatabase = async (work: (store: OpenDatabase) => void): Promise<void> => {
     try {
-      work(await opened());
+      work(await getDatabase());
     } catch (error) {
-      problem = sentence("store/history-unwritable", { path: parts.path, problem: (error as Error).message });
+      problem = createMessage("store/history-unwritable", { path: deps.path, problem: (error as Error).message });
     }
   };
   const flush = async (): Promise<void> => {
     if (timer !== null) clearTimeout(timer);
     timer = null;
-    if (noted.size === 0) return;
-    const batch = noted;
-    noted = new Map();
-    await attempt((store) => {
-      store.makeRoom(Math.ceil(batch.size / pointsForOneShortened), parts.nowMs());
+    if (buffered.size === 0) return;
+    const batch = buffered;
+    buffered = new Map();
+    await withDatabase((store) => {
+      store.makeRoom(Math.ceil(batch.size / pointsPerPrunedSeries), deps.nowMs());
       writeAll(store, [...batch.values()]);
       problem = null;
     });
@@ -150,19 +150,19 @@ export function createHistory(parts: HistoryParts): HistoryStore {
 
   return {
     note: (assessment) => {
-      const atMs = stepOf(assessment.takenAt, rings[0].stepMs);
-      for (const [series, value] of figuresOf(assessment)) add(noted, assessment.clusterId, series, atMs, value);
+      const atMs = floorToStep(assessment.takenAt, rings[0].stepMs);
+      for (const [series, value] of extractMetricSamples(assessment)) bufferSample(buffered, assessment.clusterId, series, atMs, value);
       timer ??= setTimeout(() => void flush(), flushEveryMs).unref();
     },
     flush,
     read: async (clusterId, series, fromMs, paceMs) => {
       await flush();
-      const untilMs = parts.nowMs();
-      let ring = ringFor(untilMs - fromMs);
-      let found: History["series"] = series.map((name) => ({ series: name, points: [] }));
-      await attempt((store) => {
+      const untilMs = deps.nowMs();
+      let ring = selectRing(untilMs - fromMs);
+      let found: MetricHistory["series"] = series.map((name) => ({ series: name, points: [] }));
+      await withDatabase((store) => {
         if (ring === 1 && series.some((name) => lacksMinutes(store, clusterId, name, fromMs))) ring = 2;
-        found = series.map((name) => ({ series: name, points: pointsOf(store, clusterId, name, ring, fromMs) }));
+        found = series.map((name) => ({ series: name, points: readPoints(store, clusterId, name, ring, fromMs) }));
       });
       const { stepMs } = rings[ring];
       return { stepMs, gapMs: 2.5 * Math.max(stepMs, paceMs), untilMs, series: found, problem: problem ?? moved };
@@ -170,19 +170,19 @@ export function createHistory(parts: HistoryParts): HistoryStore {
     days: async (clusterId, series) => {
       await flush();
       let found: ReadonlyMap<string, readonly DayMean[]> = new Map();
-      await attempt((store) => {
-        found = new Map(series.map((name) => [name, daysOf(store, clusterId, name, parts.nowMs())]));
+      await withDatabase((store) => {
+        found = new Map(series.map((name) => [name, readDailyMeans(store, clusterId, name, deps.nowMs())]));
       });
       return found;
     },
     hours: async (clusterId, series) => {
       await flush();
       const found = new Map<string, readonly HourRange[]>();
-      const nowMs = parts.nowMs();
-      for (let from = 0; from < series.length; from += askedAtOnce) {
-        await attempt((store) =>
-          inTransaction(store.database, () => {
-            for (const name of series.slice(from, from + askedAtOnce)) {
+      const nowMs = deps.nowMs();
+      for (let from = 0; from < series.length; from += readBatchSize) {
+        await withDatabase((store) =>
+          runInTransaction(store.database, () => {
+            for (const name of series.slice(from, from + readBatchSize)) {
               const known = store.findSeries.get(clusterId, name) as { id: number } | undefined;
               if (known !== undefined) found.set(name, store.hoursOf(known.id, nowMs));
             }
@@ -193,8 +193,8 @@ export function createHistory(parts: HistoryParts): HistoryStore {
       return found;
     },
     forget: async (clusterId) => {
-      for (const [key, one] of noted) if (one.clusterId === clusterId) noted.delete(key);
-      await attempt(({ database }) => {
+      for (const [key, one] of buffered) if (one.clusterId === clusterId) buffered.delete(key);
+      await withDatabase(({ database }) => {
         database.prepare("DELETE FROM step WHERE series IN (SELECT id FROM series WHERE cluster = ?)").run(clusterId);
         database.prepare("DELETE FROM series WHERE cluster = ?").run(clusterId);
       });
@@ -208,24 +208,24 @@ export function createHistory(parts: HistoryParts): HistoryStore {
   };
 }
 
-function stepOf(atMs: number, stepMs: number): number {
+function floorToStep(atMs: number, stepMs: number): number {
   return Math.floor(atMs / stepMs) * stepMs;
 }
 
 /** A tolerance for request latency, so that a request for the last hour still fits the one-hour ring. */
-const onTheWayMs = 30_000;
+const requestLatencyMs = 30_000;
 
 /** Returns the finest ring that covers the requested time span. */
-function ringFor(spanMs: number): 0 | 1 | 2 {
-  if (spanMs - onTheWayMs <= rings[0].stepMs * rings[0].slots) return 0;
-  return spanMs - onTheWayMs <= rings[1].stepMs * rings[1].slots ? 1 : 2;
+function selectRing(spanMs: number): 0 | 1 | 2 {
+  if (spanMs - requestLatencyMs <= rings[0].stepMs * rings[0].slots) return 0;
+  return spanMs - requestLatencyMs <= rings[1].stepMs * rings[1].slots ? 1 : 2;
 }
 
-function add(noted: Map<string, Noted>, clusterId: string, series: string, atMs: number, value: number): void {
+function bufferSample(buffered: Map<string, BufferedSample>, clusterId: string, series: string, atMs: number, value: number): void {
   const key = `${atMs} ${clusterId} ${series}`;
-  const there = noted.get(key);
+  const there = buffered.get(key);
   if (there === undefined) {
-    noted.set(key, { clusterId, series, atMs, low: value, high: value, total: value, count: 1 });
+    buffered.set(key, { clusterId, series, atMs, low: value, high: value, total: value, count: 1 });
     return;
   }
   there.low = Math.min(there.low, value);
@@ -234,12 +234,12 @@ function add(noted: Map<string, Noted>, clusterId: string, series: string, atMs:
   there.count += 1;
 }
 
-function prepare(database: DatabaseSyncInstance, { nowMs, maxBytes }: HistoryParts): Open {
+function prepare(database: DatabaseSyncInstance, { nowMs, maxBytes }: MetricHistoryDeps): OpenDatabase {
   const keepsNewest = database.prepare("SELECT 1 FROM pragma_table_info('series') WHERE name = 'newest'");
   if (keepsNewest.get() === undefined)
-    inTransaction(database, () => {
+    runInTransaction(database, () => {
       // Check again inside the transaction, because another process may have migrated the database first.
-      if (keepsNewest.get() === undefined) database.exec(addNewest);
+      if (keepsNewest.get() === undefined) database.exec(addNewestColumnSql);
     });
   return {
     database,
@@ -254,17 +254,17 @@ function prepare(database: DatabaseSyncInstance, { nowMs, maxBytes }: HistoryPar
       `SELECT CAST((?1 - at) / ${dayMs} AS INTEGER) AS daysAgo, avg(total / count) AS mean, count(*) AS steps
        FROM step WHERE series = ?2 AND ring = 2 AND at <= ?1 GROUP BY daysAgo`,
     ),
-    hoursOf: hoursIn(database),
-    makeRoom: roomIn(database, maxBytes),
-    longGone: longGoneOf(database, nowMs()),
+    hoursOf: createHourlyReader(database),
+    makeRoom: createMetricPruner(database, maxBytes),
+    longGone: findExpiredSeries(database, nowMs()),
   };
 }
 
-function longGoneOf(database: DatabaseSyncInstance, nowMs: number): LongGone {
+function findExpiredSeries(database: DatabaseSyncInstance, nowMs: number): ExpiredSeries {
   // Ignore timestamps in the future, which were recorded with a wrong clock.
   const lastSeen = database.prepare("SELECT max(newest) AS atMs FROM series WHERE newest <= ?");
   const { atMs } = lastSeen.get(nowMs) as { atMs: number | null };
-  const beforeMs = (atMs ?? 0) - longestMs;
+  const beforeMs = (atMs ?? 0) - maxRetentionMs;
   const rows = database.prepare("SELECT id FROM series WHERE newest < ?").all(beforeMs) as readonly { id: number }[];
   return { beforeMs, ids: new Set(rows.map(({ id }) => id)) };
 }
@@ -274,48 +274,48 @@ function longGoneOf(database: DatabaseSyncInstance, nowMs: number): LongGone {
  * database, one cluster's new series thus cannot displace other clusters' points. Savepoints would not work, because a
  * full database aborts the whole transaction. Throws the last error after everything has been tried.
  */
-function writeAll(store: Open, batch: readonly Noted[]): void {
+function writeAll(store: OpenDatabase, batch: readonly BufferedSample[]): void {
   const problems: unknown[] = [];
-  const tried = (work: () => void, otherwise: (error: unknown) => void): void => {
+  const tryOrElse = (work: () => void, otherwise: (error: unknown) => void): void => {
     try {
       work();
     } catch (error) {
       otherwise(error);
     }
   };
-  const failed = (error: unknown): void => void problems.push(error);
-  const isKnown = ({ clusterId, series }: Noted): boolean => store.findSeries.get(clusterId, series) !== undefined;
+  const recordError = (error: unknown): void => void problems.push(error);
+  const isKnown = ({ clusterId, series }: BufferedSample): boolean => store.findSeries.get(clusterId, series) !== undefined;
   const known = new Set(batch.filter(isKnown));
   for (const part of [batch.filter((one) => known.has(one)), batch.filter((one) => !known.has(one))])
-    for (const ofCluster of groupedBy(part, ({ clusterId }) => clusterId))
-      tried(
-        () => write(store, ofCluster),
+    for (const ofCluster of groupSamples(part, ({ clusterId }) => clusterId))
+      tryOrElse(
+        () => writeSamples(store, ofCluster),
         () => {
-          for (const ofSeries of groupedBy(ofCluster, ({ series }) => series))
-            tried(() => write(store, ofSeries), failed);
+          for (const ofSeries of groupSamples(ofCluster, ({ series }) => series))
+            tryOrElse(() => writeSamples(store, ofSeries), recordError);
         },
       );
   // Delete expired series last, because the writes above may have made some of them current again.
-  tried(() => sweep(store), failed);
+  tryOrElse(() => deleteExpiredSeries(store), recordError);
   if (problems.length > 0) throw problems.at(-1);
 }
 
-function groupedBy(points: readonly Noted[], keyOf: (one: Noted) => string): Iterable<readonly Noted[]> {
-  const groups = new Map<string, Noted[]>();
+function groupSamples(points: readonly BufferedSample[], getKey: (one: BufferedSample) => string): Iterable<readonly BufferedSample[]> {
+  const groups = new Map<string, BufferedSample[]>();
   for (const one of points) {
-    const group = groups.get(keyOf(one));
-    if (group === undefined) groups.set(keyOf(one), [one]);
+    const group = groups.get(getKey(one));
+    if (group === undefined) groups.set(getKey(one), [one]);
     else group.push(one);
   }
   return groups.values();
 }
 
-function write(store: Open, points: readonly Noted[]): void {
-  inTransaction(store.database, () => {
+function writeSamples(store: OpenDatabase, points: readonly BufferedSample[]): void {
+  runInTransaction(store.database, () => {
     for (const one of points) {
-      const id = seen(store, one);
+      const id = touchSeries(store, one);
       rings.forEach(({ stepMs, slots }, ring) => {
-        const at = stepOf(one.atMs, stepMs);
+        const at = floorToStep(one.atMs, stepMs);
         const slot = (at / stepMs) % slots;
         store.addToStep.run(id, ring, slot, at, one.low, one.high, one.total, one.count);
       });
@@ -324,10 +324,10 @@ function write(store: Open, points: readonly Noted[]): void {
 }
 
 /** Deletes a batch of expired series, whose members or metrics no longer exist, to free space. */
-function sweep({ database, longGone }: Open): void {
-  const ids = [...longGone.ids].slice(0, sweptAtOnce);
+function deleteExpiredSeries({ database, longGone }: OpenDatabase): void {
+  const ids = [...longGone.ids].slice(0, expiryBatchSize);
   if (ids.length === 0) return;
-  inTransaction(database, () => {
+  runInTransaction(database, () => {
     // Check the timestamp again, because another process may have updated the series.
     const dropSeries = database.prepare("DELETE FROM series WHERE id = ? AND newest < ?");
     const dropSteps = database.prepare("DELETE FROM step WHERE series = ?");
@@ -337,16 +337,16 @@ function sweep({ database, longGone }: Open): void {
 }
 
 /** Returns the ID of a series, creating the series if necessary, and updates the time at which it was last seen. */
-function seen(store: Open, { clusterId, series, atMs }: Noted): number {
+function touchSeries(store: OpenDatabase, { clusterId, series, atMs }: BufferedSample): number {
   const found = store.findSeries.get(clusterId, series) as { id: number; newest: number | null } | undefined;
   const id = found?.id ?? Number(store.addSeries.run(clusterId, series).lastInsertRowid);
-  const newest = stepOf(atMs, rings[2].stepMs);
+  const newest = floorToStep(atMs, rings[2].stepMs);
   if (newest > (found?.newest ?? -Infinity)) store.seeSeries.run(newest, id);
   store.longGone.ids.delete(id);
   return id;
 }
 
-function pointsOf(store: Open, clusterId: string, series: string, ring: number, fromMs: number): HistoryPoint[] {
+function readPoints(store: OpenDatabase, clusterId: string, series: string, ring: number, fromMs: number): HistoryPoint[] {
   const found = store.findSeries.get(clusterId, series) as { id: number } | undefined;
   if (found === undefined) return [];
   const rows = store.readSteps.all(found.id, ring, fromMs) as readonly (Omit<HistoryPoint, "atMs"> & { at: number })[];
@@ -354,12 +354,12 @@ function pointsOf(store: Open, clusterId: string, series: string, ring: number, 
 }
 
 /** Returns true if the series' per-minute data was pruned, so that the coarser ring reaches further back. */
-function lacksMinutes(store: Open, clusterId: string, series: string, fromMs: number): boolean {
-  const firstOf = (ring: number): number => pointsOf(store, clusterId, series, ring, fromMs)[0]?.atMs ?? Infinity;
-  return firstOf(1) - firstOf(2) > 2 * rings[2].stepMs;
+function lacksMinutes(store: OpenDatabase, clusterId: string, series: string, fromMs: number): boolean {
+  const getFirstTimestamp = (ring: number): number => readPoints(store, clusterId, series, ring, fromMs)[0]?.atMs ?? Infinity;
+  return getFirstTimestamp(1) - getFirstTimestamp(2) > 2 * rings[2].stepMs;
 }
 
-function daysOf(store: Open, clusterId: string, series: string, nowMs: number): readonly DayMean[] {
+function readDailyMeans(store: OpenDatabase, clusterId: string, series: string, nowMs: number): readonly DayMean[] {
   const found = store.findSeries.get(clusterId, series) as { id: number } | undefined;
   if (found === undefined) return [];
   const rows = store.readDays.all(nowMs, found.id) as readonly { daysAgo: number; mean: number; steps: number }[];

@@ -2,14 +2,14 @@ import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import { assessmentSchema, type Assessment } from "../../contract/model/assessment";
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import { openSqlite, refuseIfUpgraded, usedBytes } from "./sqlite-file";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { openSqlite, throwIfNewerFormat, getUsedBytes } from "./sqlite-file";
 
 /**
  * Stores complete historical assessments of every cluster, so that the pages that show the present can also show an
  * earlier time.
  */
-export interface KnownThen {
+export interface AssessmentHistoryStore {
   /**
    * Saves the assessment in the background. If something changed, it is saved as of `changedAtMs`; otherwise at most
    * one is saved every ten minutes.
@@ -21,24 +21,24 @@ export interface KnownThen {
   read(
     clusterId: string,
     atMs: number,
-  ): Promise<{ readonly assessment: Assessment | null; readonly problem: Sentence | null }>;
+  ): Promise<{ readonly assessment: Assessment | null; readonly problem: Message | null }>;
   forget(clusterId: string): Promise<void>;
   close(): Promise<void>;
 }
 
-export interface KnownThenParts {
+export interface AssessmentHistoryDeps {
   readonly path: string;
   readonly nowMs: () => number;
   readonly maxBytes: number;
 }
 
-const everyMs = 10 * 60_000;
+const saveIntervalMs = 10 * 60_000;
 /**
  * Retention per cluster is by count, not by age, so a clock jump deletes nothing. This covers eight days of periodic
  * assessments and about a year of changes.
  */
-const mostKept = { regular: 1_152, change: 3_000 };
-const fullShare = 0.9;
+const maxRowsByKind = { regular: 1_152, change: 3_000 };
+const pruneThreshold = 0.9;
 
 const layout = `
   CREATE TABLE IF NOT EXISTS known (
@@ -52,22 +52,22 @@ const unpack = promisify<Uint8Array, Buffer>(inflateRaw);
  * Creates the store of historical assessments. The database is opened on first use. Errors are reported only when
  * history is read, and affect nothing else.
  */
-export function createKnownThen(parts: KnownThenParts): KnownThen {
-  const keptAt = new Map<string, number>();
+export function createAssessmentHistoryStore(deps: AssessmentHistoryDeps): AssessmentHistoryStore {
+  const lastSavedAt = new Map<string, number>();
   let opening: Promise<DatabaseSyncInstance> | null = null;
   /** Writes run sequentially, in poll order. */
   let work: Promise<void> = Promise.resolve();
 
-  let problem: Sentence | null = null;
-  const failed = (error: unknown): Sentence =>
-    sentence("store/past-unwritable", { path: parts.path, problem: (error as Error).message });
+  let problem: Message | null = null;
+  const describeError = (error: unknown): Message =>
+    createMessage("store/past-unwritable", { path: deps.path, problem: (error as Error).message });
 
-  const opened = (): Promise<DatabaseSyncInstance> => {
+  const getDatabase = (): Promise<DatabaseSyncInstance> => {
     opening ??= openSqlite(
-      { ...parts, layout },
+      { ...deps, layout },
       (database) => database,
       (path) => {
-        problem = sentence("store/past-damaged", { path });
+        problem = createMessage("store/past-damaged", { path });
       },
     ).catch((error: unknown) => {
       opening = null;
@@ -75,13 +75,13 @@ export function createKnownThen(parts: KnownThenParts): KnownThen {
     });
     return opening;
   };
-  const keep = async (assessment: Assessment, changedAtMs: number | null): Promise<void> => {
+  const saveAssessment = async (assessment: Assessment, changedAtMs: number | null): Promise<void> => {
     const { clusterId, takenAt } = assessment;
     const kind = changedAtMs === null ? "regular" : "change";
     // Raw responses are omitted here. The event history stores those that support a finding.
     const told = await pack(JSON.stringify({ ...assessment, evidence: [], recoveries: [] }));
-    const database = await opened();
-    refuseIfUpgraded(database);
+    const database = await getDatabase();
+    throwIfNewerFormat(database);
     database
       .prepare("INSERT OR REPLACE INTO known (cluster, taken, kind, told) VALUES (?, ?, ?, ?)")
       .run(clusterId, changedAtMs ?? takenAt, kind, told);
@@ -90,28 +90,28 @@ export function createKnownThen(parts: KnownThenParts): KnownThen {
         `DELETE FROM known WHERE cluster = ?1 AND kind = ?2 AND taken <=
           (SELECT taken FROM known WHERE cluster = ?1 AND kind = ?2 ORDER BY taken DESC LIMIT 1 OFFSET ?3)`,
       )
-      .run(clusterId, kind, mostKept[kind]);
-    makeRoom(database, parts.maxBytes);
+      .run(clusterId, kind, maxRowsByKind[kind]);
+    pruneIfFull(database, deps.maxBytes);
   };
 
   return {
     note: (assessment, changedAtMs) => {
       const { clusterId, takenAt } = assessment;
-      const last = keptAt.get(clusterId);
-      if (changedAtMs === null && last !== undefined && Math.abs(takenAt - last) < everyMs) return;
-      keptAt.set(clusterId, takenAt);
+      const last = lastSavedAt.get(clusterId);
+      if (changedAtMs === null && last !== undefined && Math.abs(takenAt - last) < saveIntervalMs) return;
+      lastSavedAt.set(clusterId, takenAt);
       work = work
-        .then(() => keep(assessment, changedAtMs))
+        .then(() => saveAssessment(assessment, changedAtMs))
         .catch((error: unknown) => {
-          problem = failed(error);
+          problem = describeError(error);
           // Retry at the next poll.
-          keptAt.delete(clusterId);
+          lastSavedAt.delete(clusterId);
         });
     },
     read: async (clusterId, atMs) => {
       await work;
       try {
-        const row = (await opened())
+        const row = (await getDatabase())
           .prepare("SELECT told FROM known WHERE cluster = ? AND taken <= ? ORDER BY taken DESC LIMIT 1")
           .get(clusterId, atMs) as { told: Uint8Array } | undefined;
         if (row === undefined) return { assessment: null, problem };
@@ -119,13 +119,13 @@ export function createKnownThen(parts: KnownThenParts): KnownThen {
         const read = assessmentSchema.safeParse(JSON.parse((await unpack(row.told)).toString()));
         return { assessment: read.success ? read.data : null, problem };
       } catch (error) {
-        return { assessment: null, problem: failed(error) };
+        return { assessment: null, problem: describeError(error) };
       }
     },
     forget: async (clusterId) => {
-      keptAt.delete(clusterId);
+      lastSavedAt.delete(clusterId);
       await work;
-      (await opened()).prepare("DELETE FROM known WHERE cluster = ?").run(clusterId);
+      (await getDatabase()).prepare("DELETE FROM known WHERE cluster = ?").run(clusterId);
     },
     close: async () => {
       await work;
@@ -137,8 +137,8 @@ export function createKnownThen(parts: KnownThenParts): KnownThen {
 }
 
 /** Deletes the oldest assessments across all clusters if the database is nearly full. */
-function makeRoom(database: DatabaseSyncInstance, maxBytes: number): void {
-  if (usedBytes(database) <= fullShare * maxBytes) return;
+function pruneIfFull(database: DatabaseSyncInstance, maxBytes: number): void {
+  if (getUsedBytes(database) <= pruneThreshold * maxBytes) return;
   const { count } = database.prepare("SELECT count(*) AS count FROM known").get() as { count: number };
   database
     .prepare("DELETE FROM known WHERE taken <= (SELECT taken FROM known ORDER BY taken LIMIT 1 OFFSET ?)")

@@ -1,13 +1,13 @@
 import { linkSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
-import { currentFormat } from "../files/format-version";
-import { writeSynced } from "../files/synced";
+import { currentFormatVersion } from "../files/format-version";
+import { createFileDurably } from "../files/synced";
 
 /**
  * The process that holds a lock. `startedAt` distinguishes it from a later process with the same PID, and is null if
  * the system does not report start times.
  */
-export interface Holder {
+export interface LockHolder {
   readonly host: string;
   /**
    * The machine ID, which is independent of the host name. Null if the machine has none or an older version wrote the
@@ -25,41 +25,41 @@ export interface Holder {
   readonly token: string;
 }
 
-export type Lock =
+export type LockResult =
   | { readonly kind: "held"; readonly release: () => void }
   /** `by` is null if a newer version wrote the lock in an unrecognized format. */
-  | { readonly kind: "busy"; readonly by: Holder | null };
+  | { readonly kind: "busy"; readonly by: LockHolder | null };
 
 /**
  * Tries to acquire a lock file without waiting. A lock whose process has exited is taken over, unless it belongs to
  * another machine, whose processes cannot be checked. Throws if the disk is full or not writable, and leaves no files
  * behind.
  */
-export function takeLock(path: string, token: string): Lock {
+export function tryAcquireLock(path: string, token: string): LockResult {
   // Check the lock first, so that a waiting caller does not write to the disk on every attempt.
-  const now = textOf(path);
-  if (now !== null && isBusy(now)) return { kind: "busy", by: holderIn(now) };
-  const self: Holder = {
+  const now = readFileOrNull(path);
+  if (now !== null && isBusy(now)) return { kind: "busy", by: parseLockHolder(now) };
+  const self: LockHolder = {
     host: hostname(),
-    machine: machineId(),
-    boot: bootId(),
+    machine: readMachineId(),
+    boot: readBootId(),
     pid: process.pid,
-    startedAt: startOf(process.pid),
+    startedAt: readProcessStartTime(process.pid),
     token,
   };
   const own = `${path}.${token}`;
   try {
     // Flush the content before linking the file into place, so that a power failure cannot leave a lock without an
     // owner.
-    writeSynced(own, Buffer.from(JSON.stringify({ ...self, format: currentFormat })));
+    createFileDurably(own, Buffer.from(JSON.stringify({ ...self, format: currentFormatVersion })));
     for (let attempt = 0; attempt < 3; attempt += 1) {
-      if (linked(own, path)) return { kind: "held", release: () => release(path, token) };
-      const text = textOf(path);
+      if (tryLink(own, path)) return { kind: "held", release: () => release(path, token) };
+      const text = readFileOrNull(path);
       if (text === null) continue;
-      if (isBusy(text)) return { kind: "busy", by: holderIn(text) };
-      takeAway(path, `${own}.stale`, text);
+      if (isBusy(text)) return { kind: "busy", by: parseLockHolder(text) };
+      removeStaleLock(path, `${own}.stale`, text);
     }
-    return { kind: "busy", by: holderIn(textOf(path) ?? "") };
+    return { kind: "busy", by: parseLockHolder(readFileOrNull(path) ?? "") };
   } finally {
     rmSync(own, { force: true });
   }
@@ -67,11 +67,11 @@ export function takeLock(path: string, token: string): Lock {
 
 /** Returns true if a running process holds the lock. Writes nothing. */
 export function isLockHeld(path: string): boolean {
-  const text = textOf(path);
+  const text = readFileOrNull(path);
   return text !== null && isBusy(text);
 }
 
-function linked(own: string, path: string): boolean {
+function tryLink(own: string, path: string): boolean {
   try {
     // Unlike a rename, a hard link fails if the target exists, and the lock file appears with its complete content.
     linkSync(own, path);
@@ -83,22 +83,22 @@ function linked(own: string, path: string): boolean {
 }
 
 /** Removes a stale lock. If another process has replaced it since it was read, that process's lock is restored. */
-function takeAway(path: string, aside: string, stale: string): void {
+function removeStaleLock(path: string, aside: string, stale: string): void {
   try {
     renameSync(path, aside);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return;
     throw error;
   }
-  if (textOf(aside) !== stale) linked(aside, path);
+  if (readFileOrNull(aside) !== stale) tryLink(aside, path);
   rmSync(aside, { force: true });
 }
 
 function release(path: string, token: string): void {
-  if (holderIn(textOf(path) ?? "")?.token === token) rmSync(path, { force: true });
+  if (parseLockHolder(readFileOrNull(path) ?? "")?.token === token) rmSync(path, { force: true });
 }
 
-function textOf(path: string): string | null {
+function readFileOrNull(path: string): string | null {
   try {
     return readFileSync(path, "utf8");
   } catch (error) {
@@ -107,12 +107,12 @@ function textOf(path: string): string | null {
   }
 }
 
-function holderIn(text: string): Holder | null {
+function parseLockHolder(text: string): LockHolder | null {
   try {
-    const { host, machine, boot, pid, startedAt, token } = JSON.parse(text) as Partial<Holder>;
-    const textOr = (value: unknown): string | null => (typeof value === "string" ? value : null);
+    const { host, machine, boot, pid, startedAt, token } = JSON.parse(text) as Partial<LockHolder>;
+    const toStringOrNull = (value: unknown): string | null => (typeof value === "string" ? value : null);
     return typeof host === "string" && typeof pid === "number" && typeof token === "string"
-      ? { host, machine: textOr(machine), boot: textOr(boot), pid, startedAt: textOr(startedAt), token }
+      ? { host, machine: toStringOrNull(machine), boot: toStringOrNull(boot), pid, startedAt: toStringOrNull(startedAt), token }
       : null;
   } catch (error) {
     if (error instanceof SyntaxError) return null;
@@ -121,15 +121,15 @@ function holderIn(text: string): Holder | null {
 }
 
 function isBusy(text: string): boolean {
-  const by = holderIn(text);
-  return by === null ? !isLeftover(text) : isThere(by);
+  const by = parseLockHolder(text);
+  return by === null ? !isCorruptLock(text) : isHolderAlive(by);
 }
 
 /**
  * Returns true if the lock file is empty, zero-filled or truncated. Such a file can only come from an older version
  * after a power failure, so its holder is no longer running.
  */
-function isLeftover(text: string): boolean {
+function isCorruptLock(text: string): boolean {
   try {
     JSON.parse(text);
     return false;
@@ -139,16 +139,16 @@ function isLeftover(text: string): boolean {
   }
 }
 
-function isThere(holder: Holder): boolean {
+function isHolderAlive(holder: LockHolder): boolean {
   const { pid, startedAt } = holder;
-  if (isElsewhere(holder)) return true;
+  if (isOnOtherMachine(holder)) return true;
   try {
     process.kill(pid, 0);
   } catch (error) {
     // Only ESRCH means that the process has exited. EPERM means that it exists but belongs to another user.
     if ((error as NodeJS.ErrnoException).code === "ESRCH") return false;
   }
-  const now = startOf(pid);
+  const now = readProcessStartTime(pid);
   return now === null ? process.platform !== "linux" : startedAt === null || now === startedAt;
 }
 
@@ -157,19 +157,19 @@ function isThere(holder: Holder): boolean {
  * clones of one image share an ID and may share a home directory. If the host name differs, the boot ID must therefore
  * match too.
  */
-function isElsewhere({ host, machine, boot }: Holder): boolean {
-  const here = machineId();
+function isOnOtherMachine({ host, machine, boot }: LockHolder): boolean {
+  const here = readMachineId();
   if (host === hostname()) return machine !== null && here !== null && machine !== here;
-  return machine === null || boot === null || machine !== here || boot !== bootId();
+  return machine === null || boot === null || machine !== here || boot !== readBootId();
 }
 
 /** Returns the systemd machine ID, or null. An image that has never booted contains `uninitialized` instead. */
-function machineId(): string | null {
-  return /^[0-9a-f]{32}$/.exec(textOf("/etc/machine-id")?.trim() ?? "")?.[0] ?? null;
+function readMachineId(): string | null {
+  return /^[0-9a-f]{32}$/.exec(readFileOrNull("/etc/machine-id")?.trim() ?? "")?.[0] ?? null;
 }
 
-function bootId(): string | null {
-  return textOf("/proc/sys/kernel/random/boot_id")?.trim() ?? null;
+function readBootId(): string | null {
+  return readFileOrNull("/proc/sys/kernel/random/boot_id")?.trim() ?? null;
 }
 
 /**
@@ -179,8 +179,8 @@ function bootId(): string | null {
  * 4711 (node) S 1 4711 4711 0 -1 4194304 … 8835217 …
  * ```
  */
-function startOf(pid: number): string | null {
-  const text = textOf(`/proc/${pid}/stat`);
+function readProcessStartTime(pid: number): string | null {
+  const text = readFileOrNull(`/proc/${pid}/stat`);
   if (text === null) return null;
   const [state, ...rest] = text.slice(text.lastIndexOf(")") + 2).split(" ");
   return state === "Z" || state === "X" ? null : (rest[18] ?? null);

@@ -1,47 +1,47 @@
 import { closeSync, fstatSync, openSync, readdirSync, readFileSync, readSync } from "node:fs";
 import { join } from "node:path";
-import { currentFormat, readFormat } from "../files/format-version";
+import { currentFormatVersion, readFormatVersion } from "../files/format-version";
 import { NewerFormatError } from "./store-error";
 
 /**
  * The file that records the format version of the whole data directory. It covers empty lists and files that only a
  * later version knows about.
  */
-export const directoryMarker = "format.json";
+export const formatMarkerFileName = "format.json";
 /** The format version of secrets.json, which was versioned before the other files and is numbered separately. */
-export const secretsFormat = 1;
+export const secretsFormatVersion = 1;
 
-const documentName =
+const documentNamePattern =
   /^(?:format|alert-channels|alert-queue|inventory|preferences|hosts|mutes|maintenance|reported|certificates|secrets|window)\.json(?:\.bak)?$/;
-const logName = /^(?:journal(?:-\d+)?|by-itself|changes|certificates|host-keys|debug)\.log$/;
-const databaseName = /^(?:history|past|known)\.sqlite$/;
+const logNamePattern = /^(?:journal(?:-\d+)?|by-itself|changes|certificates|host-keys|debug)\.log$/;
+const databaseNamePattern = /^(?:history|past|known)\.sqlite$/;
 
 /**
  * Finds a file in the data directory that a newer version wrote, or returns null. It only reads, takes no lock and
  * opens no database, so the directory stays byte-identical. A process with an open database must set `skipDatabases`,
  * because on POSIX closing any descriptor of a file releases SQLite's locks on it.
  */
-export function findNewerData(directory: string, { skipDatabases = false } = {}): NewerFormatError | null {
-  for (const name of (unlessUnreadable(() => readdirSync(directory)) ?? []).sort()) {
-    const newer = skipDatabases && databaseName.test(name) ? null : checkFile(directory, name);
+export function findNewerFormatFile(directory: string, { skipDatabases = false } = {}): NewerFormatError | null {
+  for (const name of (tryRead(() => readdirSync(directory)) ?? []).sort()) {
+    const newer = skipDatabases && databaseNamePattern.test(name) ? null : checkFileFormat(directory, name);
     if (newer !== null) return newer;
   }
   return null;
 }
 
-export function checkFile(directory: string, name: string): NewerFormatError | null {
+export function checkFileFormat(directory: string, name: string): NewerFormatError | null {
   const path = join(directory, name);
-  const supported = name.startsWith("secrets.") ? secretsFormat : currentFormat;
-  const format = unlessUnreadable(() => {
-    if (documentName.test(name)) return readJsonFormat(readFileSync(path, "utf8"), supported);
-    if (logName.test(name)) return readLogFormat(path);
-    return databaseName.test(name) ? readDatabaseFormat(path) : 0;
+  const supported = name.startsWith("secrets.") ? secretsFormatVersion : currentFormatVersion;
+  const format = tryRead(() => {
+    if (documentNamePattern.test(name)) return readJsonFormat(readFileSync(path, "utf8"), supported);
+    if (logNamePattern.test(name)) return readLogFormat(path);
+    return databaseNamePattern.test(name) ? readDatabaseFormat(path) : 0;
   });
   return format !== null && format > supported ? new NewerFormatError(path, format, supported) : null;
 }
 
 /** Returns null if the file is missing or unreadable. The store that opens the file reports that error. */
-function unlessUnreadable<T>(read: () => T): T | null {
+function tryRead<T>(read: () => T): T | null {
   try {
     return read();
   } catch (error) {
@@ -58,7 +58,7 @@ function readJsonFormat(text: string, supported: number): number {
   const numbers = [...text.matchAll(/"format"\s*:\s*(\d+)/g)];
   if (!numbers.some(([, number]) => Number(number) > supported)) return 0;
   try {
-    return readFormat(JSON.parse(text));
+    return readFormatVersion(JSON.parse(text));
   } catch (error) {
     if (error instanceof SyntaxError) return 0;
     throw error;
@@ -82,7 +82,7 @@ export function readLogFormat(path: string): number {
   return tail
     .toString("utf8")
     .split("\n")
-    .map((line) => readJsonFormat(line.replace(/^[0-9a-f]{64} /, ""), currentFormat))
+    .map((line) => readJsonFormat(line.replace(/^[0-9a-f]{64} /, ""), currentFormatVersion))
     .reduce((highest, format) => Math.max(highest, format), 0);
 }
 
@@ -97,8 +97,8 @@ const frameHeaderBytes = 24;
  * the write-ahead log.
  */
 export function readDatabaseFormat(path: string): number {
-  const inFile = unlessUnreadable(() => withFile(path, (handle) => readUserVersion(handle, 0))) ?? 0;
-  return Math.max(inFile, unlessUnreadable(() => withFile(`${path}-wal`, readWalUserVersion)) ?? 0);
+  const inFile = tryRead(() => withFile(path, (handle) => readUserVersion(handle, 0))) ?? 0;
+  return Math.max(inFile, tryRead(() => withFile(`${path}-wal`, readWalUserVersion)) ?? 0);
 }
 
 function readUserVersion(handle: number, pageOffset: number): number {

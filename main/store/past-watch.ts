@@ -1,11 +1,11 @@
 import type { Assessment } from "../../contract/model/assessment";
 import { isSeenOnce } from "../../contract/logic/findings";
-import { mostEvidence, type Finding } from "../../contract/model/health";
+import { maxEvidencePerFinding, type Finding } from "../../contract/model/health";
 import type { LogLine } from "../../contract/model/logs";
-import type { Told } from "../../contract/model/past";
+import type { HistoryEvent } from "../../contract/model/past";
 
 /** A period during which a cluster was polled continuously, with the episodes that are still open. */
-export interface Watch {
+export interface MonitoringPeriod {
   readonly clusterId: string;
   readonly fromMs: number;
   /** The time of the latest poll. */
@@ -25,16 +25,16 @@ export interface EpisodeRow {
   readonly key: string;
   readonly fromMs: number;
   readonly overMs: number | null;
-  readonly told: Told;
+  readonly told: HistoryEvent;
 }
 
 /** An app restart or a slow poll shorter than this does not count as a gap. */
-const shortestGapMs = 60_000;
+const minGapMs = 60_000;
 /** This computer's clock may be set back by this much without starting a new monitoring period. */
-const clockPlayMs = 2_000;
+const clockToleranceMs = 2_000;
 
-interface Shown {
-  readonly told: Told;
+interface ObservedState {
+  readonly told: HistoryEvent;
   /** When the state was first seen, which may be earlier than this poll. */
   readonly sinceMs: number;
 }
@@ -43,50 +43,50 @@ interface Shown {
  * Updates the monitoring period with one assessment, and returns the episodes that started or ended. An assessment with
  * an unconfirmed critical finding is ignored, because the confirming poll follows a second later.
  */
-export function watchOn(
-  before: Watch | null,
+export function updateMonitoringPeriod(
+  before: MonitoringPeriod | null,
   assessment: Assessment,
-): { readonly watch: Watch | null; readonly changed: readonly EpisodeRow[] } {
+): { readonly watch: MonitoringPeriod | null; readonly changed: readonly EpisodeRow[] } {
   const { clusterId, takenAt, staleAfterMs, findings } = assessment;
   if (staleAfterMs <= 0 || findings.some(isSeenOnce)) return { watch: before, changed: [] };
-  const goesOn =
-    before !== null && takenAt >= before.seenMs - clockPlayMs && takenAt - before.seenMs <= before.gapMs
+  const ongoingPeriod =
+    before !== null && takenAt >= before.seenMs - clockToleranceMs && takenAt - before.seenMs <= before.gapMs
       ? before
       : null;
-  const fromMs = goesOn?.fromMs ?? takenAt;
-  const shown = shownBy(assessment);
+  const fromMs = ongoingPeriod?.fromMs ?? takenAt;
+  const shown = listObservedStates(assessment);
   /**
    * A state that is new in this poll started when it was first seen, if that was after the previous poll, and otherwise
    * now.
    */
-  const beganAt = ({ sinceMs }: Shown): number =>
-    goesOn !== null && sinceMs > goesOn.seenMs && sinceMs < takenAt ? sinceMs : takenAt;
+  const getStartTime = ({ sinceMs }: ObservedState): number =>
+    ongoingPeriod !== null && sinceMs > ongoingPeriod.seenMs && sinceMs < takenAt ? sinceMs : takenAt;
   const open = new Map<string, EpisodeRow>();
   const changed: EpisodeRow[] = [];
   for (const [key, one] of shown) {
-    const there = goesOn?.open.get(key);
-    const row = there ?? { clusterId, watchMs: fromMs, key, fromMs: beganAt(one), overMs: null, told: one.told };
+    const there = ongoingPeriod?.open.get(key);
+    const row = there ?? { clusterId, watchMs: fromMs, key, fromMs: getStartTime(one), overMs: null, told: one.told };
     open.set(key, row);
     if (there === undefined) changed.push(row);
   }
   const levelFromMs = changed.find(({ told }) => told.kind === "level")?.fromMs ?? takenAt;
-  for (const [key, row] of goesOn?.open ?? [])
+  for (const [key, row] of ongoingPeriod?.open ?? [])
     // A level ends when the next level starts, and roles end at the same time: a failed server was no longer the
     // primary while its failure was being confirmed.
     if (!shown.has(key)) changed.push({ ...row, overMs: row.told.kind === "finding" ? takenAt : levelFromMs });
   // Round up, because a large fleet's poll interval can be fractional and the database column is an integer.
-  const gapMs = Math.ceil(Math.max(shortestGapMs, staleAfterMs));
+  const gapMs = Math.ceil(Math.max(minGapMs, staleAfterMs));
   return { watch: { clusterId, fromMs, seenMs: takenAt, gapMs, open }, changed };
 }
 
-function shownBy({ level, findings, members, takenAt }: Assessment): ReadonlyMap<string, Shown> {
+function listObservedStates({ level, findings, members, takenAt }: Assessment): ReadonlyMap<string, ObservedState> {
   const worst = findings.filter((one) => one.level === level).map(({ firstSeenAt }) => firstSeenAt);
-  const shown = new Map<string, Shown>([
+  const shown = new Map<string, ObservedState>([
     [`level ${level}`, { told: { kind: "level", level }, sinceMs: Math.min(takenAt, ...worst) }],
   ]);
   for (const finding of findings)
-    shown.set(keyOf(finding), {
-      told: { kind: "finding", finding: { ...finding, evidence: finding.evidence.slice(0, mostEvidence) } },
+    shown.set(getFindingKey(finding), {
+      told: { kind: "finding", finding: { ...finding, evidence: finding.evidence.slice(0, maxEvidencePerFinding) } },
       sinceMs: finding.firstSeenAt,
     });
   for (const { member, role } of members)
@@ -98,24 +98,24 @@ function shownBy({ level, findings, members, takenAt }: Assessment): ReadonlyMap
   return shown;
 }
 
-function keyOf({ code, level, subject }: Finding): string {
+function getFindingKey({ code, level, subject }: Finding): string {
   return `finding ${code} ${level} ${JSON.stringify(subject)}`;
 }
 
 const minuteMs = 60_000;
-const mostLetters = 500;
+const maxLineLength = 500;
 
 /**
  * Converts recognized log lines to episode rows, which belong to no monitoring period. Rows are keyed by minute, so
  * rereading a line or repeating a message adds no rows.
  */
-export function rowsOfLines(clusterId: string, lines: readonly LogLine[]): readonly EpisodeRow[] {
+export function convertLogLinesToEpisodes(clusterId: string, lines: readonly LogLine[]): readonly EpisodeRow[] {
   return lines
     .toSorted((one, other) => (one.at ?? 0) - (other.at ?? 0))
     .flatMap(({ member, at, text, explanation }): readonly EpisodeRow[] => {
       if (at === null || explanation === null) return [];
       const atMs = Math.floor(at);
-      const told: Told = { kind: "log", member, ...explanation, atMs, text: text.slice(0, mostLetters) };
+      const told: HistoryEvent = { kind: "log", member, ...explanation, atMs, text: text.slice(0, maxLineLength) };
       return [
         {
           clusterId,

@@ -2,26 +2,26 @@ import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructur
 import type { Assessment } from "../../contract/model/assessment";
 import type { EvidenceDetail, EvidenceId } from "../../contract/model/figure";
 import type { LogLine } from "../../contract/model/logs";
-import { toldSchema, type Episode, type Past, type Stretch } from "../../contract/model/past";
-import { sentence, type Sentence } from "../../contract/i18n/message";
+import { historyEventSchema, type EventEpisode, type EventHistory, type TimeInterval } from "../../contract/model/past";
+import { createMessage, type Message } from "../../contract/i18n/message";
 import {
-  evidenceAt,
-  evidenceLayout,
-  evidenceRows,
-  keepEvidence,
-  type EvidenceOf,
+  readHistoricalEvidence,
+  evidenceTableSql,
+  selectEvidenceRows,
+  saveEvidence,
+  type EvidenceLookup,
   type EvidenceRow,
 } from "./past-evidence";
-import { rowsOfLines, watchOn, type EpisodeRow, type Watch } from "./past-watch";
-import { inTransaction, openSqlite, usedBytes } from "./sqlite-file";
+import { convertLogLinesToEpisodes, updateMonitoringPeriod, type EpisodeRow, type MonitoringPeriod } from "./past-watch";
+import { runInTransaction, openSqlite, getUsedBytes } from "./sqlite-file";
 
 /** Stores thirteen months of event history for every cluster: when each level, finding and role started and ended. */
-export interface PastStore {
+export interface EventHistoryStore {
   /**
    * Records the states in an assessment. Returns the time of the earliest change, or null if nothing changed. Changes
    * are written about a second later, without blocking polling.
    */
-  note(assessment: Assessment, evidenceOf?: EvidenceOf): number | null;
+  note(assessment: Assessment, lookupEvidence?: EvidenceLookup): number | null;
   /** Records the log lines that match a known pattern. The caller must already have redacted passwords. */
   noteLines(clusterId: string, lines: readonly LogLine[]): void;
   /**
@@ -29,14 +29,14 @@ export interface PastStore {
    * reports the error.
    */
   flush(): Promise<void>;
-  read(clusterId: string, fromMs: number, untilMs: number): Promise<Past>;
+  read(clusterId: string, fromMs: number, untilMs: number): Promise<EventHistory>;
   /** Returns the raw response saved at the start of a finding that was active at `atMs`, or null if there is none. */
   evidence(clusterId: string, evidenceId: EvidenceId, atMs: number): Promise<EvidenceDetail | null>;
   forget(clusterId: string): Promise<void>;
   close(): Promise<void>;
 }
 
-export interface PastParts {
+export interface EventHistoryDeps {
   readonly path: string;
   readonly nowMs: () => number;
   readonly maxBytes: number;
@@ -47,15 +47,15 @@ const dayMs = 86_400_000;
  * Thirteen months, counted in days that have data, so a clock that jumps years ahead deletes one day and not the whole
  * history.
  */
-const keptDays = 396;
-const changeAfterMs = 1_000;
+const retentionDays = 396;
+const changeFlushDelayMs = 1_000;
 /** The flush delay if nothing changed. After a crash, the last poll may appear this much older than it was. */
-const seenAfterMs = 30_000;
-const mostWaiting = 20_000;
-const mostWaitingAnswers = 500;
-const mostEpisodes = 5_000;
+const idleFlushDelayMs = 30_000;
+const maxPendingEpisodes = 20_000;
+const maxPendingEvidence = 500;
+const maxEpisodesPerRead = 5_000;
 /** Above this fraction of the size limit, the oldest episodes of the cluster with the most episodes are deleted. */
-const fullShare = 0.9;
+const pruneThreshold = 0.9;
 
 const layout = `
   CREATE TABLE IF NOT EXISTS watch (
@@ -65,9 +65,9 @@ const layout = `
     cluster TEXT NOT NULL, began INTEGER NOT NULL, key TEXT NOT NULL, watch INTEGER NOT NULL, ended INTEGER, told TEXT NOT NULL,
     PRIMARY KEY (cluster, began, key)
   ) STRICT, WITHOUT ROWID;
-  CREATE TABLE IF NOT EXISTS day (day INTEGER PRIMARY KEY) STRICT;${evidenceLayout}`;
+  CREATE TABLE IF NOT EXISTS day (day INTEGER PRIMARY KEY) STRICT;${evidenceTableSql}`;
 
-interface Open {
+interface OpenDatabase {
   readonly database: DatabaseSyncInstance;
   readonly keepWatch: StatementSyncInstance;
   readonly keepEpisode: StatementSyncInstance;
@@ -75,89 +75,89 @@ interface Open {
 }
 
 /** Creates the event history store. The database is opened on first use, and its errors affect nothing else. */
-export function createPast(parts: PastParts): PastStore {
-  const watches = new Map<string, Watch>();
+export function createEventHistoryStore(deps: EventHistoryDeps): EventHistoryStore {
+  const watches = new Map<string, MonitoringPeriod>();
   /** The latest versions of the rows that have not been written yet. */
-  const waiting = { watches: new Map<string, Watch>(), episodes: new Map<string, EpisodeRow>() };
-  let answers: readonly EvidenceRow[] = [];
-  let opening: Promise<Open> | null = null;
-  let unwritten: Sentence | null = null;
-  let moved: Sentence | null = null;
+  const waiting = { watches: new Map<string, MonitoringPeriod>(), episodes: new Map<string, EpisodeRow>() };
+  let pendingEvidence: readonly EvidenceRow[] = [];
+  let opening: Promise<OpenDatabase> | null = null;
+  let unwritten: Message | null = null;
+  let moved: Message | null = null;
   let planned: { readonly timer: NodeJS.Timeout; readonly afterMs: number } | null = null;
 
-  const opened = (): Promise<Open> => {
-    opening ??= openSqlite({ ...parts, layout }, prepare, (path) => {
-      moved = sentence("store/past-damaged", { path });
+  const getDatabase = (): Promise<OpenDatabase> => {
+    opening ??= openSqlite({ ...deps, layout }, prepare, (path) => {
+      moved = createMessage("store/past-damaged", { path });
     }).catch((error: unknown) => {
       opening = null;
       throw error;
     });
     return opening;
   };
-  const attempt = async (work: (store: Open) => void): Promise<Sentence | null> => {
+  const withDatabase = async (work: (store: OpenDatabase) => void): Promise<Message | null> => {
     try {
-      work(await opened());
+      work(await getDatabase());
       return null;
     } catch (error) {
-      return sentence("store/past-unwritable", { path: parts.path, problem: (error as Error).message });
+      return createMessage("store/past-unwritable", { path: deps.path, problem: (error as Error).message });
     }
   };
   const flush = async (): Promise<void> => {
     clearTimeout(planned?.timer);
     planned = null;
     if (waiting.watches.size + waiting.episodes.size === 0) return;
-    unwritten = await attempt((store) => {
-      inTransaction(store.database, () =>
+    unwritten = await withDatabase((store) => {
+      runInTransaction(store.database, () =>
         writeAll(store, [...waiting.watches.values()], [...waiting.episodes.values()]),
       );
       waiting.watches.clear();
       waiting.episodes.clear();
-      makeRoom(store.database, parts.maxBytes);
-      inTransaction(store.database, () => keepEvidence(store.database, answers, parts.maxBytes));
-      answers = [];
+      pruneIfFull(store.database, deps.maxBytes);
+      runInTransaction(store.database, () => saveEvidence(store.database, pendingEvidence, deps.maxBytes));
+      pendingEvidence = [];
     });
   };
-  const plan = (afterMs: number): void => {
+  const scheduleFlush = (afterMs: number): void => {
     if (planned !== null && planned.afterMs <= afterMs) return;
     clearTimeout(planned?.timer);
     planned = { afterMs, timer: setTimeout(() => void flush(), afterMs).unref() };
   };
 
   return {
-    note: (assessment, evidenceOf = () => null) => {
-      const { watch, changed } = watchOn(watches.get(assessment.clusterId) ?? null, assessment);
+    note: (assessment, lookupEvidence = () => null) => {
+      const { watch, changed } = updateMonitoringPeriod(watches.get(assessment.clusterId) ?? null, assessment);
       if (watch === null) return null;
       watches.set(assessment.clusterId, watch);
       waiting.watches.set(`${watch.clusterId} ${watch.fromMs}`, watch);
       for (const row of changed) waiting.episodes.set(`${row.clusterId} ${row.fromMs} ${row.key}`, row);
       // Drop the oldest pending episodes, because the disk may stay full for days and the newest matter most.
       for (const key of waiting.episodes.keys()) {
-        if (waiting.episodes.size <= mostWaiting) break;
+        if (waiting.episodes.size <= maxPendingEpisodes) break;
         waiting.episodes.delete(key);
       }
-      answers = [...answers, ...evidenceRows(changed, evidenceOf)].slice(-mostWaitingAnswers);
-      plan(changed.length > 0 ? changeAfterMs : seenAfterMs);
+      pendingEvidence = [...pendingEvidence, ...selectEvidenceRows(changed, lookupEvidence)].slice(-maxPendingEvidence);
+      scheduleFlush(changed.length > 0 ? changeFlushDelayMs : idleFlushDelayMs);
       return changed.length === 0 ? null : Math.min(...changed.map(({ fromMs, overMs }) => overMs ?? fromMs));
     },
     noteLines: (clusterId, lines) => {
-      for (const row of rowsOfLines(clusterId, lines)) {
+      for (const row of convertLogLinesToEpisodes(clusterId, lines)) {
         const key = `${clusterId} ${row.fromMs} ${row.key}`;
         if (!waiting.episodes.has(key)) waiting.episodes.set(key, row);
-        plan(changeAfterMs);
+        scheduleFlush(changeFlushDelayMs);
       }
     },
     flush,
     read: async (clusterId, fromMs, untilMs) => {
       await flush();
       const rows = new Map<string, EpisodeRow>();
-      const known = new Map<number, Omit<Watch, "open">>();
+      const known = new Map<number, Omit<MonitoringPeriod, "open">>();
       let missingBeforeMs: number | null = null;
-      const unread = await attempt(({ database }) => {
-        for (const one of watchesOf(database, clusterId)) known.set(one.fromMs, one);
-        const found = episodesOf(database, clusterId, { fromMs, untilMs }, "states");
-        if (found.length > mostEpisodes) missingBeforeMs = found.pop()?.fromMs ?? null;
+      const unread = await withDatabase(({ database }) => {
+        for (const one of readMonitoringPeriods(database, clusterId)) known.set(one.fromMs, one);
+        const found = readEpisodes(database, clusterId, { fromMs, untilMs }, "states");
+        if (found.length > maxEpisodesPerRead) missingBeforeMs = found.pop()?.fromMs ?? null;
         // Log lines are queried separately, so that they never displace the episodes that reports count.
-        const lines = episodesOf(database, clusterId, { fromMs, untilMs }, "lines");
+        const lines = readEpisodes(database, clusterId, { fromMs, untilMs }, "lines");
         for (const row of [...found, ...lines]) rows.set(`${row.fromMs} ${row.key}`, row);
       });
       // Include the rows that could not be written yet.
@@ -165,36 +165,36 @@ export function createPast(parts: PastParts): PastStore {
       for (const row of waiting.episodes.values())
         if (row.clusterId === clusterId) rows.set(`${row.fromMs} ${row.key}`, row);
       const current = watches.get(clusterId);
-      const nowMs = parts.nowMs();
-      const lasting = lastingAt([...known.values()], current ?? null, nowMs);
-      const overlaps = (one: Stretch): boolean => one.untilMs >= fromMs && one.fromMs <= untilMs;
+      const nowMs = deps.nowMs();
+      const lasting = findOngoingPeriodStart([...known.values()], current ?? null, nowMs);
+      const overlaps = (one: TimeInterval): boolean => one.untilMs >= fromMs && one.fromMs <= untilMs;
       /** An ongoing episode is assumed to last until now, because nothing is known beyond the latest poll. */
-      const upToNow = (one: Episode): Stretch => (one.end === "lasts" ? { ...one, untilMs: nowMs } : one);
+      const extendToNow = (one: EventEpisode): TimeInterval => (one.end === "lasts" ? { ...one, untilMs: nowMs } : one);
       return {
         fromMs,
         untilMs,
         watched: [...known.values()]
           .map((one) => ({ fromMs: one.fromMs, untilMs: one.seenMs }))
           .filter(overlaps)
-          .sort(byBeginning),
+          .sort(compareByStart),
         episodes: [...rows.values()]
-          .map((row) => episodeOf(row, known.get(row.watchMs)?.seenMs ?? row.fromMs, row.watchMs === lasting))
-          .filter((one) => overlaps(upToNow(one)))
-          .sort(byBeginning),
+          .map((row) => toEpisode(row, known.get(row.watchMs)?.seenMs ?? row.fromMs, row.watchMs === lasting))
+          .filter((one) => overlaps(extendToNow(one)))
+          .sort(compareByStart),
         missingBeforeMs,
         problem: unwritten ?? unread ?? moved,
       };
     },
     evidence: async (clusterId, evidenceId, atMs) => {
       await flush();
-      return evidenceAt((await opened()).database, clusterId, evidenceId, atMs);
+      return readHistoricalEvidence((await getDatabase()).database, clusterId, evidenceId, atMs);
     },
     forget: async (clusterId) => {
-      answers = answers.filter((one) => one.clusterId !== clusterId);
+      pendingEvidence = pendingEvidence.filter((one) => one.clusterId !== clusterId);
       watches.delete(clusterId);
       for (const map of [waiting.watches, waiting.episodes])
         for (const [key, one] of map) if (one.clusterId === clusterId) map.delete(key);
-      await attempt(({ database }) => {
+      await withDatabase(({ database }) => {
         for (const table of ["episode", "evidence", "watch"])
           database.prepare(`DELETE FROM ${table} WHERE cluster = ?`).run(clusterId);
       });
@@ -208,11 +208,11 @@ export function createPast(parts: PastParts): PastStore {
   };
 }
 
-function byBeginning(one: Stretch, other: Stretch): number {
+function compareByStart(one: TimeInterval, other: TimeInterval): number {
   return one.fromMs - other.fromMs;
 }
 
-function prepare(database: DatabaseSyncInstance): Open {
+function prepare(database: DatabaseSyncInstance): OpenDatabase {
   return {
     database,
     keepWatch: database.prepare(
@@ -225,7 +225,7 @@ function prepare(database: DatabaseSyncInstance): Open {
   };
 }
 
-function writeAll(store: Open, watches: readonly Watch[], rows: readonly EpisodeRow[]): void {
+function writeAll(store: OpenDatabase, watches: readonly MonitoringPeriod[], rows: readonly EpisodeRow[]): void {
   let isNewDay = false;
   for (const { clusterId, fromMs, seenMs, gapMs } of watches) {
     store.keepWatch.run(clusterId, fromMs, seenMs, gapMs);
@@ -233,13 +233,13 @@ function writeAll(store: Open, watches: readonly Watch[], rows: readonly Episode
   }
   for (const { clusterId, fromMs, key, watchMs, overMs, told } of rows)
     store.keepEpisode.run(clusterId, fromMs, key, watchMs, overMs, JSON.stringify(told));
-  if (isNewDay) dropOld(store.database);
+  if (isNewDay) deleteExpiredRows(store.database);
 }
 
-function dropOld(database: DatabaseSyncInstance): void {
+function deleteExpiredRows(database: DatabaseSyncInstance): void {
   const [last] = database
     .prepare("SELECT day FROM day ORDER BY day DESC LIMIT 1 OFFSET ?")
-    .all(keptDays - 1) as readonly { day: number }[];
+    .all(retentionDays - 1) as readonly { day: number }[];
   if (last === undefined) return;
   const fromMs = last.day * dayMs;
   database
@@ -256,8 +256,8 @@ function dropOld(database: DatabaseSyncInstance): void {
  * Frees space by pruning the cluster with the most episodes, so that one flapping cluster cannot displace the history
  * of the others.
  */
-function makeRoom(database: DatabaseSyncInstance, maxBytes: number): void {
-  if (usedBytes(database) <= fullShare * maxBytes) return;
+function pruneIfFull(database: DatabaseSyncInstance, maxBytes: number): void {
+  if (getUsedBytes(database) <= pruneThreshold * maxBytes) return;
   const fullest = database
     .prepare("SELECT cluster, count(*) AS count FROM episode GROUP BY cluster ORDER BY count DESC LIMIT 1")
     .get() as { cluster: string; count: number } | undefined;
@@ -272,7 +272,7 @@ function makeRoom(database: DatabaseSyncInstance, maxBytes: number): void {
     .run(cluster, Math.floor(count / 4));
 }
 
-function watchesOf(database: DatabaseSyncInstance, clusterId: string): readonly Omit<Watch, "open">[] {
+function readMonitoringPeriods(database: DatabaseSyncInstance, clusterId: string): readonly Omit<MonitoringPeriod, "open">[] {
   const rows = database.prepare("SELECT began, seen, gap FROM watch WHERE cluster = ?").all(clusterId) as readonly {
     began: number;
     seen: number;
@@ -282,10 +282,10 @@ function watchesOf(database: DatabaseSyncInstance, clusterId: string): readonly 
 }
 
 /** Reads episodes, newest first. Returns one row more than the limit, so that the caller can detect truncation. */
-function episodesOf(
+function readEpisodes(
   database: DatabaseSyncInstance,
   clusterId: string,
-  { fromMs, untilMs }: Stretch,
+  { fromMs, untilMs }: TimeInterval,
   of: "states" | "lines",
 ): EpisodeRow[] {
   const rows = database
@@ -296,7 +296,7 @@ function episodesOf(
           AND (key LIKE 'log %') = ?
         ORDER BY episode.began DESC LIMIT ?`,
     )
-    .all(clusterId, untilMs, fromMs, Number(of === "lines"), mostEpisodes + 1) as readonly {
+    .all(clusterId, untilMs, fromMs, Number(of === "lines"), maxEpisodesPerRead + 1) as readonly {
     began: number;
     key: string;
     watch: number;
@@ -305,7 +305,7 @@ function episodesOf(
   }[];
   return rows.flatMap(({ began, key, watch, ended, told }) => {
     // Skip rows that a newer version wrote in an unrecognized shape.
-    const read = toldSchema.safeParse(JSON.parse(told));
+    const read = historyEventSchema.safeParse(JSON.parse(told));
     return read.success ? [{ clusterId, watchMs: watch, key, fromMs: began, overMs: ended, told: read.data }] : [];
   });
 }
@@ -314,13 +314,13 @@ function episodesOf(
  * Returns the start of the ongoing monitoring period, or null if the cluster is not being monitored. If the clock was
  * set back, the ongoing period may not have the latest timestamps.
  */
-function lastingAt(known: readonly Omit<Watch, "open">[], current: Watch | null, nowMs: number): number | null {
+function findOngoingPeriodStart(known: readonly Omit<MonitoringPeriod, "open">[], current: MonitoringPeriod | null, nowMs: number): number | null {
   const last =
     current ?? known.toSorted((one, other) => other.seenMs - one.seenMs).find(({ seenMs }) => seenMs <= nowMs);
   return last !== undefined && nowMs - last.seenMs <= last.gapMs ? last.fromMs : null;
 }
 
-function episodeOf({ fromMs, overMs, told }: EpisodeRow, seenMs: number, lasts: boolean): Episode {
+function toEpisode({ fromMs, overMs, told }: EpisodeRow, seenMs: number, lasts: boolean): EventEpisode {
   if (overMs !== null) return { fromMs, untilMs: overMs, end: "over", told };
   return { fromMs, untilMs: Math.max(fromMs, seenMs), end: lasts ? "lasts" : "unwatched", told };
 }

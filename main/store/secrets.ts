@@ -4,13 +4,13 @@ import { basename, dirname, join } from "node:path";
 import { z } from "zod";
 import {
   secretNameSchema,
-  type KeptSecrets,
+  type SavedSecrets,
   type KeyStorageState,
   type SecretName,
 } from "../../contract/model/secrets";
-import { sentence, type Sentence } from "../../contract/i18n/message";
-import { openDocument, StoreError, type Document } from "./durable-file";
-import { secretsFormat } from "./newer-data";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { openDocument, StoreError, type JsonDocument } from "./durable-file";
+import { secretsFormatVersion } from "./newer-data";
 
 /** The operating system's key storage, such as a keyring or keychain. */
 export interface KeyStorage {
@@ -35,7 +35,7 @@ export const noKeyStorage: KeyStorage = {
 /** The secrets that the user chose to save. Their names are stored in plain text and their values are encrypted. */
 export interface SecretVault {
   /** Lists the saved secrets. Never rejects: an unusable file is reported as `problem`. */
-  read(): Promise<KeptSecrets>;
+  read(): Promise<SavedSecrets>;
   /** Returns a secret, or null if it is not saved or cannot currently be decrypted. */
   find(name: SecretName): Promise<Buffer | null>;
   /**
@@ -52,7 +52,7 @@ export interface SecretVault {
 const base64 = z.string().regex(/^[A-Za-z0-9+/]+=*$/);
 const fileSchema = z
   .object({
-    format: z.literal(secretsFormat),
+    format: z.literal(secretsFormatVersion),
     /** The encryption key for all entries, itself encrypted by the key storage. Null if no secrets are saved. */
     key: base64.nullable(),
     entries: z.array(
@@ -63,7 +63,7 @@ const fileSchema = z
 type VaultFile = z.infer<typeof fileSchema>;
 type Entry = VaultFile["entries"][number];
 
-const empty: VaultFile = { format: secretsFormat, key: null, entries: [] };
+const emptyVault: VaultFile = { format: secretsFormatVersion, key: null, entries: [] };
 const cipher = "aes-256-gcm";
 const keyBytes = 32;
 const nonceBytes = 12;
@@ -74,39 +74,39 @@ const tagBytes = 16;
  * encrypts. Each entry is authenticated with its name, so entries cannot be swapped. If the file is unusable, the app
  * still starts, reports why, and prompts for the secrets.
  */
-export function createSecretVault(parts: {
+export function createSecretVault(deps: {
   readonly path: string;
   readonly storage: KeyStorage;
   readonly nowMs: () => number;
 }): SecretVault {
-  const { path, storage, nowMs } = parts;
-  let document: Document<VaultFile> | null = null;
+  const { path, storage, nowMs } = deps;
+  let document: JsonDocument<VaultFile> | null = null;
   /** The decrypted key, cached together with its encrypted form. */
   let opened: { readonly sealed: string; readonly key: Buffer } | null = null;
-  let moved: Sentence | null = null;
+  let moved: Message | null = null;
 
-  function file(): Document<VaultFile> {
-    return (document ??= openDocument(path, fileSchema, empty, {
+  function getDocument(): JsonDocument<VaultFile> {
+    return (document ??= openDocument(path, fileSchema, emptyVault, {
       nowMs,
-      format: secretsFormat,
+      format: secretsFormatVersion,
       noted: ({ standIn }) => {
         if (standIn === "nothing")
-          moved = sentence("store/secrets-damaged", { path, aside: join(dirname(path), "damaged") });
+          moved = createMessage("store/secrets-damaged", { path, aside: join(dirname(path), "damaged") });
       },
     }));
   }
 
-  function contents(): VaultFile {
-    return file().read();
+  function readContents(): VaultFile {
+    return getDocument().read();
   }
 
   /**
    * Returns the decrypted vault key, or null if there is none yet. Rejects with StoreError if it cannot be decrypted.
    */
-  async function keyOf({ key: sealed }: VaultFile): Promise<Buffer | null> {
+  async function decryptVaultKey({ key: sealed }: VaultFile): Promise<Buffer | null> {
     if (sealed === null) return null;
     if (opened?.sealed === sealed) return opened.key;
-    await demandStorage();
+    await requireKeyStorage();
     let key: Buffer;
     try {
       key = await storage.unprotect(Buffer.from(sealed, "base64"));
@@ -120,7 +120,7 @@ export function createSecretVault(parts: {
     return key;
   }
 
-  async function demandStorage(): Promise<void> {
+  async function requireKeyStorage(): Promise<void> {
     const state = await storage.state();
     if (state.kind === "none") throw new StoreError(`secrets-${state.why}`, {});
   }
@@ -129,15 +129,15 @@ export function createSecretVault(parts: {
    * Returns the key for encrypting a new entry, creating one if necessary. A file encrypted by a different key storage
    * is first moved aside intact, so that its own storage can still decrypt it.
    */
-  async function keyToKeep(): Promise<{ readonly key: Buffer; readonly sealed: string }> {
-    await demandStorage();
-    const now = contents();
+  async function getOrCreateKey(): Promise<{ readonly key: Buffer; readonly sealed: string }> {
+    await requireKeyStorage();
+    const now = readContents();
     try {
-      const key = await keyOf(now);
+      const key = await decryptVaultKey(now);
       if (key !== null && now.key !== null) return { key, sealed: now.key };
     } catch (error) {
       if (!(error instanceof StoreError) || error.kind !== "secrets-foreign") throw error;
-      moveAside();
+      quarantineVault();
     }
     const key = randomBytes(keyBytes);
     const sealed = (await storage.protect(key)).toString("base64");
@@ -149,7 +149,7 @@ export function createSecretVault(parts: {
   }
 
   /** Runs `work` and converts file system errors to StoreError. */
-  async function orUnwritable<T>(work: () => Promise<T> | T): Promise<T> {
+  async function wrapWriteErrors<T>(work: () => Promise<T> | T): Promise<T> {
     try {
       return await work();
     } catch (error) {
@@ -158,7 +158,7 @@ export function createSecretVault(parts: {
     }
   }
 
-  function moveAside(): void {
+  function quarantineVault(): void {
     const directory = join(dirname(path), "damaged");
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     for (const one of [path, `${path}.bak`])
@@ -166,10 +166,10 @@ export function createSecretVault(parts: {
     document = null;
   }
 
-  async function problemOf(now: VaultFile): Promise<Sentence | null> {
+  async function findDecryptionProblem(now: VaultFile): Promise<Message | null> {
     if (now.entries.length === 0) return null;
     try {
-      await keyOf(now);
+      await decryptVaultKey(now);
       return null;
     } catch (error) {
       if (error instanceof StoreError) return error.sentence;
@@ -181,52 +181,52 @@ export function createSecretVault(parts: {
     read: async () => {
       const state = await storage.state();
       try {
-        const now = contents();
+        const now = readContents();
         const kept = now.entries.map(({ name, keptAt }) => ({ name, keptAt }));
-        return { storage: state, kept, problem: moved ?? (await problemOf(now)) };
+        return { storage: state, kept, problem: moved ?? (await findDecryptionProblem(now)) };
       } catch (error) {
         const problem =
           error instanceof StoreError
             ? error.sentence
-            : sentence("store/secrets-unreadable", { path, problem: (error as Error).message });
+            : createMessage("store/secrets-unreadable", { path, problem: (error as Error).message });
         return { storage: state, kept: [], problem };
       }
     },
     find: async (name) => {
       try {
-        const now = contents();
-        const entry = now.entries.find((one) => isSame(one.name, name));
+        const now = readContents();
+        const entry = now.entries.find((one) => isSameName(one.name, name));
         if (entry === undefined) return null;
-        const key = await keyOf(now);
-        return key === null ? null : unseal(key, entry);
+        const key = await decryptVaultKey(now);
+        return key === null ? null : decryptEntry(key, entry);
       } catch {
         // Return null so that the user is prompted for the secret. `read` reports the cause.
         return null;
       }
     },
     keep: async (name, secret) => {
-      const { key, sealed } = await orUnwritable(keyToKeep);
-      const entry = seal(key, name, secret, nowMs());
-      await orUnwritable(() =>
-        file().update((now) => ({
+      const { key, sealed } = await wrapWriteErrors(getOrCreateKey);
+      const entry = encryptEntry(key, name, secret, nowMs());
+      await wrapWriteErrors(() =>
+        getDocument().update((now) => ({
           ...now,
           key: sealed,
           // If the key was replaced in the meantime, drop the existing entries, because this key cannot decrypt them.
-          entries: [...now.entries.filter((one) => now.key === sealed && !isSame(one.name, name)), entry],
+          entries: [...now.entries.filter((one) => now.key === sealed && !isSameName(one.name, name)), entry],
         })),
       );
       moved = null;
     },
     forget: (name) => {
       const change = (now: VaultFile): VaultFile => {
-        const entries = name === null ? [] : now.entries.filter((one) => !isSame(one.name, name));
+        const entries = name === null ? [] : now.entries.filter((one) => !isSameName(one.name, name));
         return { ...now, entries, key: entries.length === 0 ? null : now.key };
       };
-      return orUnwritable(async () => {
-        contents();
-        await file().update(change);
+      return wrapWriteErrors(async () => {
+        readContents();
+        await getDocument().update(change);
         // Write a second time, so that the secret is also removed from the `.bak` file.
-        await file().update(change);
+        await getDocument().update(change);
         moved = null;
       });
     },
@@ -238,35 +238,35 @@ export function createSecretVault(parts: {
 }
 
 /** Serializes a secret's name canonically. Parsing with the schema fixes the key order. */
-function textOf(name: SecretName): string {
+function serializeName(name: SecretName): string {
   return JSON.stringify(secretNameSchema.parse(name));
 }
 
-function isSame(one: SecretName, other: SecretName): boolean {
-  return textOf(one) === textOf(other);
+function isSameName(one: SecretName, other: SecretName): boolean {
+  return serializeName(one) === serializeName(other);
 }
 
-function seal(key: Buffer, name: SecretName, secret: Buffer, keptAt: number): Entry {
+function encryptEntry(key: Buffer, name: SecretName, secret: Buffer, keptAt: number): Entry {
   const nonce = randomBytes(nonceBytes);
-  const sealing = createCipheriv(cipher, key, nonce, { authTagLength: tagBytes }).setAAD(Buffer.from(textOf(name)));
-  const sealed = Buffer.concat([sealing.update(padded(secret)), sealing.final()]);
+  const sealing = createCipheriv(cipher, key, nonce, { authTagLength: tagBytes }).setAAD(Buffer.from(serializeName(name)));
+  const sealed = Buffer.concat([sealing.update(padSecret(secret)), sealing.final()]);
   const text = (bytes: Buffer): string => bytes.toString("base64");
   return { name, keptAt, nonce: text(nonce), sealed: text(sealed), tag: text(sealing.getAuthTag()) };
 }
 
 /** Decrypts an entry. Throws if the entry or its name has been modified. */
-function unseal(key: Buffer, entry: Entry): Buffer {
+function decryptEntry(key: Buffer, entry: Entry): Buffer {
   const [nonce, sealed, tag] = [entry.nonce, entry.sealed, entry.tag].map((text) => Buffer.from(text, "base64"));
   if (nonce === undefined || sealed === undefined || tag === undefined) throw new TypeError("an entry is not whole");
   const opening = createDecipheriv(cipher, key, nonce, { authTagLength: tagBytes })
-    .setAAD(Buffer.from(textOf(entry.name)))
+    .setAAD(Buffer.from(serializeName(entry.name)))
     .setAuthTag(tag);
   const plain = Buffer.concat([opening.update(sealed), opening.final()]);
   return plain.subarray(4, 4 + plain.readUInt32BE(0));
 }
 
 /** Pads a secret to a multiple of 64 bytes, so that the file does not reveal its length. */
-function padded(secret: Buffer): Buffer {
+function padSecret(secret: Buffer): Buffer {
   const bytes = Buffer.alloc(Math.ceil((4 + secret.length) / 64) * 64);
   bytes.writeUInt32BE(secret.length, 0);
   secret.copy(bytes, 4);

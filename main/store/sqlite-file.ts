@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, renameSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
-import { currentFormat } from "../files/format-version";
+import { currentFormatVersion } from "../files/format-version";
 import { readDatabaseFormat } from "./newer-data";
 import { NewerFormatError } from "./store-error";
 
@@ -14,7 +14,7 @@ export interface SqliteFile {
   readonly layout: string;
 }
 
-const manners = `
+const connectionPragmas = `
   PRAGMA busy_timeout = 2000;
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = NORMAL;`;
@@ -26,20 +26,20 @@ const manners = `
 export async function openSqlite<T>(
   file: SqliteFile,
   prepare: (database: DatabaseSyncInstance) => T,
-  movedAside: (path: string) => void,
+  onQuarantined: (path: string) => void,
 ): Promise<T> {
   const sqlite = await import("@photostructure/sqlite");
   const format = readDatabaseFormat(file.path);
-  if (format > currentFormat) throw new NewerFormatError(file.path, format, currentFormat);
+  if (format > currentFormatVersion) throw new NewerFormatError(file.path, format, currentFormatVersion);
   mkdirSync(dirname(file.path), { recursive: true, mode: 0o700 });
   const start = (): T => {
     const database = new sqlite.DatabaseSync(file.path);
     try {
-      database.exec(manners + file.layout);
+      database.exec(connectionPragmas + file.layout);
       const [checked] = database.prepare("PRAGMA quick_check(1)").all() as readonly { quick_check: string }[];
       if (checked?.quick_check !== "ok")
         throw new Error(`database disk image is malformed: ${checked?.quick_check ?? ""}`);
-      if (readPragma(database, "user_version") < currentFormat) database.exec(`PRAGMA user_version = ${currentFormat}`);
+      if (readPragma(database, "user_version") < currentFormatVersion) database.exec(`PRAGMA user_version = ${currentFormatVersion}`);
       const { page_size: pageBytes } = database.prepare("PRAGMA page_size").get() as { page_size: number };
       database.exec(`PRAGMA max_page_count = ${Math.max(1, Math.floor(file.maxBytes / pageBytes))}`);
       return prepare(database);
@@ -51,18 +51,18 @@ export async function openSqlite<T>(
   try {
     return start();
   } catch (error) {
-    if (!isDamage(error)) throw error;
-    movedAside(moveAside(file.path, file.nowMs()));
+    if (!isCorruptionError(error)) throw error;
+    onQuarantined(quarantineDatabase(file.path, file.nowMs()));
     return start();
   }
 }
 
 /** Matches SQLite's errors `file is not a database` and `database disk image is malformed`. */
-function isDamage(error: unknown): boolean {
+function isCorruptionError(error: unknown): boolean {
   return error instanceof Error && /not a database|malformed/.test(error.message);
 }
 
-function moveAside(path: string, nowMs: number): string {
+function quarantineDatabase(path: string, nowMs: number): string {
   const aside = join(dirname(path), "damaged", `${basename(path)}.${nowMs}`);
   mkdirSync(dirname(aside), { recursive: true, mode: 0o700 });
   for (const part of ["", "-wal", "-shm"]) if (existsSync(path + part)) renameSync(path + part, aside + part);
@@ -70,10 +70,10 @@ function moveAside(path: string, nowMs: number): string {
 }
 
 /** Runs `work` in a transaction, so that a crash or error leaves the previous content intact. */
-export function inTransaction(database: DatabaseSyncInstance, work: () => void): void {
+export function runInTransaction(database: DatabaseSyncInstance, work: () => void): void {
   database.exec("BEGIN IMMEDIATE");
   try {
-    refuseIfUpgraded(database);
+    throwIfNewerFormat(database);
     work();
     database.exec("COMMIT");
   } catch (error) {
@@ -84,13 +84,13 @@ export function inTransaction(database: DatabaseSyncInstance, work: () => void):
 }
 
 /** Throws NewerFormatError if a newer version has upgraded the database since this process opened it. */
-export function refuseIfUpgraded(database: DatabaseSyncInstance): void {
+export function throwIfNewerFormat(database: DatabaseSyncInstance): void {
   const format = readPragma(database, "user_version");
-  if (format > currentFormat) throw new NewerFormatError(database.location() ?? "", format, currentFormat);
+  if (format > currentFormatVersion) throw new NewerFormatError(database.location() ?? "", format, currentFormatVersion);
 }
 
 /** Returns the database size, excluding free pages. */
-export function usedBytes(database: DatabaseSyncInstance): number {
+export function getUsedBytes(database: DatabaseSyncInstance): number {
   const pragma = (name: string): number => readPragma(database, name);
   return (pragma("page_count") - pragma("freelist_count")) * pragma("page_size");
 }

@@ -1,4 +1,4 @@
-import { sentence, type Fact, type Sentence } from "../../contract/i18n/message";
+import { createMessage, type MessageParam, type Message } from "../../contract/i18n/message";
 
 export type StoreErrorKind =
   | "unwritable"
@@ -15,13 +15,13 @@ export type StoreErrorKind =
 export class StoreError extends Error {
   constructor(
     readonly kind: StoreErrorKind,
-    readonly facts: Readonly<Record<string, Fact>>,
+    readonly facts: Readonly<Record<string, MessageParam>>,
   ) {
     super(`${kind} ${JSON.stringify(facts)}`);
     this.name = "StoreError";
   }
-  get sentence(): Sentence {
-    return sentence(`store/${this.kind}`, this.facts);
+  get sentence(): Message {
+    return createMessage(`store/${this.kind}`, this.facts);
   }
 }
 

@@ -1,5 +1,5 @@
-import type { Unit } from "../../contract/model/figure";
-import { formatUnit, numberFormat } from "../../contract/i18n/format";
+import type { MetricUnit } from "../../contract/model/figure";
+import { formatUnit, getNumberFormat } from "../../contract/i18n/format";
 import type { Language } from "../../contract/i18n/message";
 
 const durationStepsMs = [
@@ -10,28 +10,28 @@ const durationStepsMs = [
  * Returns round axis ticks from zero to at least `max`. Byte axes use powers of two, and duration axes use steps such
  * as 30 s or 5 min.
  */
-export function chooseTicks(max: number, unit: Unit, intervals = 4): number[] {
+export function chooseTicks(max: number, unit: MetricUnit, intervals = 4): number[] {
   if (!(max > 0) || !Number.isFinite(max)) return [0, unit === "ratio" ? 0.01 : 1];
   const step = chooseStep(max / intervals, unit);
   return Array.from({ length: Math.ceil(max / step - 1e-9) + 1 }, (_, at) => Number((at * step).toPrecision(12)));
 }
 
-function chooseStep(least: number, unit: Unit): number {
-  if (unit === "bytes" || unit === "bytes-per-second") return 2 ** Math.max(0, Math.ceil(Math.log2(least)));
-  const clockStep = unit === "duration" && least > 500 ? durationStepsMs.find((step) => step >= least) : undefined;
+function chooseStep(minStep: number, unit: MetricUnit): number {
+  if (unit === "bytes" || unit === "bytes-per-second") return 2 ** Math.max(0, Math.ceil(Math.log2(minStep)));
+  const clockStep = unit === "duration" && minStep > 500 ? durationStepsMs.find((step) => step >= minStep) : undefined;
   if (clockStep !== undefined) return clockStep;
-  const power = 10 ** Math.floor(Math.log10(least));
+  const power = 10 ** Math.floor(Math.log10(minStep));
   const factors = unit === "ratio" ? [1, 2, 2.5, 5] : [1, 2, 5];
-  const step = power * (factors.find((factor) => factor * power >= least) ?? 10);
+  const step = power * (factors.find((factor) => factor * power >= minStep) ?? 10);
   // Durations are shown in whole milliseconds.
   return unit === "duration" ? Math.max(1, step) : step;
 }
 
 /** Formats a value compactly, for an axis or a bar label. */
-export function formatShort(value: number, unit: Unit, language: Language): string {
+export function formatCompactValue(value: number, unit: MetricUnit, language: Language): string {
   if ((unit !== "count" && unit !== "per-second") || Math.abs(value) < 10_000)
     return formatUnit(unit === "count" && Math.abs(value) >= 10 ? Math.round(value) : value, unit, language);
-  const short = numberFormat(language, { notation: "compact", maximumFractionDigits: 1 }).format(value);
+  const short = getNumberFormat(language, { notation: "compact", maximumFractionDigits: 1 }).format(value);
   return unit === "count" ? short : `${short}/s`;
 }
 

@@ -1,7 +1,7 @@
-import type { Level } from "../../contract/model/health";
-import { levelPlaces, type History, type HistoryPoint } from "../../contract/model/history";
+import type { HealthLevel } from "../../contract/model/health";
+import { levelsByRank, type MetricHistory, type HistoryPoint } from "../../contract/model/history";
 
-export interface Span {
+export interface TimeSpan {
   readonly fromMs: number;
   readonly untilMs: number;
 }
@@ -10,8 +10,8 @@ export interface Span {
  * Returns the intervals longer than `gapMs` that contain no points, including those before the first point and after
  * the last.
  */
-export function gapsOf(points: readonly { readonly atMs: number }[], whole: Span, gapMs: number): readonly Span[] {
-  const edges = [whole.fromMs, ...points.map(({ atMs }) => atMs), whole.untilMs];
+export function findTimeGaps(points: readonly { readonly atMs: number }[], range: TimeSpan, gapMs: number): readonly TimeSpan[] {
+  const edges = [range.fromMs, ...points.map(({ atMs }) => atMs), range.untilMs];
   return edges.flatMap((untilMs, at) => {
     const fromMs = edges[at - 1] ?? untilMs;
     return untilMs - fromMs > gapMs ? [{ fromMs, untilMs }] : [];
@@ -19,7 +19,7 @@ export function gapsOf(points: readonly { readonly atMs: number }[], whole: Span
 }
 
 /** Splits points into segments at each gap, so that no line is drawn across unmonitored time. */
-export function stretches<T extends { readonly atMs: number }>(
+export function splitAtGaps<T extends { readonly atMs: number }>(
   points: readonly T[],
   gapMs: number,
 ): readonly (readonly T[])[] {
@@ -33,27 +33,27 @@ export function stretches<T extends { readonly atMs: number }>(
   return found;
 }
 
-const shortestMs = 300_000;
+const minChartSpanMs = 300_000;
 
 /**
  * Returns the time range to chart: the requested span, shortened to the available history so that a newly added
  * cluster's data fills the chart.
  */
-export function wholeSpan(history: History, level: string, spanMs: number): Span {
+export function getChartTimeSpan(history: MetricHistory, level: string, spanMs: number): TimeSpan {
   const { untilMs } = history;
   const first = history.series.find(({ series }) => series === level)?.points[0]?.atMs ?? untilMs;
-  return { fromMs: Math.max(untilMs - spanMs, Math.min(first, untilMs - shortestMs)), untilMs };
+  return { fromMs: Math.max(untilMs - spanMs, Math.min(first, untilMs - minChartSpanMs)), untilMs };
 }
 
-export interface LevelSpan extends Span {
-  readonly level: Level;
+export interface LevelSpan extends TimeSpan {
+  readonly level: HealthLevel;
 }
 
 /** Merges consecutive points with the same health level into spans. Unmonitored time is not covered by any span. */
-export function levelSpans(points: readonly HistoryPoint[], stepMs: number, gapMs: number): readonly LevelSpan[] {
+export function buildLevelSpans(points: readonly HistoryPoint[], stepMs: number, gapMs: number): readonly LevelSpan[] {
   const spans: LevelSpan[] = [];
   for (const { atMs, high } of points) {
-    const level = levelPlaces[high] ?? "unknown";
+    const level = levelsByRank[high] ?? "unknown";
     const last = spans.at(-1);
     const joins = last !== undefined && atMs - last.untilMs <= gapMs;
     if (joins) spans[spans.length - 1] = { ...last, untilMs: last.level === level ? atMs + stepMs : atMs };

@@ -1,11 +1,11 @@
 import { lazy, memo, Suspense, useMemo, useState, type ReactElement } from "react";
 import type { Assessment } from "../../contract/model/assessment";
-import type { Metric } from "../../contract/logic/metrics";
-import { useWords } from "../i18n/words";
-import { useThen } from "../state/clock";
-import { wholeSpan } from "./history-model";
-import { useHistory } from "../state/use-history";
-import { go } from "../state/store";
+import type { ChartMetric } from "../../contract/logic/metrics";
+import { useTranslator } from "../i18n/words";
+import { useViewedTime } from "../state/clock";
+import { getChartTimeSpan } from "./history-model";
+import { useMetricHistory } from "../state/use-history";
+import { navigate } from "../state/store";
 import { levelSeries, type ChartSpec } from "./series-model";
 import { useOpenLogs } from "./shared";
 import { useChartSpecs } from "./use-chart-specs";
@@ -16,7 +16,7 @@ const spansMs = { hour: 3_600_000, week: 7 * 86_400_000 } as const;
 
 interface MetricCardProps {
   readonly assessment: Assessment;
-  readonly metric: Metric;
+  readonly metric: ChartMetric;
   readonly span: keyof typeof spansMs;
 }
 
@@ -26,7 +26,7 @@ interface MetricCardProps {
  */
 export function MetricCard({ assessment, metric, span }: MetricCardProps): ReactElement | null {
   const [spec] = useChartSpecs(assessment, [metric]);
-  const isNow = useThen().atMs === undefined;
+  const isNow = useViewedTime().atMs === undefined;
   return spec !== undefined && isNow ? <Card clusterId={assessment.clusterId} spec={spec} span={span} /> : null;
 }
 
@@ -36,11 +36,11 @@ const Card = memo(function Card(props: {
   readonly span: keyof typeof spansMs;
 }): ReactElement {
   const { clusterId, spec, span } = props;
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const [isHovered, setHovered] = useState(false);
   const series = [levelSeries, ...spec.lines.map((line) => line.series)];
-  const history = useHistory(clusterId, series, spansMs[span], { refreshMs: 30_000, isPaused: isHovered });
-  const window = useMemo(() => history && wholeSpan(history, levelSeries, spansMs[span]), [history, span]);
+  const history = useMetricHistory(clusterId, series, spansMs[span], { refreshMs: 30_000, isPaused: isHovered });
+  const window = useMemo(() => history && getChartTimeSpan(history, levelSeries, spansMs[span]), [history, span]);
   const openLogs = useOpenLogs(clusterId);
   const loading = (
     <p className="chart-empty" style={{ height: height + 20 }}>
@@ -60,7 +60,7 @@ const Card = memo(function Card(props: {
       <button
         type="button"
         className="plain-button link small"
-        onClick={() => go({ kind: "cluster", clusterId, page: "metrics", metric: spec.id })}
+        onClick={() => navigate({ kind: "cluster", clusterId, page: "metrics", metric: spec.id })}
       >
         {word("ui/chart.open")}
       </button>

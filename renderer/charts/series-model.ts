@@ -1,10 +1,10 @@
 import { readNumber } from "../../contract/logic/balance-limits";
-import type { Unit } from "../../contract/model/figure";
-import { seriesId, type History, type HistoryPoint } from "../../contract/model/history";
-import type { Metric } from "../../contract/logic/metrics";
-import { gapsOf, type Span } from "./history-model";
+import type { MetricUnit } from "../../contract/model/figure";
+import { buildSeriesId, type MetricHistory, type HistoryPoint } from "../../contract/model/history";
+import type { ChartMetric } from "../../contract/logic/metrics";
+import { findTimeGaps, type TimeSpan } from "./history-model";
 
-export const levelSeries = seriesId({ kind: "level" });
+export const levelSeries = buildSeriesId({ kind: "level" });
 /** The maximum number of lines per chart, which equals the number of available colours. */
 export const maxLines = 8;
 const maxRows = 240;
@@ -13,7 +13,7 @@ const maxRows = 240;
 export interface ChartSpec {
   readonly id: string;
   readonly labels: readonly string[];
-  readonly unit: Unit;
+  readonly unit: MetricUnit;
   readonly limit: number | null;
   readonly lines: readonly { readonly subject: string; readonly series: string; readonly colour: number }[];
   /** The number of lines omitted because of `maxLines`. */
@@ -24,8 +24,8 @@ export interface ChartSpec {
  * Sorts a metric's subjects by current value, highest first. A subject whose value is missing comes first, because it
  * may be the failed server.
  */
-export function rankSubjects({ lines }: Metric): readonly string[] {
-  const rank = ({ figure }: Metric["lines"][number]): number =>
+export function rankSubjects({ lines }: ChartMetric): readonly string[] {
+  const rank = ({ figure }: ChartMetric["lines"][number]): number =>
     figure.state === "none" ? -Number.MAX_VALUE : (readNumber(figure) ?? Number.MAX_VALUE);
   return lines.toSorted((one, other) => Math.sign(rank(other) - rank(one))).map(({ subject }) => subject);
 }
@@ -34,8 +34,8 @@ export function rankSubjects({ lines }: Metric): readonly string[] {
  * Builds a chart definition. A server's position in `servers` gives it the same colour in every chart, unless that
  * colour is already used in the chart.
  */
-export function specifyChart(metric: Metric, wanted: readonly string[], servers: readonly string[]): ChartSpec {
-  const shown = new Set(wanted.slice(0, maxLines));
+export function buildChartSpec(metric: ChartMetric, subjects: readonly string[], servers: readonly string[]): ChartSpec {
+  const shown = new Set(subjects.slice(0, maxLines));
   const used = new Set<number>();
   const lines = metric.lines
     .filter(({ subject }) => shown.has(subject))
@@ -46,10 +46,10 @@ export function specifyChart(metric: Metric, wanted: readonly string[], servers:
       return { subject, series, colour };
     });
   const { id, labels, unit, limit } = metric;
-  return { id, labels, unit, limit, lines, omitted: wanted.length - shown.size };
+  return { id, labels, unit, limit, lines, omitted: subjects.length - shown.size };
 }
 
-export function findPoints(history: History | null, series: string): readonly HistoryPoint[] {
+export function findPoints(history: MetricHistory | null, series: string): readonly HistoryPoint[] {
   return history?.series.find((one) => one.series === series)?.points ?? [];
 }
 
@@ -63,7 +63,7 @@ export interface ChartRow {
  * Builds one row per time bucket that has a poll, and an empty row for each gap. All charts of a time window get the
  * same timestamps, so their tooltips stay aligned.
  */
-export function buildRows(history: History, series: readonly string[], window: Span): readonly ChartRow[] {
+export function buildChartRows(history: MetricHistory, series: readonly string[], window: TimeSpan): readonly ChartRow[] {
   const { stepMs, gapMs } = history;
   const bucketMs = stepMs * Math.max(1, Math.ceil((window.untilMs - window.fromMs) / stepMs / maxRows));
   const averages = [levelSeries, ...series].map((name) => {
@@ -89,21 +89,21 @@ export function buildRows(history: History, series: readonly string[], window: S
 }
 
 /** Returns the intervals within the time window in which the cluster was not polled. */
-export function findGaps(history: History, window: Span): readonly Span[] {
+export function findGaps(history: MetricHistory, window: TimeSpan): readonly TimeSpan[] {
   const polls = findPoints(history, levelSeries).filter(({ atMs }) => atMs >= window.fromMs && atMs <= window.untilMs);
-  return gapsOf(polls, window, history.gapMs);
+  return findTimeGaps(polls, window, history.gapMs);
 }
 
 const dayMs = 86_400_000;
 const hourMs = 3_600_000;
-const minUsualDays = 3;
+const minBaselineDays = 3;
 
 /**
  * Builds a lookup of a series' baseline range: its minimum and maximum in the same hour on earlier days. With five or
  * more days, the most extreme day on each side is dropped so that one incident does not skew the range. The lookup
  * returns null with fewer than three days.
  */
-export function indexUsualRange(week: readonly HistoryPoint[]): (atMs: number) => readonly [number, number] | null {
+export function createBaselineLookup(week: readonly HistoryPoint[]): (atMs: number) => readonly [number, number] | null {
   const hours = new Map<number, { low: number; high: number }>();
   for (const { atMs, mean } of week) {
     const hour = Math.floor(atMs / hourMs);
@@ -112,7 +112,7 @@ export function indexUsualRange(week: readonly HistoryPoint[]): (atMs: number) =
   }
   return (atMs) => {
     const days = [1, 2, 3, 4, 5, 6, 7].flatMap((ago) => hours.get(Math.floor((atMs - ago * dayMs) / hourMs)) ?? []);
-    if (days.length < minUsualDays) return null;
+    if (days.length < minBaselineDays) return null;
     const skipped = days.length >= 5 ? 1 : 0;
     const low = days.map((day) => day.low).sort((one, other) => one - other)[skipped];
     const high = days.map((day) => day.high).sort((one, other) => other - one)[skipped];
@@ -126,8 +126,8 @@ export function indexUsualRange(week: readonly HistoryPoint[]): (atMs: number) =
  */
 export function listCsvRows(
   charts: readonly ChartSpec[],
-  history: History,
-  window: Span,
+  history: MetricHistory,
+  window: TimeSpan,
   label: (chart: ChartSpec) => string,
 ): (string | number)[][] {
   const rows = charts.flatMap((chart) =>

@@ -1,6 +1,6 @@
 import { useCallback } from "react";
-import { useWords } from "../i18n/words";
-import { go } from "../state/store";
+import { useTranslator } from "../i18n/words";
+import { navigate } from "../state/store";
 
 /** The horizontal margins of every time plot, shared so that the health strip and the charts below it line up. */
 export const plotMargin = { left: 68, right: 14 } as const;
@@ -8,10 +8,10 @@ export const plotMargin = { left: 68, right: 14 } as const;
 export const axisText = { fill: "var(--dim)" } as const;
 
 export function useMetricLabel(): (metric: { readonly labels: readonly string[] }) => string {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return ({ labels }) => labels.map((code) => word(code)).join(word("ui/colon"));
 }
 
 export function useOpenLogs(clusterId: string): (atMs: number) => void {
-  return useCallback((atMs) => go({ kind: "cluster", clusterId, page: "logs", atMs }), [clusterId]);
+  return useCallback((atMs) => navigate({ kind: "cluster", clusterId, page: "logs", atMs }), [clusterId]);
 }

@@ -11,28 +11,28 @@ import {
   YAxis,
 } from "recharts";
 import { formatUnit } from "../../contract/i18n/format";
-import type { Level } from "../../contract/model/health";
-import type { History } from "../../contract/model/history";
-import { useWords } from "../i18n/words";
-import type { Span } from "./history-model";
-import { clockTime } from "./time-model";
-import { tickText, ticksOf } from "../views/cluster/timeline-model";
-import { chooseTicks, formatShort, includeLimit } from "./axis-model";
-import { buildRows, findGaps, findPoints, indexUsualRange, type ChartRow, type ChartSpec } from "./series-model";
+import type { HealthLevel } from "../../contract/model/health";
+import type { MetricHistory } from "../../contract/model/history";
+import { useTranslator } from "../i18n/words";
+import type { TimeSpan } from "./history-model";
+import { formatLocalTime } from "./time-model";
+import { formatTimeTick, computeTimeTicks } from "../views/cluster/timeline-model";
+import { chooseTicks, formatCompactValue, includeLimit } from "./axis-model";
+import { buildChartRows, findGaps, findPoints, createBaselineLookup, type ChartRow, type ChartSpec } from "./series-model";
 import { axisText, plotMargin, useMetricLabel } from "./shared";
 
 export interface ChartEvent {
   readonly atMs: number;
-  readonly level: Level;
+  readonly level: HealthLevel;
   readonly text: string;
 }
 
 interface TimeChartProps {
   readonly spec: ChartSpec;
-  readonly history: History;
+  readonly history: MetricHistory;
   /** The last week's history, used to draw the baseline range. */
-  readonly week?: History | null;
-  readonly window: Span;
+  readonly week?: MetricHistory | null;
+  readonly window: TimeSpan;
   readonly events?: readonly ChartEvent[];
   readonly height: number;
   readonly syncId?: string;
@@ -47,7 +47,7 @@ const noEvents: readonly ChartEvent[] = [];
  */
 export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactElement {
   const { spec, history, week = null, window, events = noEvents, height, syncId, openLogs } = props;
-  const { word, language } = useWords();
+  const { word, language } = useTranslator();
   const label = useMetricLabel()(spec);
   const hatch = useId();
   const { unit, limit } = spec;
@@ -57,12 +57,12 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
         ({ atMs }) => atMs >= window.fromMs && atMs <= window.untilMs,
       );
       if (points.length === 0) return [];
-      const usual = indexUsualRange(findPoints(week, line.series));
+      const usual = createBaselineLookup(findPoints(week, line.series));
       const low = Math.min(...points.map((point) => point.low));
       return [{ ...line, usual, low, high: Math.max(...points.map((point) => point.high)) }];
     });
     const names = drawn.map(({ series }) => series);
-    return { lines: drawn, rows: buildRows(history, names, window) };
+    return { lines: drawn, rows: buildChartRows(history, names, window) };
   }, [spec, history, week, window]);
   const gaps = findGaps(history, window);
   const max = Math.max(0, ...rows.map(({ values }) => Math.max(0, ...values.map((value) => value ?? 0))));
@@ -70,7 +70,7 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
   const positive = chooseTicks(includeLimit(Math.max(max, -min), limit), unit, height < 130 ? 2 : 4);
   const ticks = min < 0 ? [-(positive.at(-1) ?? 1), 0, positive.at(-1) ?? 1] : positive;
   const top = ticks.at(-1) ?? 1;
-  const format = (value: number): string => formatShort(value, unit, language);
+  const format = (value: number): string => formatCompactValue(value, unit, language);
   const describe = ({ subject, low, high }: (typeof lines)[number]): string =>
     `${subject === "" ? label : label + word("ui/comma") + subject}: ${word("ui/history-told", { low: format(low), high: format(high), gaps: gaps.length })}`;
   return (
@@ -118,8 +118,8 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
             type="number"
             domain={[window.fromMs, window.untilMs]}
             allowDataOverflow
-            ticks={[...ticksOf(window)]}
-            tickFormatter={(atMs: number) => tickText(atMs, window, language)}
+            ticks={[...computeTimeTicks(window)]}
+            tickFormatter={(atMs: number) => formatTimeTick(atMs, window, language)}
             tick={axisText}
             tickLine={false}
             stroke="var(--line2)"
@@ -186,7 +186,7 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
             filterNull={false}
             wrapperStyle={{ zIndex: 2 }}
             content={({ label: atMs }) => (
-              <Values row={rows.find((row) => row.atMs === atMs)} {...{ lines, unit, events, window }} />
+              <ChartTooltip row={rows.find((row) => row.atMs === atMs)} {...{ lines, unit, events, window }} />
             )}
           />
         </ComposedChart>
@@ -195,19 +195,19 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
   );
 });
 
-interface ValuesProps extends Pick<ChartSpec, "lines" | "unit"> {
+interface ChartTooltipProps extends Pick<ChartSpec, "lines" | "unit"> {
   readonly row: ChartRow | undefined;
   readonly events: readonly ChartEvent[];
-  readonly window: Span;
+  readonly window: TimeSpan;
 }
 
-function Values({ row, lines, unit, events, window }: ValuesProps): ReactElement | null {
-  const { word, language } = useWords();
+function ChartTooltip({ row, lines, unit, events, window }: ChartTooltipProps): ReactElement | null {
+  const { word, language } = useTranslator();
   if (row === undefined) return null;
   const nearMs = (window.untilMs - window.fromMs) / 100;
   return (
     <div className="chart-tip">
-      <b>{clockTime(row.atMs, window.untilMs, language, true)}</b>
+      <b>{formatLocalTime(row.atMs, window.untilMs, language, true)}</b>
       {lines.map(({ series, subject, colour }, at) => {
         const value = row.values[at] ?? null;
         return (

@@ -1,4 +1,4 @@
-import { dateFormat, numberFormat } from "../../contract/i18n/format";
+import { getDateFormat, getNumberFormat } from "../../contract/i18n/format";
 import type { Language } from "../../contract/i18n/message";
 
 const units = [
@@ -9,34 +9,34 @@ const units = [
 ] as const;
 
 /** Formats a duration using only its largest unit, such as `4 min`. */
-export function briefAge(ageMs: number, language: Language): string {
+export function formatBriefAge(ageMs: number, language: Language): string {
   const size = Math.max(0, ageMs);
   const { unit, ms } = units.find((one) => size >= one.ms) ?? { unit: "second" as const, ms: 1_000 };
-  return numberFormat(language, { style: "unit", unit, unitDisplay: "short" }).format(Math.floor(size / ms));
+  return getNumberFormat(language, { style: "unit", unit, unitDisplay: "short" }).format(Math.floor(size / ms));
 }
 
 /** Formats a timestamp in local time for a `datetime-local` input. */
-export function fieldTime(atMs: number): string {
-  return onOwnClock(atMs).slice(0, 16);
+export function formatInputTime(atMs: number): string {
+  return toLocalIsoString(atMs).slice(0, 16);
 }
 
 /**
  * Formats a timestamp in local time with milliseconds, such as `18:54:27.701`. Adds the date if it differs from that of
  * `nowMs`.
  */
-export function preciseTime(atMs: number, nowMs: number): string {
-  const text = onOwnClock(atMs).slice(0, 23).replace("T", " ");
-  return text.slice(0, 10) === onOwnClock(nowMs).slice(0, 10) ? text.slice(11) : text;
+export function formatPreciseTime(atMs: number, nowMs: number): string {
+  const text = toLocalIsoString(atMs).slice(0, 23).replace("T", " ");
+  return text.slice(0, 10) === toLocalIsoString(nowMs).slice(0, 10) ? text.slice(11) : text;
 }
 
-function onOwnClock(atMs: number): string {
+function toLocalIsoString(atMs: number): string {
   return new Date(atMs - new Date(atMs).getTimezoneOffset() * 60_000).toISOString();
 }
 
 /** Formats a timestamp in local time, adding the date if it is not today. */
-export function clockTime(atMs: number, nowMs: number, language: Language, withSeconds: boolean): string {
+export function formatLocalTime(atMs: number, nowMs: number, language: Language, withSeconds: boolean): string {
   const isToday = new Date(atMs).toDateString() === new Date(nowMs).toDateString();
-  return dateFormat(language, {
+  return getDateFormat(language, {
     hour: "2-digit",
     minute: "2-digit",
     hourCycle: "h23",
@@ -46,12 +46,12 @@ export function clockTime(atMs: number, nowMs: number, language: Language, withS
 }
 
 const morningHour = 9;
-const soonestMs = 2 * 3_600_000;
+const minSnoozeMs = 2 * 3_600_000;
 
 /** Returns the next 09:00 local time that is at least two hours away, for snoozing notifications overnight. */
-export function nextMorning(nowMs: number): number {
+export function getNextMorning(nowMs: number): number {
   const morning = new Date(nowMs);
   morning.setHours(morningHour, 0, 0, 0);
-  if (morning.getTime() < nowMs + soonestMs) morning.setDate(morning.getDate() + 1);
+  if (morning.getTime() < nowMs + minSnoozeMs) morning.setDate(morning.getDate() + 1);
   return morning.getTime();
 }

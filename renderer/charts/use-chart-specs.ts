@@ -1,8 +1,8 @@
 import { useMemo } from "react";
 import type { Assessment } from "../../contract/model/assessment";
-import type { Metric } from "../../contract/logic/metrics";
-import { useUnchanged } from "../state/use-unchanged";
-import { rankSubjects, specifyChart, type ChartSpec } from "./series-model";
+import type { ChartMetric } from "../../contract/logic/metrics";
+import { useStableValue } from "../state/use-unchanged";
+import { rankSubjects, buildChartSpec, type ChartSpec } from "./series-model";
 
 /**
  * Returns chart definitions that keep their identity across polls. `servers` selects the server and host lines; null
@@ -10,7 +10,7 @@ import { rankSubjects, specifyChart, type ChartSpec } from "./series-model";
  */
 export function useChartSpecs(
   { members }: Assessment,
-  metrics: readonly Metric[],
+  metrics: readonly ChartMetric[],
   servers: readonly string[] | null = null,
 ): readonly ChartSpec[] {
   const subjects = JSON.stringify(metrics.map(({ id, lines }) => [id, lines.map(({ subject }) => subject).sort()]));
@@ -18,17 +18,17 @@ export function useChartSpecs(
   // oxlint-disable-next-line react-hooks/exhaustive-deps
   const rankings = useMemo(() => metrics.map(rankSubjects), [subjects]);
   const chosen = members.filter(({ member }) => servers?.includes(member));
-  return useUnchanged(
+  return useStableValue(
     metrics.map((metric, at) => {
       const names = (some: typeof members): string[] =>
         some.map(({ member, node }) => (metric.group === "hosts" ? node : member));
       const isFiltered = servers !== null && (metric.group === "servers" || metric.group === "hosts");
-      const wanted = (rankings[at] ?? []).filter((subject) => !isFiltered || names(chosen).includes(subject));
+      const visibleSubjects = (rankings[at] ?? []).filter((subject) => !isFiltered || names(chosen).includes(subject));
       const sorted =
         metric.group === "cluster"
           ? metric.lines.toSorted((one, other) => one.subject.localeCompare(other.subject))
           : metric.lines;
-      return specifyChart({ ...metric, lines: sorted }, wanted, names(members));
+      return buildChartSpec({ ...metric, lines: sorted }, visibleSubjects, names(members));
     }),
   );
 }

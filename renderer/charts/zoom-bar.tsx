@@ -1,26 +1,26 @@
 import { memo, useMemo, type ReactElement } from "react";
 import { Brush, Line, LineChart } from "recharts";
-import type { History } from "../../contract/model/history";
-import { useWords } from "../i18n/words";
-import type { Span } from "./history-model";
-import { clockTime } from "./time-model";
-import { buildRows, type ChartRow, type ChartSpec } from "./series-model";
+import type { MetricHistory } from "../../contract/model/history";
+import { useTranslator } from "../i18n/words";
+import type { TimeSpan } from "./history-model";
+import { formatLocalTime } from "./time-model";
+import { buildChartRows, type ChartRow, type ChartSpec } from "./series-model";
 import { plotMargin } from "./shared";
 
 interface ZoomBarProps {
   readonly spec: ChartSpec;
-  readonly history: History;
-  readonly whole: Span;
-  readonly zoom: Span | null;
-  readonly setZoom: (zoom: Span | null) => void;
+  readonly history: MetricHistory;
+  readonly whole: TimeSpan;
+  readonly zoom: TimeSpan | null;
+  readonly setZoom: (zoom: TimeSpan | null) => void;
 }
 
 /** An overview of the full period, with two handles that select the time window of all charts. */
 export const ZoomBar = memo(function ZoomBar({ spec, history, whole, zoom, setZoom }: ZoomBarProps): ReactElement {
-  const { word, language } = useWords();
+  const { word, language } = useTranslator();
   const rows = useMemo(
     () =>
-      buildRows(
+      buildChartRows(
         history,
         spec.lines.map(({ series }) => series),
         whole,
@@ -63,7 +63,7 @@ export const ZoomBar = memo(function ZoomBar({ spec, history, whole, zoom, setZo
                   rows.findLastIndex(({ atMs }) => atMs <= zoom.untilMs),
                 )
           }
-          tickFormatter={(atMs: number) => clockTime(atMs, whole.untilMs, language, false)}
+          tickFormatter={(atMs: number) => formatLocalTime(atMs, whole.untilMs, language, false)}
           onChange={({ startIndex, endIndex }) => {
             const [from, until] = [rows[startIndex], rows[endIndex]];
             if (from === undefined || until === undefined || startIndex === endIndex) return;

@@ -1,5 +1,5 @@
 import type { ReactElement } from "react";
-import { useWords } from "../i18n/words";
+import { useTranslator } from "../i18n/words";
 import { useStore } from "../state/store";
 
 /**
@@ -7,7 +7,7 @@ import { useStore } from "../state/store";
  * turned off globally.
  */
 export function AutomaticTag(props: { readonly clusterId: string; readonly isShort?: boolean }): ReactElement | null {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const code = useStore(({ fleet, preferences }) => {
     const allowed = fleet?.get(props.clusterId)?.automatic ?? {};
     if (preferences.readOnly || preferences.automaticOff === true) return null;

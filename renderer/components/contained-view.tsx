@@ -2,29 +2,29 @@ import { Alert, Button, Code, Group, Text, Title } from "@mantine/core";
 import { useState, type ReactElement, type ReactNode } from "react";
 import { ErrorBoundary, type FallbackProps } from "react-error-boundary";
 import { redact } from "../../contract/logic/redact";
-import { visible } from "../../contract/logic/visible";
-import { useWords } from "../i18n/words";
+import { escapeInvisibleChars } from "../../contract/logic/visible";
+import { useTranslator } from "../i18n/words";
 
 /**
  * An error boundary that shows a rendering error in place of its children, leaving the rest of the window working. `of`
  * identifies the content; changing it resets the boundary.
  */
-export function ContainedView({ of, children }: { readonly of: string; readonly children: ReactNode }): ReactElement {
+export function ViewErrorBoundary({ of, children }: { readonly of: string; readonly children: ReactNode }): ReactElement {
   return (
-    <ErrorBoundary resetKeys={[of]} fallbackRender={(failed) => <Failed of={of} {...failed} />}>
+    <ErrorBoundary resetKeys={[of]} fallbackRender={(failed) => <ErrorFallback of={of} {...failed} />}>
       {children}
     </ErrorBoundary>
   );
 }
 
-function Failed({ of, error, resetErrorBoundary }: FallbackProps & { readonly of: string }): ReactElement {
-  const { word } = useWords();
+function ErrorFallback({ of, error, resetErrorBoundary }: FallbackProps & { readonly of: string }): ReactElement {
+  const { word } = useTranslator();
   const [copied, setCopied] = useState<"copied" | "not-copied" | null>(null);
   const problem = error instanceof Error ? error.message : String(error);
-  const details = (): string =>
+  const formatErrorDetails = (): string =>
     redact([navigator.userAgent, of, error instanceof Error ? error.stack : problem].join("\n"));
   const copy = (): void =>
-    void navigator.clipboard.writeText(details()).then(
+    void navigator.clipboard.writeText(formatErrorDetails()).then(
       () => setCopied("copied"),
       () => setCopied("not-copied"),
     );
@@ -35,7 +35,7 @@ function Failed({ of, error, resetErrorBoundary }: FallbackProps & { readonly of
       </Title>
       <Text size="sm">{word("ui/view-failed.meaning")}</Text>
       <Code block my="sm">
-        {visible(redact(problem))}
+        {escapeInvisibleChars(redact(problem))}
       </Code>
       <Group>
         <Button size="compact-sm" variant="default" onClick={resetErrorBoundary}>

@@ -10,8 +10,8 @@ import {
 } from "@tanstack/react-table";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useMemo, useRef, useState, type ReactElement, type ReactNode } from "react";
-import { useWords } from "../i18n/words";
-import { matches } from "../views/fleet/fleet-model";
+import { useTranslator } from "../i18n/words";
+import { matchesSearch } from "../views/fleet/fleet-model";
 import { SearchField } from "./search-field";
 
 export interface DataColumn<Row> {
@@ -40,7 +40,7 @@ const minVirtualRows = 50;
 /** A card with a searchable, sortable table. Long tables render only the visible rows. */
 export function DataTable<Row extends object>(props: DataTableProps<Row>): ReactElement {
   const { title, note, columns, rows, maxHeight = 400 } = props;
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [text, setText] = useState("");
   const data = useMemo(
     () =>
@@ -48,7 +48,7 @@ export function DataTable<Row extends object>(props: DataTableProps<Row>): React
         .filter(
           (row) =>
             text === "" ||
-            matches(
+            matchesSearch(
               text,
               columns.map(({ value }) => String(value(row) ?? "")),
             ),

@@ -1,33 +1,33 @@
 import { memo, type ReactElement } from "react";
-import type { Level } from "../../contract/model/health";
-import { useWords } from "../i18n/words";
-import { useDay, type Day } from "../state/days";
-import { briefAge } from "../charts/time-model";
+import type { HealthLevel } from "../../contract/model/health";
+import { useTranslator } from "../i18n/words";
+import { useDailyHealth, type DailyHealth } from "../state/days";
+import { formatBriefAge } from "../charts/time-model";
 import type { LevelSpan } from "../charts/history-model";
 
 const width = 96;
 
 /** A strip showing a cluster's health over the last 24 hours, which makes flapping easy to spot. */
 export const DayStrip = memo(function DayStrip({ clusterId }: { readonly clusterId: string }): ReactElement | null {
-  const day = useDay(clusterId);
+  const day = useDailyHealth(clusterId);
   return day === null ? null : <LevelStrip {...day} width={width} height={10} />;
 });
 
-interface LevelStripProps extends Day {
+interface LevelStripProps extends DailyHealth {
   readonly width: number;
   readonly height: number;
 }
 
 /** Draws health levels along a time axis. Unmonitored time appears as a thin line. */
 export function LevelStrip({ whole, spans, width, height }: LevelStripProps): ReactElement {
-  const { word, language } = useWords();
-  const place = (atMs: number): number =>
+  const { word, language } = useTranslator();
+  const toX = (atMs: number): number =>
     Math.min(width, Math.max(0, ((atMs - whole.fromMs) / (whole.untilMs - whole.fromMs)) * width));
   const bad = spans.filter(({ level }) => level !== "ok");
-  const told = bad
+  const descriptions = bad
     .slice(-6)
-    .map((one) => `${word(`ui/level.${one.level}`)} ${briefAge(one.untilMs - one.fromMs, language)}`);
-  const label = spans.length === 0 ? word("ui/never") : told.length === 0 ? word("ui/level.ok") : told.join("; ");
+    .map((one) => `${word(`ui/level.${one.level}`)} ${formatBriefAge(one.untilMs - one.fromMs, language)}`);
+  const label = spans.length === 0 ? word("ui/never") : descriptions.length === 0 ? word("ui/level.ok") : descriptions.join("; ");
   return (
     <svg
       className="strip"
@@ -43,10 +43,10 @@ export function LevelStrip({ whole, spans, width, height }: LevelStripProps): Re
       {spans.map((span) => (
         <rect
           key={span.fromMs}
-          x={place(span.fromMs)}
-          width={Math.max(widest(span), place(span.untilMs) - place(span.fromMs))}
+          x={toX(span.fromMs)}
+          width={Math.max(getMinSpanWidth(span), toX(span.untilMs) - toX(span.fromMs))}
           height={height}
-          fill={fills[span.level]}
+          fill={levelFills[span.level]}
         />
       ))}
     </svg>
@@ -54,11 +54,11 @@ export function LevelStrip({ whole, spans, width, height }: LevelStripProps): Re
 }
 
 /** Returns a span's minimum width, so that brief problems stay visible. */
-function widest({ level }: LevelSpan): number {
+function getMinSpanWidth({ level }: LevelSpan): number {
   return level === "ok" ? 0 : 2;
 }
 
-const fills: Readonly<Record<Level, string>> = {
+const levelFills: Readonly<Record<HealthLevel, string>> = {
   ok: "var(--ok-quiet)",
   watch: "var(--watch)",
   degraded: "var(--degraded)",

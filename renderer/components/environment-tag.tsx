@@ -1,10 +1,10 @@
 import type { ReactElement } from "react";
 import type { Environment } from "../../contract/model/inventory";
-import { useWords } from "../i18n/words";
+import { useTranslator } from "../i18n/words";
 
 /** A tag showing a cluster's environment. Production is highlighted. */
 export function EnvironmentTag({ environment }: { readonly environment: Environment | null }): ReactElement | null {
-  const { word } = useWords();
+  const { word } = useTranslator();
   if (environment === null) return null;
   return <span className={`tag ${environment}`}>{word(`ui/environment.${environment}`)}</span>;
 }

@@ -2,9 +2,9 @@ import { Alert, Drawer, Stack, Text } from "@mantine/core";
 import { createContext, useCallback, useContext, useState, type ReactElement, type ReactNode } from "react";
 import type { EvidenceDetail } from "../../contract/model/figure";
 import { request } from "../api";
-import { useWords } from "../i18n/words";
-import { ask } from "../state/store";
-import { ShownCommand } from "./shown-command";
+import { useTranslator } from "../i18n/words";
+import { unwrapReply } from "../state/store";
+import { CommandBlock } from "./shown-command";
 
 const EvidenceContext = createContext<(evidenceId: string) => void>(() => undefined);
 
@@ -24,12 +24,12 @@ export function EvidenceDrawer({
   readonly atMs: number | null;
   readonly children: ReactNode;
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [shown, setShown] = useState<{ readonly id: string; readonly detail: EvidenceDetail | null } | null>(null);
   // Keep this callback stable, because a new one would re-render the hundreds of metric values that use it.
   const show = useCallback(
     (evidenceId: string): void =>
-      void ask(request("evidence:read", { clusterId, evidenceId, ...(atMs !== null && { atMs }) })).then((detail) =>
+      void unwrapReply(request("evidence:read", { clusterId, evidenceId, ...(atMs !== null && { atMs }) })).then((detail) =>
         setShown({ id: evidenceId, detail }),
       ),
     [clusterId, atMs],
@@ -50,14 +50,14 @@ export function EvidenceDrawer({
             {word("ui/as-of.evidence")}
           </Text>
         )}
-        {shown !== null && <Answer detail={shown.detail} />}
+        {shown !== null && <EvidenceDetails detail={shown.detail} />}
       </Drawer>
     </EvidenceContext.Provider>
   );
 }
 
-function Answer({ detail }: { readonly detail: EvidenceDetail | null }): ReactElement {
-  const { word, said } = useWords();
+function EvidenceDetails({ detail }: { readonly detail: EvidenceDetail | null }): ReactElement {
+  const { word, said } = useTranslator();
   if (detail === null) return <Text>{word("ui/answer-not-kept")}</Text>;
   return (
     <Stack gap="sm">
@@ -66,9 +66,9 @@ function Answer({ detail }: { readonly detail: EvidenceDetail | null }): ReactEl
       </Text>
       {detail.problem !== null && <Alert color="orange">{said(detail.problem)}</Alert>}
       <Text fw={600}>{word("ui/asked")}</Text>
-      <ShownCommand text={detail.ask} />
+      <CommandBlock text={detail.ask} />
       <Text fw={600}>{word("ui/answered")}</Text>
-      <ShownCommand text={detail.raw} />
+      <CommandBlock text={detail.raw} />
     </Stack>
   );
 }

@@ -1,15 +1,15 @@
 import { Tooltip } from "@mantine/core";
 import { memo, type ReactElement } from "react";
-import type { Figure } from "../../contract/model/figure";
-import { useWords } from "../i18n/words";
+import type { ObservedMetric } from "../../contract/model/figure";
+import { useTranslator } from "../i18n/words";
 import { useEvidence } from "./evidence-drawer";
 
 /**
  * Shows a metric value as a button that opens its evidence. A missing or inapplicable value is styled differently and
  * has a tooltip with the reason.
  */
-export const FigureText = memo(function FigureText({ figure }: { readonly figure: Figure }): ReactElement {
-  const { known, said, word } = useWords();
+export const MetricValueText = memo(function MetricValueText({ figure }: { readonly figure: ObservedMetric }): ReactElement {
+  const { known, said, word } = useTranslator();
   const show = useEvidence();
   const { evidence } = figure;
   const open = evidence === null ? undefined : () => show(evidence);

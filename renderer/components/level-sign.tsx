@@ -1,8 +1,8 @@
 import { IconAlertTriangle, IconCircleCheck, IconCircleX, IconEye, IconHelpCircle } from "@tabler/icons-react";
 import { memo, type ReactElement } from "react";
-import type { Level } from "../../contract/model/health";
-import { isStale, levelNow, type Seen } from "../../contract/logic/level";
-import { useWords } from "../i18n/words";
+import type { HealthLevel } from "../../contract/model/health";
+import { isStale, getCurrentLevel, type PollFreshness } from "../../contract/logic/level";
+import { useTranslator } from "../i18n/words";
 import { useClock } from "../state/clock";
 
 const icons = {
@@ -14,14 +14,14 @@ const icons = {
 };
 
 /** Shows a health level as an icon with a label for screen readers. The healthy level is a small dot. */
-export const LevelSign = memo(function LevelSign({
+export const LevelIcon = memo(function LevelIcon({
   level,
   size = 16,
 }: {
-  readonly level: Level;
+  readonly level: HealthLevel;
   readonly size?: number;
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const name = word(`ui/level.${level}`);
   const Icon = icons[level];
   return level === "ok" ? (
@@ -34,10 +34,10 @@ export const LevelSign = memo(function LevelSign({
 });
 
 /** Returns a cluster's current health level, updated automatically when the data becomes stale. */
-export function useLevelNow(seen: Seen & { readonly level: Level }): Level {
-  return useClock((now) => levelNow(seen, now));
+export function useCurrentLevel(seen: PollFreshness & { readonly level: HealthLevel }): HealthLevel {
+  return useClock((now) => getCurrentLevel(seen, now));
 }
 
-export function useIsStale(seen: Seen): boolean {
+export function useIsStale(seen: PollFreshness): boolean {
   return useClock((now) => isStale(seen, now));
 }

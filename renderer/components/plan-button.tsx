@@ -1,14 +1,14 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../contract/model/assessment";
-import { useWords } from "../i18n/words";
-import type { Wanted } from "../state/place";
-import { go } from "../state/store";
-import { useThen } from "../state/clock";
+import { useTranslator } from "../i18n/words";
+import type { RecoveryChoice } from "../state/place";
+import { navigate } from "../state/store";
+import { useViewedTime } from "../state/clock";
 import { useIsStale } from "./level-sign";
 import { TargetPicker } from "./target-picker";
 
 interface PlanButtonProps {
-  readonly wanted: Wanted;
+  readonly wanted: RecoveryChoice;
   readonly assessment: Assessment;
 }
 
@@ -17,15 +17,15 @@ interface PlanButtonProps {
  * Hidden for historical or stale data.
  */
 export function PlanButton({ wanted: { action, target }, assessment }: PlanButtonProps): ReactElement | null {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const isStale = useIsStale(assessment);
-  if (useThen().atMs !== undefined || isStale) return null;
+  if (useViewedTime().atMs !== undefined || isStale) return null;
   const { clusterId, recoveries } = assessment;
   const offer = recoveries.find((one) => one.action === action);
   const blocker = offer?.objections[0] ?? offer?.targets.find((one) => one.target === target)?.objections[0];
   if (blocker !== undefined)
     return <p className="dim small">{word("ui/not-now-because", { reason: said(blocker) })}</p>;
-  const plan = (wanted: Wanted): void => go({ kind: "cluster", clusterId, page: "recovery", wanted });
+  const plan = (wanted: RecoveryChoice): void => navigate({ kind: "cluster", clusterId, page: "recovery", wanted });
   return offer === undefined ? null : (
     <div className="row wraps" style={{ maxWidth: "100%" }}>
       <span className="dim small">{word(action)}</span>

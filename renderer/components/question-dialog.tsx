@@ -1,39 +1,39 @@
 import { Alert, Button, Checkbox, Code, Group, Modal, PasswordInput, Stack, Text } from "@mantine/core";
 import { IconAlertTriangle } from "@tabler/icons-react";
 import { useEffect, useState, type ReactElement } from "react";
-import type { Answer, Question } from "../../contract/model/inventory";
+import type { PromptResponse, UserPrompt } from "../../contract/model/inventory";
 import type { KeyStorageState } from "../../contract/model/secrets";
-import { visible } from "../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../contract/logic/visible";
 import { request } from "../api";
-import { useWords, type Words } from "../i18n/words";
-import { ask, useStore } from "../state/store";
+import { useTranslator, type Translator } from "../i18n/words";
+import { unwrapReply, useStore } from "../state/store";
 
 /**
  * Shows the oldest pending password or host key prompt. Closing the dialog declines it, and pressing Enter does not
  * accept a host key.
  */
-export function QuestionDialog(): ReactElement | null {
+export function PromptDialog(): ReactElement | null {
   const question = useStore((state) => state.questions[0]);
-  return question === undefined ? null : <Asked key={question.questionId} question={question} />;
+  return question === undefined ? null : <PromptForm key={question.questionId} question={question} />;
 }
 
-function titleOf(question: Question, { word }: Words): string {
+function getPromptTitle(question: UserPrompt, { word }: Translator): string {
   const file = question.kind === "passphrase" ? question.identityFile : "";
   const user = "user" in question ? question.user : "";
   return word(`ui/q.${question.kind}`, { node: question.node, file, user });
 }
 
-function Asked({ question }: { readonly question: Question }): ReactElement {
-  const words = useWords();
+function PromptForm({ question }: { readonly question: UserPrompt }): ReactElement {
+  const words = useTranslator();
   const { word } = words;
-  const prompts = question.kind === "prompts" ? question.prompts : [{ text: titleOf(question, words), echo: false }];
+  const prompts = question.kind === "prompts" ? question.prompts : [{ text: getPromptTitle(question, words), echo: false }];
   const [replies, setReplies] = useState<readonly string[]>(prompts.map(() => ""));
   const [isForAllHosts, setForAllHosts] = useState(false);
-  const [isToKeep, setToKeep] = useState(false);
-  const answer = (given: Answer): void =>
-    void ask(request("question:answer", { questionId: question.questionId, answer: given }));
+  const [isToKeep, setShouldSave] = useState(false);
+  const answer = (given: PromptResponse): void =>
+    void unwrapReply(request("question:answer", { questionId: question.questionId, answer: given }));
   const isKey = question.kind === "host-key-unknown";
-  const reply = (): Answer => {
+  const reply = (): PromptResponse => {
     if (isKey) return { kind: "accept" };
     return question.kind === "prompts"
       ? { kind: "replies", replies: [...replies] }
@@ -43,7 +43,7 @@ function Asked({ question }: { readonly question: Question }): ReactElement {
     <Modal
       opened
       onClose={() => answer({ kind: "refuse" })}
-      title={titleOf(question, words)}
+      title={getPromptTitle(question, words)}
       size="lg"
       closeButtonProps={{ "aria-label": word("ui/refuse") }}
     >
@@ -68,12 +68,12 @@ function Asked({ question }: { readonly question: Question }): ReactElement {
         {question.kind === "engine-password" && (
           <Text size="sm">{word("ui/q.engine-password-help", { engine: question.engine })}</Text>
         )}
-        <HostWords question={question} />
+        <HostBanner question={question} />
         {!isKey &&
           prompts.map((prompt, at) => (
             <PasswordInput
               key={at}
-              label={visible(prompt.text)}
+              label={escapeInvisibleChars(prompt.text)}
               data-autofocus={at === 0 || undefined}
               defaultVisible={prompt.echo}
               value={replies[at] ?? ""}
@@ -90,7 +90,7 @@ function Asked({ question }: { readonly question: Question }): ReactElement {
             onChange={(event) => setForAllHosts(event.currentTarget.checked)}
           />
         )}
-        {!isKey && question.kind !== "prompts" && <Keep isToKeep={isToKeep} choose={setToKeep} />}
+        {!isKey && question.kind !== "prompts" && <SaveSecretCheckbox isToKeep={isToKeep} choose={setShouldSave} />}
         <Group>
           {/* Focus the reject button, so that a stray key press cannot accept an unknown host key. */}
           <Button variant="default" onClick={() => answer({ kind: "refuse" })} data-autofocus={isKey || undefined}>
@@ -104,17 +104,17 @@ function Asked({ question }: { readonly question: Question }): ReactElement {
 }
 
 /** A checkbox for saving the secret. If no secure key storage is available, the reason is shown instead. */
-function Keep({
+function SaveSecretCheckbox({
   isToKeep,
   choose,
 }: {
   readonly isToKeep: boolean;
   readonly choose: (isToKeep: boolean) => void;
 }): ReactElement | null {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [storage, setStorage] = useState<KeyStorageState | null>(null);
   useEffect(() => {
-    void ask(request("secrets:read", undefined)).then((found) => setStorage(found?.storage ?? null));
+    void unwrapReply(request("secrets:read", undefined)).then((found) => setStorage(found?.storage ?? null));
   }, []);
   if (storage === null) return null;
   if (storage.kind === "none") return <Text size="sm">{word(`store/secrets-${storage.why}`)}</Text>;
@@ -128,17 +128,17 @@ function Keep({
 }
 
 /** Shows the banner and instructions that the host sent with its prompt, labelled as coming from the host. */
-function HostWords({ question }: { readonly question: Question }): ReactElement | null {
-  const { word } = useWords();
+function HostBanner({ question }: { readonly question: UserPrompt }): ReactElement | null {
+  const { word } = useTranslator();
   if (question.kind !== "password" && question.kind !== "prompts") return null;
-  const asked = question.kind === "prompts" ? [question.title, question.instruction] : [];
-  const said = [question.banner ?? "", ...asked].filter((text) => text !== "").join("\n");
-  if (said === "") return null;
+  const instructions = question.kind === "prompts" ? [question.title, question.instruction] : [];
+  const bannerText = [question.banner ?? "", ...instructions].filter((text) => text !== "").join("\n");
+  if (bannerText === "") return null;
   return (
     <>
       <Text size="sm">{word("ui/q.banner")}</Text>
       <Code block mah={200} style={{ overflow: "auto", whiteSpace: "pre-wrap" }}>
-        {visible(said)}
+        {escapeInvisibleChars(bannerText)}
       </Code>
     </>
   );

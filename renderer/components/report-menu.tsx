@@ -1,9 +1,9 @@
 import { Button, Menu } from "@mantine/core";
 import { IconCheck, IconFileText } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import { numberFormat } from "../../contract/i18n/format";
+import { getNumberFormat } from "../../contract/i18n/format";
 import { reportFormatSchema } from "../../contract/model/report";
-import { useWords } from "../i18n/words";
+import { useTranslator } from "../i18n/words";
 import { saveReport } from "../state/store";
 
 const periods = [1, 7, 30, "last"] as const;
@@ -13,14 +13,14 @@ const periods = [1, 7, 30, "last"] as const;
  * clusters.
  */
 export function ReportMenu({ clusterId }: { readonly clusterId: string | null }): ReactElement {
-  const { word, language } = useWords();
+  const { word, language } = useTranslator();
   const [days, setDays] = useState<(typeof periods)[number]>(periods[0]);
   const [isAnonymous, setAnonymous] = useState(false);
   const [hasEvidence, setEvidence] = useState(false);
-  const lengthOf = (one: (typeof periods)[number]): string =>
+  const formatPeriod = (one: (typeof periods)[number]): string =>
     one === "last"
       ? word("ui/report-since-last")
-      : numberFormat(language, { style: "unit", unit: "day", unitDisplay: "long" }).format(one);
+      : getNumberFormat(language, { style: "unit", unit: "day", unitDisplay: "long" }).format(one);
   return (
     <Menu>
       <Menu.Target>
@@ -39,7 +39,7 @@ export function ReportMenu({ clusterId }: { readonly clusterId: string | null })
             rightSection={days === one ? <IconCheck size={14} aria-hidden /> : null}
             onClick={() => setDays(one)}
           >
-            {lengthOf(one)}
+            {formatPeriod(one)}
           </Menu.Item>
         ))}
         <Menu.Divider />

@@ -1,7 +1,7 @@
 import { Group, TextInput } from "@mantine/core";
 import type { ReactElement } from "react";
 import type { ServiceAccess } from "../../contract/model/inventory";
-import { useWords } from "../i18n/words";
+import { useTranslator } from "../i18n/words";
 
 interface Props {
   readonly value: ServiceAccess;
@@ -13,7 +13,7 @@ interface Props {
  * when needed.
  */
 export function ServiceAccessFields({ value, change }: Props): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
     <details>
       <summary>{word("ui/service")}</summary>

@@ -1,12 +1,12 @@
 import { Code } from "@mantine/core";
 import type { ReactElement } from "react";
-import { visible } from "../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../contract/logic/visible";
 
 /** Shows a command exactly as it is sent, without truncation. Invisible characters are displayed as code points. */
-export function ShownCommand({ text }: { readonly text: string }): ReactElement {
+export function CommandBlock({ text }: { readonly text: string }): ReactElement {
   return (
     <Code block className="shown-command">
-      {visible(text)}
+      {escapeInvisibleChars(text)}
     </Code>
   );
 }

@@ -1,16 +1,16 @@
 import { Button, Select } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { RecoveryOffer } from "../../contract/model/recovery";
-import { useActWords } from "../i18n/act-words";
-import { useWords } from "../i18n/words";
-import type { Wanted } from "../state/place";
+import { useActionLabels } from "../i18n/act-words";
+import { useTranslator } from "../i18n/words";
+import type { RecoveryChoice } from "../state/place";
 
 interface TargetPickerProps {
   readonly offer: RecoveryOffer;
   /** The target that is selected until the user picks another. */
   readonly suggested: string;
   readonly isBlocked?: boolean;
-  readonly plan: (wanted: Wanted) => void;
+  readonly plan: (wanted: RecoveryChoice) => void;
 }
 
 /** The maximum number of options listed. The user finds other targets by typing. */
@@ -18,14 +18,14 @@ const maxOptions = 100;
 
 /** A button that plans a recovery, with a searchable list of targets. Blocked targets are listed with the reason. */
 export function TargetPicker({ offer, suggested, isBlocked = false, plan }: TargetPickerProps): ReactElement {
-  const { word, said } = useWords();
-  const { title, targetName } = useActWords();
+  const { word, said } = useTranslator();
+  const { title, targetName } = useActionLabels();
   const [picked, pick] = useState<string | null>(null);
   const { action, targets } = offer;
   // If the picked target becomes blocked, disable the button. Never switch to another target automatically.
   const target = picked ?? suggested;
   const blockers = new Map(targets.map((one) => [one.target, one.objections]));
-  const isOpen = offer.objections.length === 0 && blockers.get(target)?.length === 0;
+  const isAvailable = offer.objections.length === 0 && blockers.get(target)?.length === 0;
   const options = [...blockers]
     .map(([value, objections]) => ({ value, label: targetName(value), disabled: objections.length > 0 }))
     .sort((one, other) => Number(one.disabled) - Number(other.disabled));
@@ -63,7 +63,7 @@ export function TargetPicker({ offer, suggested, isBlocked = false, plan }: Targ
         variant="default"
         size="compact-sm"
         flex="none"
-        disabled={isBlocked || !isOpen}
+        disabled={isBlocked || !isAvailable}
         aria-label={title({ action, target })}
         title={title({ action, target })}
         onClick={() => plan({ action, target })}

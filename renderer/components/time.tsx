@@ -1,26 +1,26 @@
 import type { ReactElement } from "react";
 import { formatUnit } from "../../contract/i18n/format";
-import { isOfTheFuture, isStale, type Seen } from "../../contract/logic/level";
-import { useWords } from "../i18n/words";
-import { briefAge, clockTime } from "../charts/time-model";
+import { isInFuture, isStale, type PollFreshness } from "../../contract/logic/level";
+import { useTranslator } from "../i18n/words";
+import { formatBriefAge, formatLocalTime } from "../charts/time-model";
 import { useClock } from "../state/clock";
 
 /** Returns the time elapsed since `sinceMs`, formatted in its largest unit. */
 export function useBriefAge(sinceMs: number): string {
-  const { language } = useWords();
-  return useClock((now) => briefAge(now - sinceMs, language));
+  const { language } = useTranslator();
+  return useClock((now) => formatBriefAge(now - sinceMs, language));
 }
 
 /** Shows a timestamp in local time, with the full timestamp in a tooltip. */
-export function At({
+export function Timestamp({
   atMs,
   withSeconds = false,
 }: {
   readonly atMs: number;
   readonly withSeconds?: boolean;
 }): ReactElement {
-  const { language } = useWords();
-  const text = useClock((now) => clockTime(atMs, now, language, withSeconds));
+  const { language } = useTranslator();
+  const text = useClock((now) => formatLocalTime(atMs, now, language, withSeconds));
   return (
     <time className="nowrap" dateTime={new Date(atMs).toISOString()} title={formatUnit(atMs, "instant", language)}>
       {text}
@@ -29,11 +29,11 @@ export function At({
 }
 
 /** Shows when a cluster was last polled, highlighted as a warning once the data is stale. */
-export function Read({ takenAt, staleAfterMs }: Seen): ReactElement {
-  const { word, language } = useWords();
+export function DataAge({ takenAt, staleAfterMs }: PollFreshness): ReactElement {
+  const { word, language } = useTranslator();
   const text = useClock((now) => {
     if (takenAt === null) return word("ui/never");
-    if (isOfTheFuture(takenAt, now)) return word("ui/stale-clock");
+    if (isInFuture(takenAt, now)) return word("ui/stale-clock");
     const ageMs = Math.floor(Math.max(0, now - takenAt) / 1_000) * 1_000;
     if (isStale({ takenAt, staleAfterMs }, now))
       return word("ui/stale", { age: formatUnit(ageMs, "duration", language) });

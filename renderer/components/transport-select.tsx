@@ -1,7 +1,7 @@
 import { NativeSelect } from "@mantine/core";
 import type { ReactElement } from "react";
 import { transports, transportSchema, type Transport } from "../../contract/model/inventory";
-import { useWords } from "../i18n/words";
+import { useTranslator } from "../i18n/words";
 
 /** A drop-down for choosing the SSH client. */
 export function TransportSelect({
@@ -14,7 +14,7 @@ export function TransportSelect({
   readonly isFirst: boolean;
   readonly change: (value: Transport) => void;
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
     <NativeSelect
       label={word("ui/transport")}

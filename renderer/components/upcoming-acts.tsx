@@ -1,40 +1,40 @@
 import { Alert, Button } from "@mantine/core";
 import type { ReactElement } from "react";
-import type { Upcoming } from "../../contract/model/automatic";
+import type { ScheduledRecovery } from "../../contract/model/automatic";
 import { formatUnit } from "../../contract/i18n/format";
 import { request } from "../api";
-import { useActWords } from "../i18n/act-words";
-import { useWords } from "../i18n/words";
-import { ask, go, useStore } from "../state/store";
+import { useActionLabels } from "../i18n/act-words";
+import { useTranslator } from "../i18n/words";
+import { unwrapReply, navigate, useStore } from "../state/store";
 import { useClock } from "../state/clock";
 
 /** Shows pending automatic recoveries on every page, so that the user can cancel them. */
-export function UpcomingActs(): ReactElement {
+export function PendingRecoveryAlerts(): ReactElement {
   const upcoming = useStore((state) => state.upcoming);
   return (
     <>
       {Object.entries(upcoming).map(
-        ([clusterId, one]) => one.mode === "on" && <UpcomingAct key={clusterId} clusterId={clusterId} upcoming={one} />,
+        ([clusterId, one]) => one.mode === "on" && <PendingRecoveryAlert key={clusterId} clusterId={clusterId} upcoming={one} />,
       )}
     </>
   );
 }
 
-function UpcomingAct({
+function PendingRecoveryAlert({
   clusterId,
   upcoming,
 }: {
   readonly clusterId: string;
-  readonly upcoming: Upcoming;
+  readonly upcoming: ScheduledRecovery;
 }): ReactElement {
-  const { word, said } = useWords();
-  const { title } = useActWords();
+  const { word, said } = useTranslator();
+  const { title } = useActionLabels();
   const name = useStore((state) => state.fleet?.get(clusterId)?.name ?? "");
   return (
     <Alert color="orange" title={`${name}${word("ui/colon")}${title(upcoming)}`}>
       <p>
         {upcoming.heldBy === null ? (
-          <In startsAt={upcoming.startsAt} />
+          <Countdown startsAt={upcoming.startsAt} />
         ) : (
           <>
             {word("ui/by-itself.waits")} {said(upcoming.heldBy)}
@@ -42,8 +42,8 @@ function UpcomingAct({
         )}
       </p>
       <span className="row wraps" style={{ marginTop: 8 }}>
-        <Button onClick={() => void ask(request("automatic:stop", { clusterId }))}>{word("ui/by-itself.stop")}</Button>
-        <Button variant="default" onClick={() => go({ kind: "cluster", clusterId, page: "recovery" })}>
+        <Button onClick={() => void unwrapReply(request("automatic:stop", { clusterId }))}>{word("ui/by-itself.stop")}</Button>
+        <Button variant="default" onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery" })}>
           {word("ui/by-itself.look")}
         </Button>
       </span>
@@ -52,8 +52,8 @@ function UpcomingAct({
 }
 
 /** Counts down to an automatic recovery, which starts at the first poll after the countdown ends. */
-function In({ startsAt }: { readonly startsAt: number }): ReactElement {
-  const { word, language } = useWords();
+function Countdown({ startsAt }: { readonly startsAt: number }): ReactElement {
+  const { word, language } = useTranslator();
   const text = useClock((now) => {
     const leftMs = Math.ceil((startsAt - now) / 1_000) * 1_000;
     return leftMs > 0

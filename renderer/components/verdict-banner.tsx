@@ -2,18 +2,18 @@ import { Button } from "@mantine/core";
 import { IconCircleCheck } from "@tabler/icons-react";
 import type { ReactElement } from "react";
 import type { Assessment } from "../../contract/model/assessment";
-import { saidOf } from "../../contract/logic/findings";
-import { wordVerdict, type Verdict } from "../../contract/logic/verdicts";
-import { useActWords } from "../i18n/act-words";
-import { useWords } from "../i18n/words";
-import { go } from "../state/store";
-import { useThen } from "../state/clock";
-import { LevelSign, useIsStale } from "./level-sign";
+import { getFindingMessage } from "../../contract/logic/findings";
+import { getVerdictHeadline, type AspectVerdict } from "../../contract/logic/verdicts";
+import { useActionLabels } from "../i18n/act-words";
+import { useTranslator } from "../i18n/words";
+import { navigate } from "../state/store";
+import { useViewedTime } from "../state/clock";
+import { LevelIcon, useIsStale } from "./level-sign";
 
 const maxOtherFindings = 3;
 
 interface VerdictBannerProps {
-  readonly verdict: Verdict;
+  readonly verdict: AspectVerdict;
   readonly assessment: Assessment;
 }
 
@@ -22,10 +22,10 @@ interface VerdictBannerProps {
  * no recovery.
  */
 export function VerdictBanner({ verdict, assessment }: VerdictBannerProps): ReactElement {
-  const { word, said, has } = useWords();
-  const { title } = useActWords();
+  const { word, said, has } = useTranslator();
+  const { title } = useActionLabels();
   const isStale = useIsStale(assessment);
-  const isNow = useThen().atMs === undefined;
+  const isNow = useViewedTime().atMs === undefined;
   const { clusterId } = assessment;
   const isOutdated = isStale && verdict.level === "ok";
   const level = isOutdated ? "unknown" : verdict.level;
@@ -38,14 +38,14 @@ export function VerdictBanner({ verdict, assessment }: VerdictBannerProps): Reac
       {level === "ok" ? (
         <IconCircleCheck className="sign" size={22} aria-hidden />
       ) : (
-        <LevelSign level={level} size={22} />
+        <LevelIcon level={level} size={22} />
       )}
       <div>
-        <h2>{isOutdated ? word("ui/verdict.stale") : said(wordVerdict(verdict, has))}</h2>
+        <h2>{isOutdated ? word("ui/verdict.stale") : said(getVerdictHeadline(verdict, has))}</h2>
         {!isOutdated && <p>{verdict.details.map(said).join(" ")}</p>}
         {shown.map((finding) => (
-          <p key={finding.code} className="cut" title={said(saidOf(finding, has))}>
-            {said(saidOf(finding, has))}
+          <p key={finding.code} className="cut" title={said(getFindingMessage(finding, has))}>
+            {said(getFindingMessage(finding, has))}
           </p>
         ))}
         {others.length > shown.length && (
@@ -53,7 +53,7 @@ export function VerdictBanner({ verdict, assessment }: VerdictBannerProps): Reac
         )}
       </div>
       {wanted !== null && (
-        <Button onClick={() => go({ kind: "cluster", clusterId, page: "recovery", wanted })}>{title(wanted)}…</Button>
+        <Button onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery", wanted })}>{title(wanted)}…</Button>
       )}
     </section>
   );

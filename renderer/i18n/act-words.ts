@@ -1,19 +1,19 @@
-import type { Wanted } from "../state/place";
-import { useWords } from "./words";
+import type { RecoveryChoice } from "../state/place";
+import { useTranslator } from "./words";
 
-export interface ActWords {
+export interface ActionLabels {
   /** Returns the action's title including its target, such as "Fail over to db-02". */
-  readonly title: (act: Wanted) => string;
+  readonly title: (act: RecoveryChoice) => string;
   /** Describes the action's effect and cost. Returns an empty string if the engine has no description. */
-  readonly effect: (act: Wanted) => string;
+  readonly effect: (act: RecoveryChoice) => string;
   /**
    * Returns a target's display name. Engines use an English phrase for "the whole cluster", which is translated here.
    */
   readonly targetName: (target: string) => string;
 }
 
-export function useActWords(): ActWords {
-  const { word, has } = useWords();
+export function useActionLabels(): ActionLabels {
+  const { word, has } = useTranslator();
   return {
     title: ({ action, target }) =>
       has(`${action}.on`) ? word(`${action}.on`, { target }) : word("ui/run-of", { action, target }),

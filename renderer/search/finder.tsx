@@ -9,21 +9,21 @@ import {
   IconSettings,
 } from "@tabler/icons-react";
 import { useEffect, useState, type ReactElement } from "react";
-import { saidOf } from "../../contract/logic/findings";
+import { getFindingMessage } from "../../contract/logic/findings";
 import type { ClusterSummary } from "../../contract/model/assessment";
-import { isStale, levelNow } from "../../contract/logic/level";
-import { ageStatus, aspects, unknownStatus } from "../../contract/model/status";
-import { useActWords } from "../i18n/act-words";
-import { useWords } from "../i18n/words";
+import { isStale, getCurrentLevel } from "../../contract/logic/level";
+import { applyStaleness, statusAspects, unknownStatus } from "../../contract/model/status";
+import { useActionLabels } from "../i18n/act-words";
+import { useTranslator } from "../i18n/words";
 import { useNow } from "../state/clock";
-import { LevelSign } from "../components/level-sign";
-import { aspectPages, pages } from "../state/place";
-import { go, saveReport, useStore } from "../state/store";
-import { matches, worstFirst } from "../views/fleet/fleet-model";
+import { LevelIcon } from "../components/level-sign";
+import { tabByAspect, clusterTabs } from "../state/place";
+import { navigate, saveReport, useStore } from "../state/store";
+import { matchesSearch, sortClustersBySeverity } from "../views/fleet/fleet-model";
 
-const mostInGroup = 8;
+const maxResultsPerGroup = 8;
 
-interface Hit {
+interface SearchResult {
   readonly id: string;
   readonly label: string;
   readonly about: string;
@@ -37,8 +37,8 @@ interface Hit {
  * The Ctrl+K search dialog, which lists suggested actions, clusters, tabs, hosts and findings. It opens each time the
  * `opened` counter changes.
  */
-export function Finder({ opened }: { readonly opened: number }): ReactElement {
-  const { word } = useWords();
+export function SearchDialog({ opened }: { readonly opened: number }): ReactElement {
+  const { word } = useTranslator();
   const [text, setText] = useState("");
   useEffect(() => {
     spotlight.open();
@@ -51,24 +51,24 @@ export function Finder({ opened }: { readonly opened: number }): ReactElement {
         leftSection={<IconSearch size={18} aria-hidden />}
       />
       <Spotlight.ActionsList>
-        <Hits text={text} />
+        <SearchResults text={text} />
       </Spotlight.ActionsList>
     </Spotlight.Root>
   );
 }
 
 /** Lists the search results. Mounted only while the dialog is open, to avoid computing results otherwise. */
-function Hits({ text }: { readonly text: string }): ReactElement {
-  const { word } = useWords();
-  const acts = useActs();
-  const places = usePlaces();
-  const findings = useFindings();
-  const fitting = (hits: readonly Hit[]): readonly Hit[] =>
-    hits.filter(({ label, about, keywords = "" }) => matches(text, [label, about, keywords])).slice(0, mostInGroup);
+function SearchResults({ text }: { readonly text: string }): ReactElement {
+  const { word } = useTranslator();
+  const acts = useActionResults();
+  const places = useNavigationResults();
+  const findings = useFindingResults();
+  const filterResults = (hits: readonly SearchResult[]): readonly SearchResult[] =>
+    hits.filter(({ label, about, keywords = "" }) => matchesSearch(text, [label, about, keywords])).slice(0, maxResultsPerGroup);
   const groups = [
-    { title: word("ui/find.do"), hits: fitting(acts) },
-    { title: word("ui/find.go"), hits: fitting(places) },
-    { title: word("ui/findings"), hits: text === "" ? [] : fitting(findings) },
+    { title: word("ui/find.do"), hits: filterResults(acts) },
+    { title: word("ui/find.go"), hits: filterResults(places) },
+    { title: word("ui/findings"), hits: text === "" ? [] : filterResults(findings) },
   ].filter(({ hits }) => hits.length > 0);
   if (groups.length === 0) return <Spotlight.Empty>{word("ui/find.nothing")}</Spotlight.Empty>;
   return (
@@ -94,32 +94,32 @@ function Hits({ text }: { readonly text: string }): ReactElement {
  * Returns the clusters, most severe first. A cluster with stale data is not shown as healthy and has no suggested
  * action.
  */
-function useFleetNow(): readonly ClusterSummary[] {
+function useCurrentFleet(): readonly ClusterSummary[] {
   const nowMs = useNow();
   const fleet = [...(useStore((state) => state.fleet)?.values() ?? [])];
-  return worstFirst(
-    fleet.map((one) => (isStale(one, nowMs) ? { ...one, level: levelNow(one, nowMs), act: null } : one)),
+  return sortClustersBySeverity(
+    fleet.map((one) => (isStale(one, nowMs) ? { ...one, level: getCurrentLevel(one, nowMs), act: null } : one)),
   );
 }
 
 /** Returns search results for all findings except each cluster's worst, which is already shown with the cluster. */
-function useFindings(): readonly Hit[] {
-  const { said, has } = useWords();
-  return useFleetNow().flatMap(({ clusterId, name, consequences, otherFindings }) =>
-    [...consequences, ...otherFindings].map((finding, at): Hit => ({
+function useFindingResults(): readonly SearchResult[] {
+  const { said, has } = useTranslator();
+  return useCurrentFleet().flatMap(({ clusterId, name, consequences, otherFindings }) =>
+    [...consequences, ...otherFindings].map((finding, at): SearchResult => ({
       id: `finding ${clusterId} ${at}`,
-      label: said(saidOf(finding, has)),
+      label: said(getFindingMessage(finding, has)),
       about: name,
-      sign: <LevelSign level={finding.level} />,
-      go: () => go({ kind: "cluster", clusterId, page: "overview" }),
+      sign: <LevelIcon level={finding.level} />,
+      go: () => navigate({ kind: "cluster", clusterId, page: "overview" }),
     })),
   );
 }
 
-function useActs(): readonly Hit[] {
-  const { word } = useWords();
-  const { title } = useActWords();
-  return useFleetNow().flatMap(({ clusterId, name, act }) =>
+function useActionResults(): readonly SearchResult[] {
+  const { word } = useTranslator();
+  const { title } = useActionLabels();
+  return useCurrentFleet().flatMap(({ clusterId, name, act }) =>
     act === null
       ? []
       : [
@@ -128,41 +128,41 @@ function useActs(): readonly Hit[] {
             label: `${title(act)}…`,
             about: word("ui/find.act-of", { name }),
             sign: <IconArrowsExchange size={16} aria-hidden />,
-            go: () => go({ kind: "cluster", clusterId, page: "recovery", wanted: act }),
+            go: () => navigate({ kind: "cluster", clusterId, page: "recovery", wanted: act }),
           },
         ],
   );
 }
 
-function usePlaces(): readonly Hit[] {
-  const { word, said, has } = useWords();
-  const fleet = useFleetNow();
+function useNavigationResults(): readonly SearchResult[] {
+  const { word, said, has } = useTranslator();
+  const fleet = useCurrentFleet();
   const nowMs = useNow();
   const place = useStore((state) => state.place);
-  const clusters = fleet.map(({ clusterId, name, level, worstFinding }): Hit => ({
+  const clusters = fleet.map(({ clusterId, name, level, worstFinding }): SearchResult => ({
     id: clusterId,
     label: name,
-    about: worstFinding === null ? "" : said(saidOf(worstFinding, has)),
-    sign: <LevelSign level={level} />,
-    go: () => go({ kind: "cluster", clusterId, page: "overview" }),
+    about: worstFinding === null ? "" : said(getFindingMessage(worstFinding, has)),
+    sign: <LevelIcon level={level} />,
+    go: () => navigate({ kind: "cluster", clusterId, page: "overview" }),
   }));
   const tabs = fleet.flatMap((cluster) =>
-    pages.map((page): Hit => {
-      const aspect = aspects.find((one) => aspectPages[one] === page);
-      const status = ageStatus(cluster.status ?? unknownStatus, cluster, nowMs);
+    clusterTabs.map((page): SearchResult => {
+      const aspect = statusAspects.find((one) => tabByAspect[one] === page);
+      const status = applyStaleness(cluster.status ?? unknownStatus, cluster, nowMs);
       return {
         id: `${page} ${cluster.clusterId}`,
         label: word("ui/find.tab-of", { tab: `ui/page-of.${page}`, name: cluster.name }),
         about: "",
         keywords: word(`ui/find.words.${page}`),
-        sign: aspect === undefined ? <IconFileSearch size={16} aria-hidden /> : <LevelSign level={status[aspect]} />,
-        go: () => go({ kind: "cluster", clusterId: cluster.clusterId, page }),
+        sign: aspect === undefined ? <IconFileSearch size={16} aria-hidden /> : <LevelIcon level={status[aspect]} />,
+        go: () => navigate({ kind: "cluster", clusterId: cluster.clusterId, page }),
       };
     }),
   );
   // The tabs of the open cluster come first.
-  const isOpen = ({ id }: Hit): boolean => place.kind === "cluster" && id.endsWith(` ${place.clusterId}`);
-  const reports = fleet.map(({ clusterId, name }): Hit => ({
+  const isOpen = ({ id }: SearchResult): boolean => place.kind === "cluster" && id.endsWith(` ${place.clusterId}`);
+  const reports = fleet.map(({ clusterId, name }): SearchResult => ({
     id: `report ${clusterId}`,
     label: word("ui/find.report-of", { name }),
     about: "",
@@ -170,36 +170,36 @@ function usePlaces(): readonly Hit[] {
     go: () => void saveReport(clusterId, "html"),
   }));
   const hosts = fleet.flatMap(({ clusterId, name, nodes }) =>
-    nodes.map((node): Hit => ({
+    nodes.map((node): SearchResult => ({
       id: `host ${clusterId} ${node}`,
       label: node,
       about: word("ui/find.host-of", { name }),
       sign: <IconServer2 size={16} aria-hidden />,
-      go: () => go({ kind: "cluster", clusterId, page: "servers" }),
+      go: () => navigate({ kind: "cluster", clusterId, page: "servers" }),
     })),
   );
   const nodes = [...new Set(fleet.flatMap((one) => one.nodes))];
-  const stops = nodes.map((node): Hit => ({
+  const stops = nodes.map((node): SearchResult => ({
     id: `stop ${node}`,
     label: word("ui/stop-host.of", { node }),
     about: "",
     keywords: word("ui/maintenance"),
     sign: <IconPower size={16} aria-hidden />,
-    go: () => go({ kind: "host", node }),
+    go: () => navigate({ kind: "host", node }),
   }));
-  const allHosts: Hit = {
+  const allHosts: SearchResult = {
     id: "hosts",
     label: word("ui/hosts.all"),
     about: "",
     sign: <IconServer2 size={16} aria-hidden />,
-    go: () => go({ kind: "hosts" }),
+    go: () => navigate({ kind: "hosts" }),
   };
-  const settings: Hit = {
+  const settings: SearchResult = {
     id: "settings",
     label: word("ui/settings"),
     about: "",
     sign: <IconSettings size={16} aria-hidden />,
-    go: () => go({ kind: "settings" }),
+    go: () => navigate({ kind: "settings" }),
   };
   return [
     ...clusters,

@@ -1,31 +1,31 @@
 import { Modal } from "@mantine/core";
 import { lazy, Suspense, useEffect, type ReactElement, type RefObject } from "react";
 import { create } from "zustand";
-import { listen } from "../api";
-import { useWords } from "../i18n/words";
-import { go } from "../state/store";
+import { subscribeToEvent } from "../api";
+import { useTranslator } from "../i18n/words";
+import { navigate } from "../state/store";
 
-const Finder = lazy(() => import("./finder").then((file) => ({ default: file.Finder })));
+const LazySearchDialog = lazy(() => import("./finder").then((file) => ({ default: file.SearchDialog })));
 
-const useKeys = create<{ readonly isFinderLoaded: boolean; readonly isHelpOpen: boolean; readonly opened: number }>(
+const useShortcutState = create<{ readonly isFinderLoaded: boolean; readonly isHelpOpen: boolean; readonly opened: number }>(
   () => ({ isFinderLoaded: false, isHelpOpen: false, opened: 0 }),
 );
 
 /** Opens the search dialog for clusters, hosts, pages and actions. */
-export function openFinder(): void {
-  useKeys.setState(({ opened }) => ({ isFinderLoaded: true, opened: opened + 1 }));
+export function openSearch(): void {
+  useShortcutState.setState(({ opened }) => ({ isFinderLoaded: true, opened: opened + 1 }));
 }
 
-const deeds = {
+const shortcutActions = {
   back: () => history.back(),
   forward: () => history.forward(),
-  fleet: () => go({ kind: "fleet" }),
-  settings: () => go({ kind: "settings" }),
-  find: openFinder,
-  keys: () => useKeys.setState({ isHelpOpen: true }),
+  fleet: () => navigate({ kind: "fleet" }),
+  settings: () => navigate({ kind: "settings" }),
+  find: openSearch,
+  keys: () => useShortcutState.setState({ isHelpOpen: true }),
 };
 
-const shown = [
+const shortcutHelp = [
   ["Ctrl K", "ui/key.find"],
   ["/", "ui/key.filter"],
   ["?", "ui/key.help"],
@@ -35,32 +35,32 @@ const shown = [
 ] as const;
 
 /** Registers the global keyboard shortcuts and renders the dialog that lists them. */
-export function Keys(): ReactElement {
-  const { word } = useWords();
-  const { isFinderLoaded, isHelpOpen, opened } = useKeys();
+export function KeyboardShortcuts(): ReactElement {
+  const { word } = useTranslator();
+  const { isFinderLoaded, isHelpOpen, opened } = useShortcutState();
   useEffect(() => {
-    const press = (event: KeyboardEvent): void => {
-      const does = deedOf(event);
-      if (does === null) return;
+    const handleKeyDown = (event: KeyboardEvent): void => {
+      const action = findShortcutAction(event);
+      if (action === null) return;
       event.preventDefault();
-      does();
+      action();
     };
-    addEventListener("keydown", press);
-    return () => removeEventListener("keydown", press);
+    addEventListener("keydown", handleKeyDown);
+    return () => removeEventListener("keydown", handleKeyDown);
   }, []);
-  useEffect(() => listen("menu:chosen", ({ item }) => deeds[item]()), []);
+  useEffect(() => subscribeToEvent("menu:chosen", ({ item }) => shortcutActions[item]()), []);
   return (
     <>
-      <Suspense>{isFinderLoaded && <Finder opened={opened} />}</Suspense>
+      <Suspense>{isFinderLoaded && <LazySearchDialog opened={opened} />}</Suspense>
       <Modal
         opened={isHelpOpen}
-        onClose={() => useKeys.setState({ isHelpOpen: false })}
+        onClose={() => useShortcutState.setState({ isHelpOpen: false })}
         title={word("ui/keys")}
         size="sm"
         closeButtonProps={{ "aria-label": word("ui/close") }}
       >
         <ul className="events named">
-          {shown.map(([keys, code]) => (
+          {shortcutHelp.map(([keys, code]) => (
             <li key={keys}>
               <span className="nowrap">
                 <kbd>{keys}</kbd>
@@ -74,29 +74,29 @@ export function Keys(): ReactElement {
   );
 }
 
-function deedOf(event: KeyboardEvent): (() => void) | null {
-  if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === "k") return openFinder;
-  if (event.altKey && event.key === "ArrowLeft") return deeds.back;
-  if (event.altKey && event.key === "ArrowRight") return deeds.forward;
-  if (event.key === "?" && !isWriting(event.target)) return deeds.keys;
+function findShortcutAction(event: KeyboardEvent): (() => void) | null {
+  if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === "k") return openSearch;
+  if (event.altKey && event.key === "ArrowLeft") return shortcutActions.back;
+  if (event.altKey && event.key === "ArrowRight") return shortcutActions.forward;
+  if (event.key === "?" && !isEditableTarget(event.target)) return shortcutActions.keys;
   return null;
 }
 
 /** Returns true if the target is an editable field, where single-key shortcuts must not apply. */
-function isWriting(target: EventTarget | null): boolean {
+function isEditableTarget(target: EventTarget | null): boolean {
   return target instanceof HTMLElement && target.matches("input, textarea, select, [contenteditable]");
 }
 
 /** Makes the `/` key focus the given field while the field is mounted. */
-export function useFilterKey(field: RefObject<HTMLInputElement | null>): void {
+export function useFilterShortcut(field: RefObject<HTMLInputElement | null>): void {
   useEffect(() => {
-    const press = (event: KeyboardEvent): void => {
-      if (event.key !== "/" || isWriting(event.target) || document.querySelector("[role=dialog]") !== null) return;
+    const handleKeyDown = (event: KeyboardEvent): void => {
+      if (event.key !== "/" || isEditableTarget(event.target) || document.querySelector("[role=dialog]") !== null) return;
       event.preventDefault();
       field.current?.focus();
       field.current?.select();
     };
-    addEventListener("keydown", press);
-    return () => removeEventListener("keydown", press);
+    addEventListener("keydown", handleKeyDown);
+    return () => removeEventListener("keydown", handleKeyDown);
   }, [field]);
 }

@@ -1,26 +1,26 @@
 import { clusterSummarySchema, type ClusterSummary } from "../../contract/model/assessment";
 
-const keptSchema = clusterSummarySchema
+const lastKnownSchema = clusterSummarySchema
   .pick({ clusterId: true, level: true, worstFinding: true, takenAt: true })
   .array();
 
 /** Serialises the cluster states that the next launch shows until its first poll. */
-export function lastKnownOf(fleet: Iterable<ClusterSummary>): string {
-  return JSON.stringify(keptSchema.parse([...fleet]));
+export function serializeLastKnown(fleet: Iterable<ClusterSummary>): string {
+  return JSON.stringify(lastKnownSchema.parse([...fleet]));
 }
 
 /**
  * Fills clusters that have not been polled yet with their state from the previous session. These rows are marked stale,
  * so they are never shown as healthy and offer no actions. Saved data in an incompatible format is ignored.
  */
-export function withLastKnown(fleet: readonly ClusterSummary[], kept: string | null): readonly ClusterSummary[] {
-  const last = new Map(rowsIn(kept ?? "[]").map((one) => [one.clusterId, one]));
+export function applyLastKnown(fleet: readonly ClusterSummary[], saved: string | null): readonly ClusterSummary[] {
+  const last = new Map(parseLastKnown(saved ?? "[]").map((one) => [one.clusterId, one]));
   return fleet.map((row) => (row.takenAt === null ? { ...row, ...last.get(row.clusterId), staleAfterMs: 0 } : row));
 }
 
-function rowsIn(kept: string): ReturnType<typeof keptSchema.parse> {
+function parseLastKnown(saved: string): ReturnType<typeof lastKnownSchema.parse> {
   try {
-    return keptSchema.safeParse(JSON.parse(kept)).data ?? [];
+    return lastKnownSchema.safeParse(JSON.parse(saved)).data ?? [];
   } catch (error) {
     if (error instanceof SyntaxError) return [];
     throw error;

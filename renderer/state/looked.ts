@@ -1,27 +1,27 @@
 import { create } from "zustand";
 
-const key = "looked-at";
-const beatMs = 30_000;
+const storageKey = "looked-at";
+const saveIntervalMs = 30_000;
 /** The minimum time without window focus that counts as a new visit. */
-const awayMs = 15 * 60_000;
+const minAbsenceMs = 15 * 60_000;
 
 /** The time at which the user's previous visit ended. Null on first use. */
-export const useLookedAt = create<{ readonly atMs: number | null }>(() => ({ atMs: read() }));
+export const useLastVisit = create<{ readonly atMs: number | null }>(() => ({ atMs: readLastVisitMs() }));
 
 /** Periodically saves the current time while the window has focus. */
-export function beginLooking(): void {
-  const look = (): void => {
+export function startVisitTracking(): void {
+  const recordVisit = (): void => {
     if (!document.hasFocus()) return;
-    const before = read();
-    if (before !== null && Date.now() - before > awayMs) useLookedAt.setState({ atMs: before });
-    localStorage.setItem(key, String(Date.now()));
+    const before = readLastVisitMs();
+    if (before !== null && Date.now() - before > minAbsenceMs) useLastVisit.setState({ atMs: before });
+    localStorage.setItem(storageKey, String(Date.now()));
   };
-  look();
-  addEventListener("focus", look);
-  setInterval(look, beatMs);
+  recordVisit();
+  addEventListener("focus", recordVisit);
+  setInterval(recordVisit, saveIntervalMs);
 }
 
-function read(): number | null {
-  const kept = Number(localStorage.getItem(key));
-  return kept > 0 ? kept : null;
+function readLastVisitMs(): number | null {
+  const savedMs = Number(localStorage.getItem(storageKey));
+  return savedMs > 0 ? savedMs : null;
 }

@@ -1,17 +1,17 @@
-export const pages = ["overview", "balance", "consistency", "metrics", "servers", "logs", "recovery"] as const;
-export type Page = (typeof pages)[number];
+export const clusterTabs = ["overview", "balance", "consistency", "metrics", "servers", "logs", "recovery"] as const;
+export type ClusterTab = (typeof clusterTabs)[number];
 
 /** Maps each aspect of a cluster's status to the tab that shows it. */
-export const aspectPages = { health: "overview", balance: "balance", consistency: "consistency" } as const;
+export const tabByAspect = { health: "overview", balance: "balance", consistency: "consistency" } as const;
 
 /** A recovery action and target to plan as soon as the Recoveries tab opens. */
-export interface Wanted {
+export interface RecoveryChoice {
   readonly action: string;
   readonly target: string;
 }
 
 /** Identifies the page that the window shows. */
-export type Place =
+export type Route =
   /** If `atMs` is set, the page shows the state at that time. */
   | { readonly kind: "fleet"; readonly atMs?: number }
   | { readonly kind: "settings" }
@@ -21,8 +21,8 @@ export type Place =
   | {
       readonly kind: "cluster";
       readonly clusterId: string;
-      readonly page: Page;
-      readonly wanted?: Wanted;
+      readonly page: ClusterTab;
+      readonly wanted?: RecoveryChoice;
       /** The metric that the Metrics tab shows first. */
       readonly metric?: string;
       /** If set, each tab shows the state at this time, and the logs open at this time. */
@@ -30,18 +30,18 @@ export type Place =
     };
 
 /** Adds a route to the browser history, so that the back and forward keys and mouse buttons work. */
-export function keepPlace(place: Place): void {
-  if (JSON.stringify(history.state) !== JSON.stringify(place)) history.pushState(place, "");
+export function pushRoute(route: Route): void {
+  if (JSON.stringify(history.state) !== JSON.stringify(route)) history.pushState(route, "");
 }
 
 /** Replaces the current browser history entry without adding a new one. */
-export function renamePlace(place: Place): void {
-  history.replaceState(place, "");
+export function replaceRoute(route: Route): void {
+  history.replaceState(route, "");
 }
 
 /** Subscribes to back and forward navigation. Returns a function that unsubscribes. */
-export function onReturn(returned: (place: Place) => void): () => void {
-  const hear = ({ state }: PopStateEvent): void => returned((state as Place | null) ?? { kind: "fleet" });
-  addEventListener("popstate", hear);
-  return () => removeEventListener("popstate", hear);
+export function subscribeToNavigation(listener: (route: Route) => void): () => void {
+  const handlePopState = ({ state }: PopStateEvent): void => listener((state as Route | null) ?? { kind: "fleet" });
+  addEventListener("popstate", handlePopState);
+  return () => removeEventListener("popstate", handlePopState);
 }

@@ -1,45 +1,45 @@
 import { create } from "zustand";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
-import type { Upcoming } from "../../contract/model/automatic";
-import type { Gives } from "../../contract/ipc/channels";
-import type { Damage } from "../../contract/model/damage";
-import type { Question } from "../../contract/model/inventory";
+import type { ScheduledRecovery } from "../../contract/model/automatic";
+import type { RequestOutput } from "../../contract/ipc/channels";
+import type { CorruptFile } from "../../contract/model/damage";
+import type { UserPrompt } from "../../contract/model/inventory";
 import type { Maintenance } from "../../contract/model/maintenance";
-import { standardPreferences, type Preferences } from "../../contract/model/preferences";
+import { defaultPreferences, type Preferences } from "../../contract/model/preferences";
 import type { ReportFormat } from "../../contract/model/report";
 import type { RunRecord } from "../../contract/model/recovery";
-import type { Catalogue, Sentence } from "../../contract/i18n/message";
-import { listen, request } from "../api";
-import { lastKnownOf, withLastKnown } from "./last-known";
-import { keepPlace, onReturn, renamePlace, type Place } from "./place";
-import { sharedWith, withUnchanged, type Fleet } from "./unchanged";
+import type { Catalogue, Message } from "../../contract/i18n/message";
+import { subscribeToEvent, request } from "../api";
+import { serializeLastKnown, applyLastKnown } from "./last-known";
+import { pushRoute, subscribeToNavigation, replaceRoute, type Route } from "./place";
+import { reuseUnchangedParts, reuseUnchangedRows, type Fleet } from "./unchanged";
 
-interface Known {
-  readonly place: Place;
+interface AppState {
+  readonly place: Route;
   /** Null until the core's first response. */
   readonly fleet: Fleet | null;
   /** The assessments of the clusters that the user has opened, by cluster ID. */
   readonly assessments: Readonly<Record<string, Assessment>>;
   readonly runs: Readonly<Record<string, RunRecord>>;
-  readonly journal: Gives<"recovery:journal">;
+  readonly journal: RequestOutput<"recovery:journal">;
   /** Current and recently ended host maintenance. */
   readonly maintenance: readonly Maintenance[];
   /** Pending automatic recoveries, by cluster ID. */
-  readonly upcoming: Readonly<Record<string, Upcoming>>;
-  readonly questions: readonly Question[];
-  readonly progress: readonly Sentence[];
+  readonly upcoming: Readonly<Record<string, ScheduledRecovery>>;
+  readonly questions: readonly UserPrompt[];
+  readonly progress: readonly Message[];
   readonly preferences: Preferences;
   readonly catalogue: Catalogue;
   readonly isCoreRunning: boolean;
   /** The last request error, shown until the user dismisses it. */
-  readonly trouble: Sentence | null;
+  readonly trouble: Message | null;
   /** The path of the last exported report, shown until the user dismisses it. */
   readonly written: string | null;
   /** Notices about corrupt data files, each shown until the user acknowledges it. */
-  readonly damage: readonly Damage[];
+  readonly damage: readonly CorruptFile[];
 }
 
-export const useStore = create<Known>(() => ({
+export const useStore = create<AppState>(() => ({
   place: { kind: "fleet" },
   fleet: null,
   assessments: {},
@@ -49,7 +49,7 @@ export const useStore = create<Known>(() => ({
   upcoming: {},
   questions: [],
   progress: [],
-  preferences: standardPreferences,
+  preferences: defaultPreferences,
   catalogue: {},
   isCoreRunning: true,
   trouble: null,
@@ -58,14 +58,14 @@ export const useStore = create<Known>(() => ({
 }));
 
 /** Navigates to a route and clears the notices that belong to the previous page. */
-export function go(place: Place): void {
-  keepPlace(place);
+export function navigate(place: Route): void {
+  pushRoute(place);
   useStore.setState({ place, trouble: null, written: null });
 }
 
 /** Changes the route without adding a browser history entry. */
-export function stay(place: Place): void {
-  renamePlace(place);
+export function navigateInPlace(place: Route): void {
+  replaceRoute(place);
   useStore.setState({ place });
 }
 
@@ -73,84 +73,84 @@ export function stay(place: Place): void {
  * Shows a cluster's state at a past time. Moving between past times adds no history entry, so Back returns to the live
  * view.
  */
-export function lookAt(clusterId: string, atMs: number): void {
+export function showClusterAtTime(clusterId: string, atMs: number): void {
   const { place } = useStore.getState();
-  const isThere = place.kind === "cluster" && place.clusterId === clusterId && place.atMs !== undefined;
-  (isThere ? stay : go)({ kind: "cluster", clusterId, page: "overview", atMs });
+  const isViewingHistory = place.kind === "cluster" && place.clusterId === clusterId && place.atMs !== undefined;
+  (isViewingHistory ? navigateInPlace : navigate)({ kind: "cluster", clusterId, page: "overview", atMs });
 }
 
 /** Adds or replaces a run in the store. */
-export function keepRun(run: RunRecord): void {
+export function storeRun(run: RunRecord): void {
   useStore.setState(({ runs }) => ({ runs: { ...runs, [run.runId]: run } }));
 }
 
 /** Returns a reply's value. On failure, shows the error and returns null. */
-export async function ask<T>(
-  reply: Promise<{ readonly ok: true; readonly value: T } | { readonly ok: false; readonly sentence: Sentence }>,
+export async function unwrapReply<T>(
+  reply: Promise<{ readonly ok: true; readonly value: T } | { readonly ok: false; readonly sentence: Message }>,
 ): Promise<T | null> {
-  const answered = await reply;
-  if (answered.ok) return answered.value;
+  const result = await reply;
+  if (result.ok) return result.value;
   // A stopped core has its own banner, which disappears when the core restarts.
-  if (answered.sentence.code !== "request/core-stopped") useStore.setState({ trouble: answered.sentence });
+  if (result.sentence.code !== "request/core-stopped") useStore.setState({ trouble: result.sentence });
   return null;
 }
 
 /** Subscribes to the core's events and loads the initial state. */
-export async function begin(): Promise<void> {
-  onReturn((place) => useStore.setState({ place, trouble: null }));
-  listen("fleet:changed", showFleet);
+export async function initializeStore(): Promise<void> {
+  subscribeToNavigation((place) => useStore.setState({ place, trouble: null }));
+  subscribeToEvent("fleet:changed", updateFleet);
   // Update only the changed cluster, so that the other rows do not re-render.
-  listen("cluster:changed", (row) => {
+  subscribeToEvent("cluster:changed", (row) => {
     const { place } = useStore.getState();
     // If the cluster is open, update its row and assessment together so that the page renders once.
-    if (isShownAt(place, row)) void readCluster(row.clusterId, row);
-    else useStore.setState(({ fleet }) => ({ fleet: withRow(fleet, row) }));
+    if (isClusterDisplayed(place, row)) void loadCluster(row.clusterId, row);
+    else useStore.setState(({ fleet }) => ({ fleet: updateFleetRow(fleet, row) }));
   });
-  listen("run:changed", keepRun);
-  listen("maintenance:changed", (maintenance) => useStore.setState({ maintenance }));
-  listen("automatic:changed", ({ clusterId, upcoming }) =>
+  subscribeToEvent("run:changed", storeRun);
+  subscribeToEvent("maintenance:changed", (maintenance) => useStore.setState({ maintenance }));
+  subscribeToEvent("automatic:changed", ({ clusterId, upcoming }) =>
     useStore.setState((state) => {
       const { [clusterId]: _before, ...others } = state.upcoming;
       return { upcoming: upcoming === null ? others : { ...others, [clusterId]: upcoming } };
     }),
   );
-  listen("question:raised", (question) =>
+  subscribeToEvent("question:raised", (question) =>
     useStore.setState(({ questions }) => ({ questions: [...questions, question] })),
   );
-  listen("question:settled", ({ questionId }) =>
+  subscribeToEvent("question:settled", ({ questionId }) =>
     useStore.setState(({ questions }) => ({ questions: questions.filter((one) => one.questionId !== questionId) })),
   );
-  listen("alerts:changed", ({ channel, failure, queuedCount }) => {
+  subscribeToEvent("alerts:changed", ({ channel, failure, queuedCount }) => {
     if (failure === null) return;
     useStore.setState({
       trouble: { code: "alerts/status.failing", facts: { name: channel.name, count: queuedCount } },
     });
   });
-  listen("secret:not-kept", (trouble) => useStore.setState({ trouble }));
-  listen("discovery:progress", ({ line }) => useStore.setState(({ progress }) => ({ progress: [...progress, line] })));
-  listen("preferences:changed", (preferences) => {
+  subscribeToEvent("secret:not-kept", (trouble) => useStore.setState({ trouble }));
+  subscribeToEvent("discovery:progress", ({ line }) => useStore.setState(({ progress }) => ({ progress: [...progress, line] })));
+  subscribeToEvent("preferences:changed", (preferences) => {
     useStore.setState({ preferences });
     void loadCatalogue();
   });
   // Reload everything, because the data that replaces a corrupt file may differ from what is shown.
-  listen("damage:changed", () => void load());
-  listen("cluster:wanted", ({ clusterId }) => go({ kind: "cluster", clusterId, page: "overview" }));
-  listen("alarm:raised", ({ kind }) => {
+  subscribeToEvent("damage:changed", () => void loadState());
+  subscribeToEvent("cluster:wanted", ({ clusterId }) => navigate({ kind: "cluster", clusterId, page: "overview" }));
+  subscribeToEvent("alarm:raised", ({ kind }) => {
     if (useStore.getState().preferences.sounds !== true) return;
-    void import("./alarm-sound").then(({ sound }) => sound(kind));
+    void import("./alarm-sound").then(({ playAlertSound: sound }) => sound(kind));
   });
-  listen("core:state", ({ state }) => {
+  subscribeToEvent("core:state", ({ state }) => {
     useStore.setState({ isCoreRunning: state === "running" });
-    if (state === "running") void load();
+    if (state === "running") void loadState();
   });
-  await load();
+  await loadState();
   // If a run needs the operator's attention, open it first.
-  const owed = [...(useStore.getState().fleet?.values() ?? [])].find(({ openRunId }) => openRunId !== null);
-  if (owed !== undefined) go({ kind: "cluster", clusterId: owed.clusterId, page: "recovery" });
+  const clusterWithOpenRun = [...(useStore.getState().fleet?.values() ?? [])].find(({ openRunId }) => openRunId !== null);
+  if (clusterWithOpenRun !== undefined) navigate({ kind: "cluster", clusterId: clusterWithOpenRun.clusterId, page: "recovery" });
 }
 
 export async function acknowledgeDamage(damageId: string): Promise<void> {
-  const damage = await ask(request("damage:acknowledge", { damageId }));
+  const damage = await unwrapReply(request("damage:acknowledge", { damageId }));
   if (damage !== null) useStore.setState({ damage });
 }
 
@@ -164,73 +164,73 @@ export async function saveReport(
 ): Promise<void> {
   const { language } = useStore.getState().preferences;
   const periodMs = days === "last" ? days : days * 86_400_000;
-  const saved = await ask(
+  const saved = await unwrapReply(
     request("report:export", { clusterId, format, language, periodMs, isAnonymous, hasEvidence }),
   );
   if (saved !== null) useStore.setState({ written: saved.path });
 }
 
-async function load(): Promise<void> {
-  const preferences = await ask(request("preferences:read", undefined));
+async function loadState(): Promise<void> {
+  const preferences = await unwrapReply(request("preferences:read", undefined));
   if (preferences !== null) useStore.setState({ preferences });
   const [damage, journal] = await Promise.all([
-    ask(request("damage:read", undefined)),
-    ask(request("recovery:journal", undefined)),
+    unwrapReply(request("damage:read", undefined)),
+    unwrapReply(request("recovery:journal", undefined)),
     loadCatalogue(),
   ]);
   useStore.setState({ ...(damage !== null && { damage }), ...(journal !== null && { journal }) });
-  const fleet = await ask(request("fleet:read", undefined));
+  const fleet = await unwrapReply(request("fleet:read", undefined));
   if (fleet === null) return;
-  showFleet(fleet);
-  const questions = await ask(request("question:list", undefined));
+  updateFleet(fleet);
+  const questions = await unwrapReply(request("question:list", undefined));
   if (questions !== null) useStore.setState({ questions });
-  const maintenance = await ask(request("maintenance:list", undefined));
+  const maintenance = await unwrapReply(request("maintenance:list", undefined));
   if (maintenance !== null) useStore.setState({ maintenance });
-  const upcoming = await ask(request("automatic:upcoming", undefined));
+  const upcoming = await unwrapReply(request("automatic:upcoming", undefined));
   if (upcoming !== null) useStore.setState({ upcoming });
   const { place } = useStore.getState();
-  for (const row of fleet) if (isShownAt(place, row)) void readCluster(row.clusterId);
+  for (const row of fleet) if (isClusterDisplayed(place, row)) void loadCluster(row.clusterId);
   await Promise.all(fleet.map(({ clusterId }) => loadRuns(clusterId)));
 }
 
 const lastKnownKey = "last-known";
-const keepsEveryMs = 60_000;
+const saveIntervalMs = 60_000;
 
-function showFleet(told: readonly ClusterSummary[]): void {
-  const rows = withLastKnown(told, localStorage.getItem(lastKnownKey));
-  useStore.setState(({ fleet }) => ({ fleet: withUnchanged(fleet, rows) }));
+function updateFleet(summaries: readonly ClusterSummary[]): void {
+  const rows = applyLastKnown(summaries, localStorage.getItem(lastKnownKey));
+  useStore.setState(({ fleet }) => ({ fleet: reuseUnchangedRows(fleet, rows) }));
 }
 
 /** Periodically saves the cluster states for the next launch, because connecting to a large fleet takes a while. */
-export function beginKeeping(): void {
-  const keep = (): void => {
+export function startSavingFleet(): void {
+  const saveFleet = (): void => {
     const { fleet } = useStore.getState();
-    if (fleet !== null) localStorage.setItem(lastKnownKey, lastKnownOf(fleet.values()));
+    if (fleet !== null) localStorage.setItem(lastKnownKey, serializeLastKnown(fleet.values()));
   };
-  setInterval(keep, keepsEveryMs);
-  addEventListener("pagehide", keep);
+  setInterval(saveFleet, saveIntervalMs);
+  addEventListener("pagehide", saveFleet);
 }
 
 /**
  * Updates one cluster's row. Does nothing before the fleet has loaded, because a partial list could be misreported as
  * all healthy.
  */
-function withRow(fleet: Fleet | null, row: ClusterSummary): Fleet | null {
+function updateFleetRow(fleet: Fleet | null, row: ClusterSummary): Fleet | null {
   return fleet && new Map(fleet).set(row.clusterId, row);
 }
 
 /** Returns true if the route shows details of the cluster, beyond its summary row. */
-function isShownAt(place: Place, { clusterId, nodes }: ClusterSummary): boolean {
+function isClusterDisplayed(place: Route, { clusterId, nodes }: ClusterSummary): boolean {
   return place.kind === "cluster" ? place.clusterId === clusterId : place.kind === "host" && nodes.includes(place.node);
 }
 
 /** Loads a cluster's assessment. Assessments are large, so only views that show the cluster request one. */
-export async function readCluster(clusterId: string, row?: ClusterSummary): Promise<void> {
-  const assessment = await ask(request("cluster:read", { clusterId }));
+export async function loadCluster(clusterId: string, row?: ClusterSummary): Promise<void> {
+  const assessment = await unwrapReply(request("cluster:read", { clusterId }));
   useStore.setState(({ assessments, fleet }) => ({
-    ...(row !== undefined && { fleet: withRow(fleet, row) }),
+    ...(row !== undefined && { fleet: updateFleetRow(fleet, row) }),
     ...(assessment !== null && {
-      assessments: { ...assessments, [clusterId]: sharedWith(assessments[clusterId], assessment) },
+      assessments: { ...assessments, [clusterId]: reuseUnchangedParts(assessments[clusterId], assessment) },
     }),
   }));
   // After startup or system sleep, poll the open cluster ahead of the rest of the fleet.
@@ -238,7 +238,7 @@ export async function readCluster(clusterId: string, row?: ClusterSummary): Prom
 }
 
 async function loadRuns(clusterId: string): Promise<void> {
-  const runs = await ask(request("recovery:runs", { clusterId }));
+  const runs = await unwrapReply(request("recovery:runs", { clusterId }));
   if (runs !== null)
     useStore.setState((state) => ({
       runs: { ...state.runs, ...Object.fromEntries(runs.map((run) => [run.runId, run])) },
@@ -247,6 +247,6 @@ async function loadRuns(clusterId: string): Promise<void> {
 
 async function loadCatalogue(): Promise<void> {
   const { language } = useStore.getState().preferences;
-  const catalogue = await ask(request("catalogue:read", { language }));
+  const catalogue = await unwrapReply(request("catalogue:read", { language }));
   if (catalogue !== null) useStore.setState({ catalogue });
 }

@@ -7,8 +7,8 @@ export type Fleet = ReadonlyMap<string, ClusterSummary>;
  * Builds the fleet from new rows, reusing the previous object for each unchanged row, and the previous map if nothing
  * changed.
  */
-export function withUnchanged(before: Fleet | null, told: readonly ClusterSummary[]): Fleet {
-  const rows = told.map((one) => {
+export function reuseUnchangedRows(before: Fleet | null, summaries: readonly ClusterSummary[]): Fleet {
+  const rows = summaries.map((one) => {
     const earlier = before?.get(one.clusterId);
     return earlier !== undefined && isSame(earlier, one) ? earlier : one;
   });
@@ -37,7 +37,7 @@ function isSame(one: ClusterSummary, other: ClusterSummary): boolean {
  * Applies structural sharing: returns `now` with each unchanged part replaced by the same object from `before`, so that
  * memoised components do not re-render. Supports plain data only.
  */
-export function sharedWith<T>(before: unknown, now: T): T {
+export function reuseUnchangedParts<T>(before: unknown, now: T): T {
   // Use Object.is, because a value from a host may be NaN.
   if (
     Object.is(before, now) ||
@@ -53,7 +53,7 @@ export function sharedWith<T>(before: unknown, now: T): T {
   const names = Object.keys(shared);
   let isSame = names.length === Object.keys(earlier).length;
   for (const name of names) {
-    shared[name] = sharedWith(earlier[name], shared[name]);
+    shared[name] = reuseUnchangedParts(earlier[name], shared[name]);
     isSame &&= Object.is(shared[name], earlier[name]) && name in earlier;
   }
   return (isSame ? before : shared) as T;

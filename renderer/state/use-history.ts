@@ -1,8 +1,8 @@
 import { useEffect, useEffectEvent, useState } from "react";
-import type { History } from "../../contract/model/history";
+import type { MetricHistory } from "../../contract/model/history";
 import { request } from "../api";
 
-interface Refresh {
+interface RefreshOptions {
   readonly refreshMs?: number;
   /**
    * Pauses refreshing, for example while the pointer is over a chart. Changing the series or time span still triggers a
@@ -15,32 +15,32 @@ interface Refresh {
  * Returns the metric history of the last `spanMs`, refreshed periodically, or null until the first response. If a
  * request fails, the previous data is kept.
  */
-export function useHistory(
+export function useMetricHistory(
   clusterId: string,
   series: readonly string[],
   spanMs: number,
-  { refreshMs = 10_000, isPaused = false }: Refresh = {},
-): History | null {
-  const [history, setHistory] = useState<History | null>(null);
-  const asked = series.join("\n");
+  { refreshMs = 10_000, isPaused = false }: RefreshOptions = {},
+): MetricHistory | null {
+  const [history, setHistory] = useState<MetricHistory | null>(null);
+  const seriesKey = series.join("\n");
   const mayRefresh = useEffectEvent(() => !isPaused);
   useEffect(() => {
-    if (asked === "") return;
-    let gone = false;
+    if (seriesKey === "") return;
+    let isCancelled = false;
     const read = async (): Promise<void> => {
       const reply = await request("history:read", {
         clusterId,
-        series: asked.split("\n"),
+        series: seriesKey.split("\n"),
         fromMs: Date.now() - spanMs,
       });
-      if (!gone && reply.ok) setHistory(reply.value);
+      if (!isCancelled && reply.ok) setHistory(reply.value);
     };
     void read();
     const timer = setInterval(() => mayRefresh() && void read(), refreshMs);
     return () => {
-      gone = true;
+      isCancelled = true;
       clearInterval(timer);
     };
-  }, [clusterId, asked, spanMs, refreshMs]);
+  }, [clusterId, seriesKey, spanMs, refreshMs]);
   return history;
 }

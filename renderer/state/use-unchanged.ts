@@ -1,10 +1,10 @@
 import { useState } from "react";
-import { sharedWith } from "./unchanged";
+import { reuseUnchangedParts } from "./unchanged";
 
 /** Returns the same object for as long as the value is deeply equal, so that memoised components do not re-render. */
-export function useUnchanged<T extends object | null>(value: T): T {
-  const [last, keep] = useState(value);
-  const next = sharedWith(last, value);
-  if (next !== last) keep(next);
+export function useStableValue<T extends object | null>(value: T): T {
+  const [last, setLast] = useState(value);
+  const next = reuseUnchangedParts(last, value);
+  if (next !== last) setLast(next);
   return next;
 }

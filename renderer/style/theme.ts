@@ -35,7 +35,7 @@ export const theme = createTheme({
  * The app's background, text and border colours. Mantine defines these per colour scheme, so they must be overridden in
  * both.
  */
-const own = {
+const appColourVariables = {
   "--mantine-color-body": "var(--body)",
   "--mantine-color-text": "var(--text)",
   "--mantine-color-dimmed": "var(--dim)",
@@ -48,15 +48,15 @@ const own = {
 };
 
 /** Overrides Mantine's light colour variants, which have too little contrast for small text. */
-export const cssVariables: CSSVariablesResolver = () => ({
+export const resolveCssVariables: CSSVariablesResolver = () => ({
   variables: {},
   light: {
-    ...own,
+    ...appColourVariables,
     "--mantine-color-blue-light-color": "#124e87",
     "--mantine-color-teal-light-color": "#055c42",
     "--mantine-color-yellow-light-color": "#7a4300",
     "--mantine-color-red-light-color": "#a51111",
     "--mantine-color-orange-light-color": "#7a3200",
   },
-  dark: own,
+  dark: appColourVariables,
 });

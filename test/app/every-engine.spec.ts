@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { accessibilityProblems } from "./accessibility";
 import { launchApp, picture, type Launched } from "./launch";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 const named = (title: string): string => (why === null ? title : `${title} (skipped: ${why})`);
 const clusters = [
   { title: "Redis Cluster", seed: "r1", members: 6 },

@@ -1,10 +1,10 @@
 import type { Page } from "@playwright/test";
 import { expect, it } from "vitest";
 import { engines } from "../../main/engine/registry";
-import { pages, type Place } from "../../renderer/state/place";
-import { nowMs } from "../../tools/gallery/moment";
-import { frameAt, inGallery } from "../../tools/gallery/open-gallery";
-import { fleetAround, type Wish } from "../../tools/gallery/recorded-core";
+import { clusterTabs, type Route } from "../../renderer/state/place";
+import { getGalleryTimeMs } from "../../tools/gallery/moment";
+import { buildFrameUrl, withGallery } from "../../tools/gallery/open-gallery";
+import { listFleetClusterIds, type GalleryOptions } from "../../tools/gallery/recorded-core";
 import { accessibilityProblems } from "./accessibility";
 
 const down = "postgresql/primary-killed";
@@ -15,8 +15,8 @@ const looks = [
 
 interface Shown {
   readonly name: string;
-  readonly place: Place;
-  readonly run?: Wish["run"];
+  readonly place: Route;
+  readonly run?: GalleryOptions["run"];
 }
 
 /** The states that a person may find a page in. */
@@ -25,11 +25,11 @@ const states: readonly Shown[] = [
   { name: "all hosts", place: { kind: "hosts" } },
   { name: "settings", place: { kind: "settings" } },
   { name: "the stop of a host", place: { kind: "host", node: "pg-1" } },
-  { name: "the fleet of a past moment", place: { kind: "fleet", atMs: nowMs() - 120_000 } },
-  ...pages.map((page): Shown => ({ name: `${page}, down`, place: { kind: "cluster", clusterId: down, page } })),
+  { name: "the fleet of a past moment", place: { kind: "fleet", atMs: getGalleryTimeMs() - 120_000 } },
+  ...clusterTabs.map((page): Shown => ({ name: `${page}, down`, place: { kind: "cluster", clusterId: down, page } })),
   {
     name: "a past moment",
-    place: { kind: "cluster", clusterId: down, page: "overview", atMs: nowMs() - 120_000 },
+    place: { kind: "cluster", clusterId: down, page: "overview", atMs: getGalleryTimeMs() - 120_000 },
   },
   ...(["running", "in-doubt", "done"] as const).map((run): Shown => ({
     name: `a recovery ${run}`,
@@ -45,12 +45,12 @@ const ofEngines = engines.flatMap(({ id }) =>
 );
 
 it("on every page nothing is in the way of anyone, in both colours, and no Chinese word is cut at 1280x800", async () => {
-  await inGallery(async (page, address) => {
+  await withGallery(async (page, address) => {
     await page.setViewportSize({ width: 1280, height: 800 });
     const open = async ({ place, run = null }: Shown, look: (typeof looks)[number]): Promise<void> => {
-      const clusterIds = fleetAround(place.kind === "cluster" ? place.clusterId : down, false);
-      await page.clock.setFixedTime(nowMs());
-      await page.goto(frameAt(address, { ...look, clusterIds, run }, place));
+      const clusterIds = listFleetClusterIds(place.kind === "cluster" ? place.clusterId : down, false);
+      await page.clock.setFixedTime(getGalleryTimeMs());
+      await page.goto(buildFrameUrl(address, { ...look, clusterIds, run }, place));
       await page.locator("[data-drawn]").waitFor({ state: "attached" });
       await page.waitForLoadState("networkidle");
     };
@@ -62,7 +62,7 @@ it("on every page nothing is in the way of anyone, in both colours, and no Chine
       }
     for (const place of [{ kind: "fleet" }, { kind: "cluster", clusterId: down, page: "overview" }]) {
       await page.goto(
-        frameAt(address, { ...looks[1], clusterIds: fleetAround(down, false), run: null, read: "long-ago" }, place),
+        buildFrameUrl(address, { ...looks[1], clusterIds: listFleetClusterIds(down, false), run: null, read: "long-ago" }, place),
       );
       await page.getByText(place.kind === "fleet" ? "too old to rely on" : "Topology").waitFor();
       expect

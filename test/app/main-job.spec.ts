@@ -3,7 +3,7 @@ import { copyFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test, type Page } from "@playwright/test";
-import { recover } from "../../tools/demo/walk";
+import { runRecoveryInUi } from "../../tools/demo/walk";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 import { accessibilityProblems } from "./accessibility";
 import { picture } from "./launch";
@@ -76,7 +76,7 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
   await expect(page.getByRole("heading", { name: "No server accepts writes. Gone: keel-1." })).toBeVisible();
   await picture(page, "6-critical");
   expect(await accessibilityProblems(page)).toEqual([]);
-  await recover(page, "Fail over to keel-2", () => picture(page, "7-plan"));
+  await runRecoveryInUi(page, "Fail over to keel-2", () => picture(page, "7-plan"));
   await expect.poll(async () => (await lab.primary())?.name).toBe("keel-2");
   // The receipt's next step acknowledges the failover, so nothing refuses it.
   await page.getByRole("button", { name: "Bring keel-1 back as a standby…" }).click();

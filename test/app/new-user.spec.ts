@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
-import { recover } from "../../tools/demo/walk";
+import { runRecoveryInUi } from "../../tools/demo/walk";
 import { installDebian, installInDocker, killServer, type Installed } from "../live/installations/postgresql-site";
 import { startSite, whyNoSite, type Site } from "../live/installations/site";
 import { accessibilityProblems } from "./accessibility";
@@ -51,7 +51,7 @@ for (const { name, title, install, kill } of setups)
         await kill(cluster);
         await expect(page.getByRole("heading", { name: /^No server accepts writes/ })).toBeVisible(patient);
         await capture("5-critical");
-        await recover(page, `Fail over to ${second.name}`, () => capture("6-failover"));
+        await runRecoveryInUi(page, `Fail over to ${second.name}`, () => capture("6-failover"));
         const rejoin = `Bring ${first.name} back as a standby`;
         await page.getByRole("button", { name: `${rejoin}…` }).click();
         await expect(page.getByText("Checked before it starts")).toBeVisible(patient);

@@ -4,13 +4,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
-import { currentFormat } from "../../main/files/format-version";
+import { currentFormatVersion } from "../../main/files/format-version";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 
 for (const command of [[], ["list"]])
   test(`the app's program, started with [${command.join()}], names newer data and leaves it byte-identical`, async () => {
     const data = mkdtempSync(join(tmpdir(), "evenkeel-newer-"));
-    const inventory = JSON.stringify({ format: currentFormat + 1, clusters: [] });
+    const inventory = JSON.stringify({ format: currentFormatVersion + 1, clusters: [] });
     writeFileSync(join(data, "inventory.json"), inventory);
     const child = spawn(electronProgram(), ["--no-sandbox", ".", ...command], {
       env: { ...process.env, EVENKEEL_USER_DATA: data, LANG: "en_US.UTF-8" },

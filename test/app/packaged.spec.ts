@@ -17,7 +17,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { listPackage } from "@electron/asar";
 import { attachTo, type Attached } from "./launch";
-import { declaredConfiguration, fusesOf, packageForTest } from "../../tools/setup/package-for-test";
+import { readBuilderConfig, readElectronFuses, packageForTest } from "../../tools/setup/package-for-test";
 
 test.describe.configure({ mode: "serial" });
 
@@ -103,8 +103,8 @@ test("what is installed is what the project says: files, launcher, menu entry, f
     expect(lstatSync(path).mode & 0o022).toBe(0);
   }
 
-  const declared = declaredConfiguration().electronFuses;
-  const found = await fusesOf(`${opt}/evenkeel`);
+  const declared = readBuilderConfig().electronFuses;
+  const found = await readElectronFuses(`${opt}/evenkeel`);
   for (const [name, state] of Object.entries(found)) expect([name, state]).toEqual([name, declared[name]]);
   expect(Object.keys(found).length).toBeGreaterThanOrEqual(7);
 });

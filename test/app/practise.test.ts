@@ -1,15 +1,15 @@
 import { expect } from "@playwright/test";
 import { beforeAll, it } from "vitest";
 import { withPractice } from "../../tools/demo/open-practice";
-import { whyNoLab } from "../../tools/lab/start-lab";
-import { provideDisplay } from "../../tools/setup/display";
+import { checkLabRequirements } from "../../tools/lab/start-lab";
+import { ensureDisplay } from "../../tools/setup/display";
 import { accessibilityProblems } from "./accessibility";
 import { picture } from "./launch";
 
-const test = it.skipIf(whyNoLab() !== null);
+const test = it.skipIf(checkLabRequirements() !== null);
 const patient = { timeout: 120_000 };
 
-beforeAll(provideDisplay);
+beforeAll(ensureDisplay);
 
 test("a failover is practised on a cluster whose primary was killed for it", () =>
   withPractice({ action: "postgresql/failover", hostCount: 4 }, async (page) => {

@@ -3,8 +3,8 @@ import { accessibilityProblems } from "./accessibility";
 import { tabTo } from "./keyboard";
 import { picture } from "./launch";
 import type { EmbeddedCluster } from "../../tools/lab/embedded/embedded-cluster";
-import { serverOf } from "../../tools/lab/embedded/postmaster";
-import { idsOf } from "../../tools/lab/embedded/room";
+import { findServerProcesses } from "../../tools/lab/embedded/postmaster";
+import { readNamespacePids } from "../../tools/lab/embedded/room";
 import { addDemo, oneWorld } from "./world";
 
 const patient = { timeout: 90_000 };
@@ -92,8 +92,8 @@ async function holdStop(lab: EmbeddedCluster): Promise<() => void> {
     own = Number(row?.["pid"]);
     expect(own).toBeGreaterThan(0);
   }).toPass();
-  const children = serverOf(node?.dataDirectory ?? "")?.children ?? [];
-  const pid = children.find((one) => idsOf(one).at(-1) === own);
+  const children = findServerProcesses(node?.dataDirectory ?? "")?.children ?? [];
+  const pid = children.find((one) => readNamespacePids(one).at(-1) === own);
   if (pid === undefined) throw new Error(`no process of keel-1 has the id ${own}`);
   process.kill(pid, "SIGSTOP");
   return () => process.kill(pid, "SIGCONT");

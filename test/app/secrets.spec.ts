@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
-import { freePort } from "../../tools/lab/free-port";
-import { startKeyring, whyNoKeyring, type Keyring } from "../../tools/lab/keyring";
-import { startSshd, type Sshd } from "../../tools/lab/sshd";
+import { findFreePort } from "../../tools/lab/free-port";
+import { startKeyring, checkKeyringRequirements, type Keyring } from "../../tools/lab/keyring";
+import { startSshd, type SshdProcess } from "../../tools/lab/sshd";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 import { accessibilityProblems } from "./accessibility";
 import { attachTo, launchApp, picture, type Attached } from "./launch";
@@ -17,13 +17,13 @@ const patient = { timeout: 60_000 };
 let directory: string;
 let key: string;
 let sshConfig: string;
-let sshd: Sshd;
+let sshd: SshdProcess;
 
 test.beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), "evenkeel-kept-"));
   key = join(directory, "id");
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", passphrase, "-f", key]);
-  const port = await freePort(["127.0.0.1"]);
+  const port = await findFreePort(["127.0.0.1"]);
   sshd = await startSshd({
     directory: join(directory, "sshd"),
     address: "127.0.0.1",
@@ -144,7 +144,7 @@ async function startOn(keyring: Keyring, userData: string): Promise<Attached> {
 }
 
 test.describe("on a desktop with a keyring", () => {
-  const why = whyNoKeyring();
+  const why = checkKeyringRequirements();
   test.skip(why !== null && process.env["CI"] !== "true", why ?? "");
   let keyring: Keyring;
   let userData: string;

@@ -2,18 +2,18 @@ import type { Page } from "@playwright/test";
 import { expect as expectPage } from "@playwright/test";
 import { expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { summaryOf } from "../../main/core/summary";
-import type { Page as Tab } from "../../renderer/state/place";
-import { nowMs } from "../../tools/gallery/moment";
-import { frameAt, inGallery } from "../../tools/gallery/open-gallery";
-import { assessmentOfCase, clusterOfCase } from "../../tools/gallery/recorded-fleet";
+import { buildClusterSummary } from "../../main/core/summary";
+import type { ClusterTab as Tab } from "../../renderer/state/place";
+import { getGalleryTimeMs } from "../../tools/gallery/moment";
+import { buildFrameUrl, withGallery } from "../../tools/gallery/open-gallery";
+import { buildCaseAssessment, buildCaseCluster } from "../../tools/gallery/recorded-fleet";
 import { accessibilityProblems } from "./accessibility";
 
 const see = expectPage.configure({ timeout: 60_000 });
 
 /** Delivers an assessment to the open page, as the core does after a poll. */
 async function deliver(page: Page, assessment: Assessment): Promise<void> {
-  const row = summaryOf(clusterOfCase(assessment.clusterId), assessment, null);
+  const row = buildClusterSummary(buildCaseCluster(assessment.clusterId), assessment, null);
   await page.evaluate(
     (json) => {
       const [assessed, summary] = JSON.parse(json) as unknown[];
@@ -56,7 +56,7 @@ async function useMetrics(page: Page): Promise<void> {
 }
 
 async function useLargeKafka(page: Page): Promise<void> {
-  const small = assessmentOfCase("kafka/healthy", nowMs());
+  const small = buildCaseAssessment("kafka/healthy", getGalleryTimeMs());
   const topics = Array.from({ length: 2_000 }, (_, at) => ({
     topic: `topic-${at}`,
     states: at === 1_234 ? `33${"2".repeat(18)}` : "3".repeat(20),
@@ -113,11 +113,11 @@ async function useRecoveries(page: Page): Promise<void> {
 }
 
 it("charts, maps, lists and the target picker respond to the user", async () => {
-  await inGallery(async (page, address) => {
+  await withGallery(async (page, address) => {
     await page.setViewportSize({ width: 1280, height: 800 });
     const open = async (clusterId: string, tab: Tab): Promise<void> => {
       const wish = { language: "en", colours: "light", clusterIds: [clusterId], run: null };
-      await page.goto(frameAt(address, wish, { kind: "cluster", clusterId, page: tab }));
+      await page.goto(buildFrameUrl(address, wish, { kind: "cluster", clusterId, page: tab }));
       await page.getByRole("tabpanel").locator("section").first().waitFor();
     };
     await open("postgresql/healthy", "overview");

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../contract/model/recovery";
-import { askCassandra } from "../../tools/lab/cassandra-client";
-import { whyNoLab } from "../../tools/lab/start-lab";
+import { queryCassandra } from "../../tools/lab/cassandra-client";
+import { checkLabRequirements } from "../../tools/lab/start-lab";
 import { outcome } from "../../tools/lab/console";
 import { kafkaAdmin } from "./kafka-admin";
 import { ownCluster } from "./own-cluster";
 
-const why = whyNoLab("kafka", "cassandra");
+const why = checkLabRequirements("kafka", "cassandra");
 
 /** Servers of which it was only waited for that they run. */
 const notWaitedFor = ({ steps }: RunRecord): readonly string[] =>
@@ -33,7 +33,7 @@ describe.skipIf(why !== null)(`Rack by rack on the lab ${why ?? ""}`, { timeout:
   it("live: cassandra / rolling-restart-by-rack: two of three nodes in one rack start side by side for ONE, and not for QUORUM", async () => {
     const { lab, console, untilOffered } = await ownCluster("cassandra", { password: "cassandra" });
     const action = "cassandra/rolling-restart-by-rack";
-    await askCassandra(
+    await queryCassandra(
       lab.host("cs1").address,
       "CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}",
     );

@@ -1,12 +1,12 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cassandra } from "../../main/engine/cassandra";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { figureIn, LiveRing, own } from "./cassandra-ring";
 import { openConsole, outcome, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 
-const why = whyNoLab("cassandra-4");
+const why = checkLabRequirements("cassandra-4");
 
 // In short; cassandra.test.ts says how all of its scenarios are done to this version.
 describe.skipIf(why !== null)(`Cassandra 4.1 on the lab ${why ?? ""}`, () => {

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Assessment } from "../../contract/model/assessment";
-import { numberOf } from "../../main/engine/shared/figure-of";
-import { askCassandra } from "../../tools/lab/cassandra-client";
-import { makeAuthority, type IssuedFiles } from "../../tools/lab/certificates";
+import { getMetricNumber } from "../../main/engine/shared/figure-of";
+import { queryCassandra } from "../../tools/lab/cassandra-client";
+import { createCertificateAuthority, type CertificateFiles } from "../../tools/lab/certificates";
 import type { Lab } from "../../tools/lab/start-lab";
 import { mendAll, verdict, type Console } from "../../tools/lab/console";
 
@@ -24,7 +24,7 @@ export function figureIn({ members }: Assessment, member: string, name: string):
   const found = members
     .find((one) => one.member === member)
     ?.figures.find((one) => one.name === `cassandra/figure.${name}`);
-  return found === undefined ? null : numberOf(found.figure);
+  return found === undefined ? null : getMetricNumber(found.figure);
 }
 
 /** Each row with its subject first; null for what is not known. */
@@ -81,7 +81,7 @@ export class LiveRing {
   }
 
   async change(...statements: readonly string[]): Promise<void> {
-    await askCassandra(this.lab.host(this.first).address, ...statements);
+    await queryCassandra(this.lab.host(this.first).address, ...statements);
   }
 
   /** Waits until all nodes have it. */
@@ -107,7 +107,7 @@ export class LiveRing {
     const others = this.lab.hosts.filter(({ name }) => name !== dead);
     await this.console.until(async (seen) => {
       const told = await Promise.all(
-        others.map(({ address }) => askCassandra(address, `${statement} AND port = 7000`)),
+        others.map(({ address }) => queryCassandra(address, `${statement} AND port = 7000`)),
       );
       const missedBy = rowsIn(seen, "nodes")
         .find(([name]) => name === dead)
@@ -161,13 +161,13 @@ sed -i 's/ring_delay_ms=[0-9]*/ring_delay_ms=10000/' /etc/systemd/system/cassand
 
   /** The hosts whose nodes take no client now. */
   async closedToClients(): Promise<readonly string[]> {
-    const tried = await Promise.allSettled(this.lab.hosts.map(({ address }) => askCassandra(address)));
+    const tried = await Promise.allSettled(this.lab.hosts.map(({ address }) => queryCassandra(address)));
     return this.lab.hosts.filter((_, at) => tried[at]?.status === "rejected").map(({ name }) => name);
   }
 
   /** From its next start on the node wants a login, and beside what is said in the clear takes TLS from the client whose files are given back. */
-  async secure(host: string): Promise<IssuedFiles> {
-    const issue = makeAuthority(join(this.console.directory, "authority"));
+  async secure(host: string): Promise<CertificateFiles> {
+    const issue = createCertificateAuthority(join(this.console.directory, "authority"));
     const server = issue(host);
     const kept = `${configuration}.kept`;
     this.mend.push(() => this.console.change(host, { tls: false, caFile: "", certFile: "", keyFile: "" }));

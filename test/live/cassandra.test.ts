@@ -1,11 +1,11 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { actsFor } from "../../contract/logic/acts";
+import { listSuggestedActions } from "../../contract/logic/acts";
 import type { Assessment } from "../../contract/model/assessment";
 import { cassandra } from "../../main/engine/cassandra";
 import { offered } from "../support/altered";
-import type { IssuedFiles } from "../../tools/lab/certificates";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import type { CertificateFiles } from "../../tools/lab/certificates";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { backWithinMs, configuration, figureIn, has, isWell, LiveRing, own, rowsIn } from "./cassandra-ring";
 import { openConsole, outcome, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
@@ -13,7 +13,7 @@ import { recordCaseOf } from "./record-case";
 /** `EVENKEEL_CASSANDRA=4.1` has all of it done to that version. */
 const [recipe, version, prefix] =
   process.env.EVENKEEL_CASSANDRA === "4.1" ? ["cassandra-4", "4.1.10", "cf"] : ["cassandra", "5.0.9", "cs"];
-const why = whyNoLab(recipe);
+const why = checkLabRequirements(recipe);
 const all = [`${prefix}1`, `${prefix}2`, `${prefix}3`] as const;
 const [first, second, third] = all;
 
@@ -21,7 +21,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
   let lab: Lab;
   let console: Console;
   let ring: LiveRing;
-  let client: IssuedFiles;
+  let client: CertificateFiles;
 
   beforeAll(async () => {
     lab = await startLab(recipe);
@@ -193,7 +193,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
       pause(2_000),
     );
     const overdue = seen.findings.find(({ code }) => code === "cassandra/RepairOverdue");
-    expect(actsFor(overdue!, seen.findings, seen.recoveries)).toMatchObject([{ target: "stock", objections: [] }]);
+    expect(listSuggestedActions(overdue!, seen.findings, seen.recoveries)).toMatchObject([{ target: "stock", objections: [] }]);
     expect(outcome(await console.recover("cassandra/repair-keyspace", "stock"))).toBe("done");
     await ring.readAnew();
     await console.until((now) =>

@@ -2,13 +2,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { etcd } from "../../main/engine/etcd";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 import { watchTakeover } from "./why-takeover";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 const all = ["e1", "e2", "e3"];
 
 describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000 }, () => {

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hdfs } from "../../main/engine/hdfs";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 
-const why = whyNoLab("hdfs-by-hand", "cassandra-single");
+const why = checkLabRequirements("hdfs-by-hand", "cassandra-single");
 
 describe.skipIf(why !== null)(`single servers with a sudo login ${why ?? ""}`, { timeout: 300_000 }, () => {
   let lab: Lab;

@@ -2,13 +2,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { hdfs } from "../../main/engine/hdfs";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { runsOfUnits } from "./own-cluster";
 import { recordCaseOf } from "./record-case";
 
-const why = whyNoLab("hdfs");
+const why = checkLabRequirements("hdfs");
 
 describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000 }, () => {
   let lab: Lab;

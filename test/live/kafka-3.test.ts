@@ -2,12 +2,12 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest
 import { kafka } from "../../main/engine/kafka";
 import { offered } from "../support/altered";
 
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { factsOf, has, isServed, kafkaAdmin, leader } from "./kafka-admin";
 import { recordCaseOf } from "./record-case";
 
-const why = whyNoLab("kafka-combined");
+const why = checkLabRequirements("kafka-combined");
 let lab: Lab;
 let console: Console;
 const mend: (() => Promise<unknown>)[] = [];

@@ -1,9 +1,9 @@
 import { connect } from "node:net";
 import { expect } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { parseEnds } from "../../main/engine/kafka/group-answers";
-import type { Fields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
-import { openSession } from "../../main/probe/wire/kafka/session";
+import { parseEndOffsets } from "../../main/engine/kafka/group-answers";
+import type { KafkaFields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
+import { openKafkaSession } from "../../main/probe/wire/kafka/session";
 import type { Lab } from "../../tools/lab/start-lab";
 import { verdict } from "../../tools/lab/console";
 
@@ -16,17 +16,17 @@ export interface Assignment {
 
 /** Asks and changes a cluster of the lab past Evenkeel, through the broker `first` where no other is named. */
 export function kafkaAdmin(lab: () => Lab, first: string) {
-  async function askOf(broker: string, request: KafkaRequest, body: Fields): Promise<Fields> {
+  async function askOf(broker: string, request: KafkaRequest, body: KafkaFields): Promise<KafkaFields> {
     const socket = connect({ host: lab().host(broker).address, port: 9092 });
-    const session = await openSession(socket, { service: "Kafka", node: broker });
+    const session = await openKafkaSession(socket, { service: "Kafka", node: broker });
     return session.ask(request, body).finally(() => session.drop());
   }
 
   async function assignments(): Promise<readonly Assignment[]> {
     const { topics } = await askOf(first, "Metadata", { topics: null, allowAutoTopicCreation: false });
-    return (topics as readonly Fields[])
+    return (topics as readonly KafkaFields[])
       .flatMap(({ name, partitions }) =>
-        (partitions as readonly Fields[]).map((one) => ({
+        (partitions as readonly KafkaFields[]).map((one) => ({
           topic: String(name),
           partition: Number(one["partitionIndex"]),
           leader: Number(one["leaderId"]),
@@ -60,7 +60,7 @@ export function kafkaAdmin(lab: () => Lab, first: string) {
   async function endOf(broker: string, name: string): Promise<number> {
     const topics = [{ name, partitions: [{ partitionIndex: 0, timestamp: -1 }] }];
     const told = await askOf(broker, "ListOffsets", { replicaId: -1, isolationLevel: 0, topics });
-    return parseEnds(JSON.stringify(told)).get(`${name}-0`) ?? Number.NaN;
+    return parseEndOffsets(JSON.stringify(told)).get(`${name}-0`) ?? Number.NaN;
   }
 
   /** What one of Kafka's own tools says. */

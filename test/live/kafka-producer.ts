@@ -1,8 +1,8 @@
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { nameOfPartition } from "../../main/engine/kafka/answers";
-import type { Fields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
-import { openSession } from "../../main/probe/wire/kafka/session";
+import { formatPartitionName } from "../../main/engine/kafka/answers";
+import type { KafkaFields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
+import { openKafkaSession } from "../../main/probe/wire/kafka/session";
 
 /** Leaves transactions open, which no client library does: each call is one step, and nothing happens by itself. */
 export interface KafkaProducer {
@@ -22,23 +22,23 @@ interface Producer {
 }
 
 const nobody: Producer = { id: -1, epoch: -1 };
-const listOf = (fields: Fields, name: string): readonly Fields[] => fields[name] as readonly Fields[];
+const listOf = (fields: KafkaFields, name: string): readonly KafkaFields[] => fields[name] as readonly KafkaFields[];
 
 /** `addressOf`: where a broker is reached, by its name. */
 export function kafkaProducer(first: string, addressOf: (broker: string) => string): KafkaProducer {
   const producers = new Map<string, Producer>();
 
-  async function ask(broker: string, request: KafkaRequest, body: Fields, newest = Infinity): Promise<Fields> {
+  async function ask(broker: string, request: KafkaRequest, body: KafkaFields, newest = Infinity): Promise<KafkaFields> {
     const socket = connect({ host: addressOf(broker), port: 9092 });
-    const session = await openSession(socket, { service: "Kafka", node: broker });
+    const session = await openKafkaSession(socket, { service: "Kafka", node: broker });
     return session.ask(request, body, { newest }).finally(() => session.drop());
   }
 
   /** A coordinator that is being elected or loads its log says so, and ends that by itself. */
   async function settled(
-    asked: () => Promise<Fields>,
-    partOf: (answer: Fields) => Fields | undefined,
-  ): Promise<Fields> {
+    asked: () => Promise<KafkaFields>,
+    partOf: (answer: KafkaFields) => KafkaFields | undefined,
+  ): Promise<KafkaFields> {
     for (let attempt = 0; ; attempt += 1) {
       const part = partOf(await asked());
       if (part?.["errorCode"] === 0) return part;
@@ -73,7 +73,7 @@ export function kafkaProducer(first: string, addressOf: (broker: string) => stri
       (one) => one["partitionIndex"] === index,
     );
     const leader = listOf(told, "brokers").find(({ nodeId }) => nodeId === partition?.["leaderId"]);
-    if (leader === undefined) throw new Error(`nobody leads ${nameOfPartition({ topic, index })}`);
+    if (leader === undefined) throw new Error(`nobody leads ${formatPartitionName({ topic, index })}`);
     return String(leader["host"]);
   }
 

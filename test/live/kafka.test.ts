@@ -5,17 +5,17 @@ import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { kafka } from "../../main/engine/kafka";
-import { brokerResource, throttleLists, throttleRates } from "../../main/engine/kafka/answers";
-import { untilSays } from "../../tools/lab/clusters/cluster-recipe";
+import { brokerResourceType, throttledReplicaSettings, throttleRateSettings } from "../../main/engine/kafka/answers";
+import { waitForOutput } from "../../tools/lab/clusters/cluster-recipe";
 import { kafkaPassword } from "../../tools/lab/clusters/kafka";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { factsOf, has, isServed, kafkaAdmin, leader, type Assignment } from "./kafka-admin";
 import { kafkaProducer } from "./kafka-producer";
 import { recordCaseOf } from "./record-case";
 
-const why = whyNoLab("kafka");
+const why = checkLabRequirements("kafka");
 
 describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   let lab: Lab;
@@ -278,7 +278,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     const name = "transaction.partition.verification.enable";
     const config = isIn ? { name, configOperation: 0, value: "false" } : { name, configOperation: 1, value: null };
     await askOf("k2", "IncrementalAlterConfigs", {
-      resources: [{ resourceType: brokerResource, resourceName: "", configs: [config] }],
+      resources: [{ resourceType: brokerResourceType, resourceName: "", configs: [config] }],
     });
   }
 
@@ -380,7 +380,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     const shrunk = await console.until(has("degraded kafka/PartitionsLackReplicas"));
     expect(verdict(shrunk).filter((one) => /Stopped|Hung|Fenced/.test(one))).toEqual([]);
     const written = await endOf("k1", "notes");
-    await untilSays(lab.run, "k1", "cat /var/lib/kafka/?/replication-offset-checkpoint", `notes 0 ${written}\n`);
+    await waitForOutput(lab.run, "k1", "cat /var/lib/kafka/?/replication-offset-checkpoint", `notes 0 ${written}\n`);
     await lab.faults.kill("k1", "kafka");
     mend.push(() => lab.faults.revive("k1", "kafka"));
     const seen = await console.until((now) => factsOf(now, "HasLastCopies") !== undefined);
@@ -529,8 +529,8 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     const gone = (names: readonly string[]) => names.map((name) => ({ name, configOperation: 1, value: null }));
     const topics = new Set((await assignments()).map(({ topic }) => topic));
     const resources = [
-      { resourceType: 4, resourceName, configs: gone(throttleRates) },
-      ...[...topics].map((topic) => ({ resourceType: 2, resourceName: topic, configs: gone(throttleLists) })),
+      { resourceType: 4, resourceName, configs: gone(throttleRateSettings) },
+      ...[...topics].map((topic) => ({ resourceType: 2, resourceName: topic, configs: gone(throttledReplicaSettings) })),
     ];
     await askOf(broker, "IncrementalAlterConfigs", { resources });
   }

@@ -1,11 +1,11 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { untilSays } from "../../tools/lab/clusters/cluster-recipe";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { waitForOutput } from "../../tools/lab/clusters/cluster-recipe";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 const redis = "redis-server";
 const command = "/usr/bin/redis-server /etc/redis/redis.conf --daemonize no";
 
@@ -44,7 +44,7 @@ describe.skipIf(why !== null)(`a replaced master and its keeper ${why ?? ""}`, (
     for (const [host, keeper] of Object.entries({ r1: supervisor, r2: runit, r3: scriptAfter(10) }))
       await lab.run(host, `systemctl stop ${redis}\n${keeper}`);
     for (const { name } of lab.hosts)
-      await untilSays(
+      await waitForOutput(
         lab.run,
         name,
         "redis-cli cluster nodes | grep -cw connected; redis-cli cluster info",
@@ -159,7 +159,7 @@ describe.skipIf(why !== null)(
     beforeAll(async () => {
       lab = await startLab("redis-sentinel");
       await lab.run("s1", `systemctl stop ${redis}\n${scriptAfter(25)}`);
-      await untilSays(lab.run, "s2", "redis-cli info replication", "master_link_status:up");
+      await waitForOutput(lab.run, "s2", "redis-cli info replication", "master_link_status:up");
       console = openConsole(lab.sshConfigPath);
       const found = await console.discover("s2");
       await console.keep(

@@ -7,13 +7,13 @@ import type { Assessment } from "../../contract/model/assessment";
 import type { DiscoveredCluster } from "../../contract/model/inventory";
 import { patroni } from "../../main/engine/patroni";
 import { isWanted, openRecorder } from "../../tools/record/recorder";
-import { makeAuthority } from "../../tools/lab/certificates";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { createCertificateAuthority } from "../../tools/lab/certificates";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { watchTakeover } from "./why-takeover";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 const all = ["t1", "t2", "t3"];
 /** As the lab's Patroni gives it to the account postgres. */
 const superuserPassword = "postgres";
@@ -914,7 +914,7 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
       for (const host of all)
         await lab.attempt(host, `curl -s -m 60 -d '{"restart_pending": true}' 127.0.0.1:8008/restart`);
     });
-    const issue = makeAuthority(mkdtempSync(join(tmpdir(), "evenkeel-authority-")));
+    const issue = createCertificateAuthority(mkdtempSync(join(tmpdir(), "evenkeel-authority-")));
     const { cert, key } = issue("patroni");
     const more =
       "certfile: /etc/patroni/r.crt, keyfile: /etc/patroni/r.key, authentication: {username: ops, password: postgres}";

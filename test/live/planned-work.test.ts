@@ -1,20 +1,20 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import type { RunRecord } from "../../contract/model/recovery";
-import { password, subjects } from "../../tools/drill/subjects";
-import { firstProcess } from "../../tools/lab/hosts/host";
-import { whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { password, drillTargets } from "../../tools/drill/subjects";
+import { findInitProcess } from "../../tools/lab/hosts/host";
+import { checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { outcome, targetsOf, type Console } from "../../tools/lab/console";
 import { ownCluster, runsOfUnits } from "./own-cluster";
 import { writeMany } from "./redis-writer";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 const turnsOf = ({ steps }: RunRecord): readonly string[] => [...new Set(steps.map(({ step }) => step.turnOf ?? ""))];
 const inRole = ({ members }: Assessment, wanted: string): readonly string[] =>
   members
     .filter(({ role }) => role.state === "known" && String(role.value).endsWith(`.${wanted}`))
     .map(({ member }) => member);
-const postgres = { password, prepare: async (lab: Lab) => subjects["postgresql"]?.prepare(lab) };
+const postgres = { password, prepare: async (lab: Lab) => drillTargets["postgresql"]?.prepare(lab) };
 const sql = (lab: Lab, host: string, text: string): Promise<string> =>
   lab.run(host, `cd / && runuser -u postgres -- psql -qAtX -v ON_ERROR_STOP=1 <<'END'\n${text}\nEND`);
 
@@ -164,7 +164,7 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     await expect
       .poll(
         async () => {
-          const off = lab.hosts.filter((one) => firstProcess(lab.record, one) === null).map(({ name }) => name);
+          const off = lab.hosts.filter((one) => findInitProcess(lab.record, one) === null).map(({ name }) => name);
           if (off.length > 0) away.push(off);
           for (const name of off) await lab.faults.switchOn(name);
           return (await console.run(runId)).endedAt;

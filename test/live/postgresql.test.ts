@@ -4,11 +4,11 @@ import type { Assessment } from "../../contract/model/assessment";
 import type { RunRecord } from "../../contract/model/recovery";
 import { postgresql } from "../../main/engine/postgresql";
 import { isWanted, openRecorder } from "../../tools/record/recorder";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 const all = ["p1", "p2", "p3"];
 const unit = "postgresql@15-main";
 const password = "of the lab";

@@ -2,13 +2,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import type { RunRecord } from "../../contract/model/recovery";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { writeMany, writeTo } from "./redis-writer";
 import { watchTakeover } from "./why-takeover";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 const redis = "redis-server";
 const all = ["r1", "r2", "r3", "r4", "r5", "r6"];
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { redisReplication } from "../../main/engine/redis-replication";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { redisReplicationEngine } from "../../main/engine/redis-replication";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, targetsOf, verdict, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 import { startLedger } from "./redis-ledger";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 const service = "redis-server";
 const hosts = ["g1", "g2", "g3"];
 const qualify = (name: string) => `redis-replication/${name}`;
@@ -16,7 +16,7 @@ describe.skipIf(why !== null)(`Redis replication on the lab ${why ?? ""}`, () =>
   let lab: Lab;
   let console: Console;
   const cleanUps: (() => Promise<unknown>)[] = [];
-  const recordCase = recordCaseOf(redisReplication, "Redis 7.0.15", () => ({ lab, console }), "recovery");
+  const recordCase = recordCaseOf(redisReplicationEngine, "Redis 7.0.15", () => ({ lab, console }), "recovery");
   const isHealthy = (assessment: Assessment) => verdict(assessment).length === 0;
 
   shareCluster({

@@ -1,15 +1,15 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { redisSentinel } from "../../main/engine/redis-sentinel";
+import { redisSentinelEngine } from "../../main/engine/redis-sentinel";
 import { isWanted, openRecorder } from "../../tools/record/recorder";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { writeMany, writeTo } from "./redis-writer";
 import { watchTakeover } from "./why-takeover";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 const redis = "redis-server";
 const sentinel = "redis-sentinel";
 const hosts = ["s1", "s2", "s3"];
@@ -87,7 +87,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   ): Promise<void> {
     if (!isWanted("redis-sentinel", name)) return;
     const recorder = openRecorder(lab.sshConfigPath);
-    await recorder.record(redisSentinel, { ...console.cluster(), ...change }, name, {
+    await recorder.record(redisSentinelEngine, { ...console.cluster(), ...change }, name, {
       what,
       version: "Redis 7.0.15",
       origin: "the lab's redis-sentinel on hosts of Debian 12",

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { redisTlsLogin } from "../../tools/lab/clusters/redis-tls";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { openConsole, verdict, type Console } from "../../tools/lab/console";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 
 const sets = [
   { recipe: "redis-tls", hosts: ["c1", "c2", "c3"], members: ["c1", "c2", "c3"], services: ["Redis"] },

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 const all = ["e1", "e2", "e3"];
 
 /** What keeps services alive where it is not systemd, shown on etcd: e1 under supervisor, e2 under runit, e3 started by hand. */

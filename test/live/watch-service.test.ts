@@ -1,16 +1,16 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { firstProcess } from "../../tools/lab/hosts/host";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { findInitProcess } from "../../tools/lab/hosts/host";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 
-const why = whyNoLab("monitoring");
+const why = checkLabRequirements("monitoring");
 const patient = { timeout: 180_000, interval: 1_000 };
 
 /** Puts the built CLI, the project's unit and the lab's SSH key on the host, under an account of its own. */
 async function installEvenkeel(lab: Lab): Promise<void> {
   if (!existsSync("out/main/cli.cjs")) execFileSync("npm", ["run", "build"], { stdio: "ignore" });
-  const root = `/proc/${firstProcess(lab.record, lab.host("watcher")).pid}/root`;
+  const root = `/proc/${findInitProcess(lab.record, lab.host("watcher")).pid}/root`;
   for (const path of [
     "out/main",
     "node_modules/@photostructure/sqlite",

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { expect } from "vitest";
-import { coursesOf, takeovers } from "../../contract/logic/story";
-import { whyTakeover } from "../../contract/logic/why-takeover";
+import { listFindingSpans, listTakeovers } from "../../contract/logic/story";
+import { explainTakeover } from "../../contract/logic/why-takeover";
 import type { Lab } from "../../tools/lab/start-lab";
 import { openConsole, type Console } from "../../tools/lab/console";
 
@@ -25,10 +25,10 @@ export async function watchTakeover(
     await desk.read();
     await desk.explained();
     const past = await desk.ask("past:read", { clusterId, fromMs: 0, untilMs: Date.now() });
-    const [takeover] = takeovers(past);
-    const found = coursesOf(past).find(({ finding }) => finding.code.endsWith("Stopped"));
+    const [takeover] = listTakeovers(past);
+    const found = listFindingSpans(past).find(({ finding }) => finding.code.endsWith("Stopped"));
     if (takeover === undefined || found === undefined) return { takeover, found };
-    const { noticed } = whyTakeover(takeover, past, []);
+    const { noticed } = explainTakeover(takeover, past, []);
     const [evidenceId = ""] = found.finding.evidence;
     return {
       led: takeover.before?.member,

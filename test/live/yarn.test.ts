@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { yarn } from "../../main/engine/yarn";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, targetsOf, verdict, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 import { endAll, submit } from "./yarn-application";
 
-const why = whyNoLab("yarn");
+const why = checkLabRequirements("yarn");
 
 describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000 }, () => {
   let lab: Lab;

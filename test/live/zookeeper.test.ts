@@ -1,15 +1,15 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it, vi } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { askHowEnded, parseHowEnded } from "../../main/engine/shared/how-ended";
+import { buildExitReasonCommand, parseExitReason } from "../../main/engine/shared/how-ended";
 import { zookeeper } from "../../main/engine/zookeeper";
-import { startLab, whyNoLab, type Lab } from "../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
 import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 import { watchTakeover } from "./why-takeover";
 
-const why = whyNoLab();
+const why = checkLabRequirements();
 const all = ["z1", "z2", "z3"];
 
 describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
@@ -121,8 +121,8 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
   it("live: zookeeper / by-itself: a leader that crashed is started by itself where that was allowed, and one that was stopped is known from it", async () => {
     const [stopped = ""] = others(await wellLeader());
     const ended = async (host: string): Promise<string> => {
-      const { argv } = askHowEnded("systemd:zookeeper.service")!;
-      return parseHowEnded(await lab.run(host, argv.join(" ")));
+      const { argv } = buildExitReasonCommand("systemd:zookeeper.service")!;
+      return parseExitReason(await lab.run(host, argv.join(" ")));
     };
     mend.push(() => lab.run(stopped, "systemctl start zookeeper"));
     await lab.run(stopped, "systemctl stop zookeeper");

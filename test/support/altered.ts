@@ -1,5 +1,5 @@
 import type { Assessment } from "../../contract/model/assessment";
-import { sentence, type Code } from "../../contract/i18n/message";
+import { createMessage, type MessageCode } from "../../contract/i18n/message";
 import { engines } from "../../main/engine/registry";
 import type { Reading } from "../../main/probe/probe";
 import { replay, type Alter } from "../../tools/record/case";
@@ -17,7 +17,7 @@ export function assessRefusing(
   engineId: string,
   name: string,
   member: string,
-  code: Code,
+  code: MessageCode,
   problem: string,
 ): Assessment {
   const engine = engines.find(({ id }) => id === engineId);
@@ -25,7 +25,7 @@ export function assessRefusing(
   return engine.open((opened) => {
     const members = replay(opened, name).map((one) => {
       if (one.site.member !== member) return one;
-      const reason = sentence(code, { service: opened.id, node: one.site.node, problem });
+      const reason = createMessage(code, { service: opened.id, node: one.site.node, problem });
       const probes = opened.probes(one.site);
       const readings = Object.entries(one.readings).map(([probe, reading]: [string, Reading<unknown>]) => {
         const isWire = ["postgres", "redis"].includes(probes[probe]?.ask.kind ?? "");

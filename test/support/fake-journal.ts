@@ -1,5 +1,5 @@
 import type { RunRecord } from "../../contract/model/recovery";
-import { sentence } from "../../contract/i18n/message";
+import { createMessage } from "../../contract/i18n/message";
 import type { Journal } from "../../main/recovery/journal/journal";
 import { RecoveryError } from "../../main/recovery/recovery-error";
 
@@ -35,7 +35,7 @@ export function fakeJournal(lines: RunRecord[] = []): FakeJournal {
       if (writes >= journal.fullFrom)
         throw new RecoveryError(
           "journal",
-          sentence("recovery/journal-unwritable", { path: "journal", problem: "no space left on device" }),
+          createMessage("recovery/journal-unwritable", { path: "journal", problem: "no space left on device" }),
         );
       // What is read back is what a disk would give: plain data.
       lines.push(JSON.parse(JSON.stringify(run)) as RunRecord);

@@ -1,16 +1,16 @@
 import type { Cluster } from "../../contract/model/inventory";
-import { sentence } from "../../contract/i18n/message";
+import { createMessage } from "../../contract/i18n/message";
 import {
   defineEngine,
-  checkBy,
+  createConditionEvaluator,
   type AnyEngine,
   type Condition,
-  type Effect,
+  type StepEffect,
   type SettingFields,
   type Step,
 } from "../../main/engine/engine";
 import type { Probes } from "../../main/probe/probe";
-import type { Observer, Performed, Performer } from "../../main/recovery/ports";
+import type { ClusterObserver, StepOutcome, StepPerformer } from "../../main/recovery/ports";
 import type { FakeClock } from "./fake-clock";
 import { readsNothing } from "./reads-nothing";
 
@@ -62,12 +62,12 @@ export const fakeCluster: Cluster = {
 };
 
 export function isSet(name: string, value: boolean): Condition {
-  return sentence("fake/is-set", { name, value });
+  return createMessage("fake/is-set", { name, value });
 }
 
-const judge = checkBy<Switches>({
+const judge = createConditionEvaluator<Switches>({
   "fake/is-set": (now, { name, value }) =>
-    now[String(name)] === value ? null : sentence("fake/other", { name: String(name), value: !value }),
+    now[String(name)] === value ? null : createMessage("fake/other", { name: String(name), value: !value }),
 });
 
 /** An engine whose one recovery turns switches on, one a step. */
@@ -90,7 +90,7 @@ export function fakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Rec
       turnOf,
       ...back
     }): Step => ({
-      title: sentence("fake/turn-on", { name }),
+      title: createMessage("fake/turn-on", { name }),
       node: "n1",
       effect: turn(name, true),
       changes: waits === undefined,
@@ -105,7 +105,7 @@ export function fakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Rec
         undo === "by"
           ? {
               kind: "by",
-              title: sentence("fake/turn-off", { name }),
+              title: createMessage("fake/turn-off", { name }),
               node: "n1",
               effect: turn(name, false),
               deadlineMs: 1_000,
@@ -115,7 +115,7 @@ export function fakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Rec
               endedBy: areSet(back.undoEndedBy),
               postconditions: isUnseen ? [] : back.undoShows ? areSet(back.undoShows) : [isSet(name, false)],
             }
-          : { kind: undo, reason: sentence(`fake/undo-${undo}`), ...(unlessSaid !== undefined && { unlessSaid }) },
+          : { kind: undo, reason: createMessage(`fake/undo-${undo}`), ...(unlessSaid !== undefined && { unlessSaid }) },
     }),
   );
   return defineEngine<SettingFields, Probes, Switches>({
@@ -140,7 +140,7 @@ export function fakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Rec
   });
 }
 
-function turn(name: string, on: boolean): Effect {
+function turn(name: string, on: boolean): StepEffect {
   return { kind: "run", command: { argv: ["turn", on ? "on" : "off", name] } };
 }
 
@@ -173,7 +173,7 @@ export interface FakeService {
   /** By command. */
   readonly faults: Map<string, Fault>;
   /** What the node tells later, by the id of the step. */
-  readonly memories: Map<string, Performed>;
+  readonly memories: Map<string, StepOutcome>;
   /** The node has no room for records. */
   isFull: boolean;
   /** What is not sent is so because its node refuses it. */
@@ -184,8 +184,8 @@ export interface FakeService {
   onSend: (line: string) => void;
   /** Called before each look; may change the cluster or throw. */
   onLook: (look: number) => void;
-  readonly observer: Observer;
-  readonly performer: Performer;
+  readonly observer: ClusterObserver;
+  readonly performer: StepPerformer;
 }
 
 export function fakeService(clock: FakeClock, switches: Switches): FakeService {
@@ -214,17 +214,17 @@ export function fakeService(clock: FakeClock, switches: Switches): FakeService {
       account: () => "root",
       verify: () => Promise.resolve([]),
       readStartFailure: () => Promise.resolve(null),
-      whyNoRecord: () => Promise.resolve(service.isFull ? sentence("ssh/no-room", { node: "n1" }) : null),
+      whyNoRecord: () => Promise.resolve(service.isFull ? createMessage("ssh/no-room", { node: "n1" }) : null),
       recall: (id) =>
-        Promise.resolve(service.memories.get(id) ?? { kind: "unknown", reason: sentence("fake/link-lost") }),
+        Promise.resolve(service.memories.get(id) ?? { kind: "unknown", reason: createMessage("fake/link-lost") }),
       perform: (_id, { shown }, effect, _leaseId, latestAt) => {
         const line = lineOf(effect);
-        if (clock.nowMs() > latestAt) return Promise.resolve({ kind: "not-sent", reason: sentence("fake/late") });
-        if (line !== shown) return Promise.resolve({ kind: "not-sent", reason: sentence("fake/not-as-shown") });
+        if (clock.nowMs() > latestAt) return Promise.resolve({ kind: "not-sent", reason: createMessage("fake/late") });
+        if (line !== shown) return Promise.resolve({ kind: "not-sent", reason: createMessage("fake/not-as-shown") });
         const fault = service.faults.get(line) ?? "none";
         const refusal = service.refuses ? ({ isRefused: true } as const) : {};
         if (fault === "not-sent")
-          return Promise.resolve({ kind: "not-sent", reason: sentence("fake/not-sent"), ...refusal });
+          return Promise.resolve({ kind: "not-sent", reason: createMessage("fake/not-sent"), ...refusal });
         service.sends.push(line);
         service.onSend(line);
         if (fault === "none" || fault.endsWith("-with-effect")) executeRun(switches, line);
@@ -242,12 +242,12 @@ function executeRun(switches: Switches, line: string): void {
   if (name !== undefined) switches[name] = on === "on";
 }
 
-function answerOf(fault: Fault, output: string): Performed {
-  if (fault.startsWith("lost")) return { kind: "unknown", reason: sentence("fake/link-lost") };
-  const problem = fault.startsWith("problem") ? sentence("fake/exit-1") : null;
+function answerOf(fault: Fault, output: string): StepOutcome {
+  if (fault.startsWith("lost")) return { kind: "unknown", reason: createMessage("fake/link-lost") };
+  const problem = fault.startsWith("problem") ? createMessage("fake/exit-1") : null;
   return { kind: "answered", output, problem };
 }
 
-function lineOf(effect: Effect): string {
+function lineOf(effect: StepEffect): string {
   return effect.kind === "run" ? effect.command.argv.join(" ") : effect.kind;
 }

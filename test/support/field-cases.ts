@@ -1,9 +1,9 @@
 import type { Assessment } from "../../contract/model/assessment";
-import { say } from "../../contract/i18n/format-message";
-import { sentence } from "../../contract/i18n/message";
+import { formatMessage } from "../../contract/i18n/format-message";
+import { createMessage } from "../../contract/i18n/message";
 import { catalogues } from "../../main/core/catalogue";
 import type { AnyEngine } from "../../main/engine/engine";
-import { readingOf } from "../../main/probe/run-probes";
+import { parseProbeResponse } from "../../main/probe/run-probes";
 import { replay, type Alter } from "../../tools/record/case";
 import { assessMembers } from "../../tools/record/judged";
 
@@ -40,7 +40,7 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
         change(who, (one) => ({
           readings: {
             ...one.readings,
-            [probe]: readingOf(opened.probes(one.site)[probe], raw, () => describe(one, probe)),
+            [probe]: parseProbeResponse(opened.probes(one.site)[probe], raw, () => describe(one, probe)),
           },
         })),
       fail: (who: RegExp, probes: readonly string[], code: Parsed, facts = {}) =>
@@ -48,7 +48,7 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
           const failed = Object.fromEntries(
             probes.map((probe) => [
               probe,
-              { kind: "failed", reason: sentence(code, facts), evidence: describe(one, probe) },
+              { kind: "failed", reason: createMessage(code, facts), evidence: describe(one, probe) },
             ]),
           );
           return { readings: { ...one.readings, ...failed }, previous: one.previous && { ...one.previous, ...failed } };
@@ -96,7 +96,7 @@ export const listLevels = ({ findings }: Assessment): string[] => findings.map((
 export const readAdvice = ({ findings }: Assessment): string =>
   findings
     .flatMap(({ code, facts }) =>
-      ["", ".meaning", ".remedy"].map((part) => say(catalogues.en, "en", { code: code + part, facts })),
+      ["", ".meaning", ".remedy"].map((part) => formatMessage(catalogues.en, "en", { code: code + part, facts })),
     )
     .join("\n");
 

@@ -7,11 +7,11 @@ import {
 } from "../../contract/model/certificates";
 import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
-import { createCertificateDesk, type CertificateDesk } from "../../main/core/credentials/certificates";
-import { createPasswords, type Passwords } from "../../main/core/credentials/passwords";
+import { createCertificateStore, type CertificateStore } from "../../main/core/credentials/certificates";
+import { createPasswordCache, type PasswordCache } from "../../main/core/credentials/passwords";
 import type { PasswordSource, ServiceLogin } from "../../main/probe/wire/service-login";
 import type { KnownCertificates } from "../../main/probe/wire/tls";
-import { createWire, type Wire } from "../../main/probe/wire/wire";
+import { createServiceClient, type ServiceClient } from "../../main/probe/wire/wire";
 import type { Prompter } from "../../main/ssh/prompter";
 import { openAuditLog } from "../../main/store/audit-log";
 import { openDocument } from "../../main/store/durable-file";
@@ -35,8 +35,8 @@ export function openWire(
   directory: string,
   prompter: Prompter,
   cluster: Cluster,
-): { readonly wire: Wire; readonly desk: CertificateDesk; readonly passwords: Passwords } {
-  const desk = createCertificateDesk({
+): { readonly wire: ServiceClient; readonly desk: CertificateStore; readonly passwords: PasswordCache } {
+  const desk = createCertificateStore({
     clock: systemClock,
     operator: "me",
     document: openDocument<KnownCertificate[]>(
@@ -48,6 +48,6 @@ export function openWire(
     log: openAuditLog(join(directory, "certificates.log"), certificateRecordSchema),
     clusterAt: () => cluster,
   });
-  const passwords = createPasswords(prompter, () => cluster.clusterId);
-  return { desk, passwords, wire: createWire(passwords, desk) };
+  const passwords = createPasswordCache(prompter, () => cluster.clusterId);
+  return { desk, passwords, wire: createServiceClient(passwords, desk) };
 }

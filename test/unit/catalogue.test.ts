@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
-import { say } from "../../contract/i18n/format-message";
+import { formatMessage } from "../../contract/i18n/format-message";
 import type { Catalogue, Language } from "../../contract/i18n/message";
 import { catalogues } from "../../main/core/catalogue";
 import { engines, hostEngine } from "../../main/engine/registry";
@@ -68,7 +68,7 @@ describe("the message catalogue", () => {
       Object.entries(words).flatMap(([code, template]) => {
         const said = [0, 1, 2, 12_345].map((number) => {
           const facts = Object.fromEntries(placeholders(template).map((name) => [name, number]));
-          return say(words, language, { code, facts });
+          return formatMessage(words, language, { code, facts });
         });
         return said.filter((text) => /[{}]/.test(text)).map((text) => `${code}: ${text}`);
       });

@@ -1,6 +1,6 @@
 import { Client, type ClientChannel, type ConnectConfig } from "ssh2";
-import { toldScript } from "../../main/ssh/shell/launch";
-import { measure, type Measured } from "./measure";
+import { buildFunctionDefinition } from "../../main/ssh/shell/launch";
+import { measure, type Measurement } from "./measure";
 
 type BareLogin = Pick<ConnectConfig, "port" | "username" | "privateKey">;
 
@@ -18,18 +18,18 @@ export async function benchBare(
   login: BareLogin,
   script: string,
   sweeps: number,
-): Promise<readonly Measured[]> {
+): Promise<readonly Measurement[]> {
   const shells = await Promise.all(addresses.map((host) => openBareShell({ ...login, host })));
   const sweep = (line: string) => (): Promise<unknown> =>
-    Promise.all(shells.map(({ channel }) => answered(channel, line)));
-  const measured = async (name: string, line: string): Promise<Measured> => {
+    Promise.all(shells.map(({ channel }) => sendAndWait(channel, line)));
+  const measureSweeps = async (name: string, line: string): Promise<Measurement> => {
     for (let warm = 0; warm < 100; warm += 1) await sweep(line)();
     return measure(name, sweeps, sweep(line));
   };
   try {
-    for (const { channel } of shells) channel.write(toldScript("pulse", script));
-    const pulse = await measured("bare ssh2, the same pulse", "pulse; echo done\n");
-    return [pulse, await measured("bare ssh2, one line echoed", "echo done\n")];
+    for (const { channel } of shells) channel.write(buildFunctionDefinition("pulse", script));
+    const pulse = await measureSweeps("bare ssh2, the same pulse", "pulse; echo done\n");
+    return [pulse, await measureSweeps("bare ssh2, one line echoed", "echo done\n")];
   } finally {
     for (const { client } of shells) client.destroy();
   }
@@ -52,16 +52,16 @@ function openBareShell(login: ConnectConfig): Promise<BareShell> {
   });
 }
 
-function answered(channel: ClientChannel, line: string): Promise<void> {
+function sendAndWait(channel: ClientChannel, line: string): Promise<void> {
   return new Promise((resolve) => {
-    let said = "";
-    const hear = (chunk: Buffer): void => {
-      said += chunk.toString("latin1");
-      if (!said.endsWith("done\n")) return;
-      channel.off("data", hear);
+    let output = "";
+    const onData = (chunk: Buffer): void => {
+      output += chunk.toString("latin1");
+      if (!output.endsWith("done\n")) return;
+      channel.off("data", onData);
       resolve();
     };
-    channel.on("data", hear);
+    channel.on("data", onData);
     channel.write(line);
   });
 }

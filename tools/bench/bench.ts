@@ -22,7 +22,7 @@ import { benchYarn } from "./yarn";
  * namespace, so that one SSH server can listen on a hundred loopback addresses without being exposed on any other
  * address.
  */
-async function bench(): Promise<void> {
+async function runBenchmarks(): Promise<void> {
   const isQuick = process.argv.includes("--quick");
   const given = process.argv[process.argv.indexOf("--hosts") + 1];
   const hosts = process.argv.includes("--hosts") ? Number(given) : isQuick ? 20 : 100;
@@ -31,12 +31,12 @@ async function bench(): Promise<void> {
   console.log(
     `${processors.length} processors (${processors[0]?.model ?? "unknown"}), ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.versions.node}, load ${loadavg()[0]?.toFixed(1) ?? "unknown"} before`,
   );
-  const soaked = process.argv.includes("--soak") ? Number(process.argv[process.argv.indexOf("--soak") + 1]) : null;
-  if (soaked !== null && (!Number.isInteger(soaked) || soaked < 1)) throw new Error("--soak takes a number of cycles");
-  if (soaked !== null) return benchSoak(soaked);
+  const soakCycles = process.argv.includes("--soak") ? Number(process.argv[process.argv.indexOf("--soak") + 1]) : null;
+  if (soakCycles !== null && (!Number.isInteger(soakCycles) || soakCycles < 1)) throw new Error("--soak takes a number of cycles");
+  if (soakCycles !== null) return benchSoak(soakCycles);
   if (process.argv.includes("--window")) return benchWindow(isQuick ? 12 : 40);
   if (process.argv.includes("--start")) return benchStart(isQuick ? 3 : 7);
-  if (process.argv.includes("--watch")) return benchWatch(numberAfter("--watch"), numberAfter("--minutes"));
+  if (process.argv.includes("--watch")) return benchWatch(readNumberOption("--watch"), readNumberOption("--minutes"));
   if (process.argv.includes("--kafka")) return benchKafka(isQuick ? 2 : 9);
   if (process.argv.includes("--kafka-cycle")) return benchKafkaCycle(isQuick ? 10 : 30);
   if (process.argv.includes("--cassandra")) return benchCassandra(isQuick ? 3 : 15);
@@ -53,18 +53,18 @@ async function bench(): Promise<void> {
   await benchYarn(isQuick ? 3 : 15);
 }
 
-function numberAfter(word: string): number {
-  const given = Number(process.argv[process.argv.indexOf(word) + 1]);
-  if (!process.argv.includes(word) || !Number.isInteger(given) || given < 1) throw new Error(`${word} takes a number`);
+function readNumberOption(option: string): number {
+  const given = Number(process.argv[process.argv.indexOf(option) + 1]);
+  if (!process.argv.includes(option) || !Number.isInteger(given) || given < 1) throw new Error(`${option} takes a number`);
   return given;
 }
 
-function inOwnNetwork(): boolean {
+function isInNetworkNamespace(): boolean {
   return process.env["EVENKEEL_BENCH_NETWORK"] === "own";
 }
 
 /** Runs this script again in new network and mount namespaces, with loopback as the only interface. */
-function again(): number {
+function rerunInNamespace(): number {
   const line = 'ip link set lo up && exec "$@"';
   const ended = spawnSync(
     "unshare",
@@ -77,5 +77,5 @@ function again(): number {
   return ended.status ?? 1;
 }
 
-if (process.getuid?.() === 0 && !inOwnNetwork()) process.exitCode = again();
-else await bench();
+if (process.getuid?.() === 0 && !isInNetworkNamespace()) process.exitCode = rerunInNamespace();
+else await runBenchmarks();

@@ -3,17 +3,17 @@ import type { Engine, MemberReadings } from "../../main/engine/engine";
 import { cassandra } from "../../main/engine/cassandra";
 import type { CassandraProbes } from "../../main/engine/cassandra/probes";
 import { decommissionNode } from "../../main/engine/cassandra/recovery/decommission";
-import type { cassandraSettings, CassandraSite } from "../../main/engine/cassandra/settings";
+import type { cassandraSettings, CassandraMemberConfig } from "../../main/engine/cassandra/settings";
 import type { CassandraSnapshot } from "../../main/engine/cassandra/snapshot";
-import { siteOf } from "../../main/monitor/gather";
-import { readingOf } from "../../main/probe/run-probes";
-import { measure, median } from "./measure";
+import { buildMemberConfig } from "../../main/monitor/gather";
+import { parseProbeResponse } from "../../main/probe/run-probes";
+import { measure, computeMedian } from "./measure";
 
 const nodeCount = 200;
-const tokensEach = 16;
+const tokensPerNode = 16;
 
 type Members = readonly MemberReadings<typeof cassandraSettings, CassandraProbes>[];
-type Opened = Engine<typeof cassandraSettings, CassandraProbes, CassandraSnapshot>;
+type CassandraEngine = Engine<typeof cassandraSettings, CassandraProbes, CassandraSnapshot>;
 
 /**
  * Measures, for a large ring, the cost of building the ring map and of computing the impact of a node joining, leaving
@@ -21,58 +21,58 @@ type Opened = Engine<typeof cassandraSettings, CassandraProbes, CassandraSnapsho
  */
 export async function benchCassandra(times: number): Promise<void> {
   await cassandra.open(async (opened) => {
-    const engine = opened as unknown as Opened;
-    const members = membersOf(engine);
-    const timed = (name: string, work: () => unknown) => measure(name, times, () => Promise.resolve(work()));
+    const engine = opened as unknown as CassandraEngine;
+    const members = buildMembers(engine);
+    const measureWork = (name: string, work: () => unknown) => measure(name, times, () => Promise.resolve(work()));
     const snapshot = engine.snapshot(members);
     const [map] = engine.consistency(snapshot).maps;
     if (map?.owners.length !== nodeCount || map.whatIf.length !== nodeCount + 1)
       throw new Error("the ring is not whole");
     if (engine.ifGone(snapshot, new Set()).length !== nodeCount) throw new Error("not every node is answered for");
     const all = [
-      await timed("to join what all nodes tell", () => engine.snapshot(members)),
-      await timed("to draw the ring, with what moves when a node joins or leaves", () => engine.consistency(snapshot)),
-      await timed("to say what the end of each node would mean", () => engine.ifGone(snapshot, new Set())),
-      await timed("to say what may fail, for each keyspace and level", () => engine.tolerance(snapshot)),
+      await measureWork("to join what all nodes tell", () => engine.snapshot(members)),
+      await measureWork("to draw the ring, with what moves when a node joins or leaves", () => engine.consistency(snapshot)),
+      await measureWork("to say what the end of each node would mean", () => engine.ifGone(snapshot, new Set())),
+      await measureWork("to say what may fail, for each keyspace and level", () => engine.tolerance(snapshot)),
       // Each run uses a new snapshot object, because computed results are cached per snapshot.
-      await timed("to say on whom each recovery may act", () => {
+      await measureWork("to say on whom each recovery may act", () => {
         const fresh = { ...snapshot };
         return engine.recoveries.map((recovery) => [recovery.objections(fresh), recovery.targets(fresh)]);
       }),
-      await timed("to preview which ranges move where when one leaves", () => decommissionNode.plan(snapshot, "n7")),
+      await measureWork("to preview which ranges move where when one leaves", () => decommissionNode.plan(snapshot, "n7")),
     ];
-    console.log(`\nCassandra, ${nodeCount} nodes with ${tokensEach} tokens each, medians of ${times}:`);
+    console.log(`\nCassandra, ${nodeCount} nodes with ${tokensPerNode} tokens each, medians of ${times}:`);
     for (const { name, wallMs, cpuMs } of all)
-      console.log(`  ${median(wallMs).toFixed(0)} ms, client CPU ${median(cpuMs ?? []).toFixed(0)} ms, ${name}`);
+      console.log(`  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`);
   });
 }
 
-const numbers = Array.from({ length: nodeCount }, (_, at) => at);
+const nodeIndexes = Array.from({ length: nodeCount }, (_, at) => at);
 
 /** Derives a node's tokens from a hash, so that every run uses the same ring. */
-const tokensOf = (node: number): readonly string[] =>
-  Array.from({ length: tokensEach }, (_, turn) =>
+const computeTokens = (node: number): readonly string[] =>
+  Array.from({ length: tokensPerNode }, (_, turn) =>
     String(createHash("sha256").update(`${node} ${turn}`).digest().readBigInt64BE()),
   );
 
-const rowOf = (node: number) => ({
+const buildNodeRow = (node: number) => ({
   host_id: `${String(node).padStart(8, "0")}-0000-4000-8000-000000000000`,
   data_center: "dc1",
   rack: `rack${node % 3}`,
   release_version: "5.0.9",
   schema_version: "fc9d9a49-c0d3-3c75-bc90-6dfb4f0fd892",
-  tokens: tokensOf(node),
+  tokens: computeTokens(node),
 });
 const address = (node: number): string => `10.0.0.${node}`;
 
-function membersOf({ settings, probes }: Opened): Members {
-  const peers = numbers.map((node) => ({
-    ...rowOf(node),
+function buildMembers({ settings, probes }: CassandraEngine): Members {
+  const peers = nodeIndexes.map((node) => ({
+    ...buildNodeRow(node),
     peer: address(node),
     peer_port: 7000,
     native_address: address(node),
   }));
-  const gossip = numbers.map((node) => ({
+  const gossip = nodeIndexes.map((node) => ({
     address: address(node),
     port: 7000,
     generation: 1,
@@ -80,7 +80,7 @@ function membersOf({ settings, probes }: Opened): Members {
     status_with_port: "NORMAL,0",
     load: "1.0E12",
   }));
-  const outbound = numbers.map((node) => ({
+  const outbound = nodeIndexes.map((node) => ({
     address: address(node),
     port: 7000,
     active_connections: 3,
@@ -88,14 +88,14 @@ function membersOf({ settings, probes }: Opened): Members {
     overload_count: 0,
   }));
   const replication = { class: "org.apache.cassandra.locator.NetworkTopologyStrategy", dc1: "3" };
-  const alike = {
+  const sharedResponses = {
     gossip: JSON.stringify(gossip),
     outbound: JSON.stringify(outbound),
     keyspaces: JSON.stringify(["shop", "stock", "users"].map((name) => ({ keyspace_name: name, replication }))),
   };
-  return numbers.map((node) => {
+  return nodeIndexes.map((node) => {
     const own = {
-      ...rowOf(node),
+      ...buildNodeRow(node),
       cluster_name: "bench",
       partitioner: "org.apache.cassandra.dht.Murmur3Partitioner",
       broadcast_address: address(node),
@@ -103,12 +103,12 @@ function membersOf({ settings, probes }: Opened): Members {
       rpc_address: address(node),
     };
     const texts = new Map<string, string>([
-      ...Object.entries(alike),
+      ...Object.entries(sharedResponses),
       ["local", JSON.stringify([own])],
       ["peers", JSON.stringify(peers.filter((_, at) => at !== node))],
     ]);
     const member = `n${node}`;
-    const site: CassandraSite = siteOf(
+    const site: CassandraMemberConfig = buildMemberConfig(
       { settings },
       { member, node: member, settings: { address: `${address(node)}:7000`, nodetool: "/usr/bin/nodetool" } },
     );
@@ -116,7 +116,7 @@ function membersOf({ settings, probes }: Opened): Members {
     const readings = Object.fromEntries(
       Object.entries(probes(site)).map(([name, probe]) => [
         name,
-        readingOf(probe, texts.get(name) ?? "[]", (outcome) => ({
+        parseProbeResponse(probe, texts.get(name) ?? "[]", (outcome) => ({
           ...{ id: `${member}/${name}`, node: member, ask: "", outcome, takenAt: 0, tookMs: 0, rawBytes: 0 },
         })),
       ]),

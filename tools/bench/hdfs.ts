@@ -1,15 +1,15 @@
 import type { Engine, MemberReadings } from "../../main/engine/engine";
 import { hdfs } from "../../main/engine/hdfs";
 import type { HdfsProbes } from "../../main/engine/hdfs/probes";
-import type { hdfsSettings, HdfsSite } from "../../main/engine/hdfs/settings";
+import type { hdfsSettings, HdfsMemberConfig } from "../../main/engine/hdfs/settings";
 import type { HdfsSnapshot } from "../../main/engine/hdfs/snapshot";
 import { readResponse, replay } from "../record/case";
-import { measure, median } from "./measure";
+import { measure, computeMedian } from "./measure";
 
 const dataNodeCount = 2_000;
 const blockCount = 100_000_000;
 
-type Opened = Engine<typeof hdfsSettings, HdfsProbes, HdfsSnapshot>;
+type HdfsEngine = Engine<typeof hdfsSettings, HdfsProbes, HdfsSnapshot>;
 type Members = readonly MemberReadings<typeof hdfsSettings, HdfsProbes>[];
 
 /**
@@ -18,13 +18,13 @@ type Members = readonly MemberReadings<typeof hdfsSettings, HdfsProbes>[];
  */
 export async function benchHdfs(times: number): Promise<void> {
   await hdfs.open(async (opened) => {
-    const engine = opened as unknown as Opened;
+    const engine = opened as unknown as HdfsEngine;
     const recorded = replay(engine, "healthy");
-    const answer = largeAnswer();
-    const probe = engine.probes(siteIn(recorded, "h1:namenode")).nameNode;
+    const answer = buildLargeResponse();
+    const probe = engine.probes(findMemberConfig(recorded, "h1:namenode")).nameNode;
     if (probe === undefined) throw new Error("a NameNode is asked for its beans");
-    const members = membersOf(recorded, probe.parse(answer));
-    const judge = (): number => {
+    const members = buildMembers(recorded, probe.parse(answer));
+    const assessCluster = (): number => {
       const snapshot = engine.snapshot(members);
       const found = engine.health.flatMap((rule) => rule.find(snapshot)).length;
       engine.members(snapshot);
@@ -35,30 +35,30 @@ export async function benchHdfs(times: number): Promise<void> {
       for (const recovery of engine.recoveries) recovery.targets(snapshot);
       return found;
     };
-    if (judge() !== 0) throw new Error("a healthy cluster has nothing to say");
-    const timed = (name: string, work: () => unknown) => measure(name, times, () => Promise.resolve(work()));
+    if (assessCluster() !== 0) throw new Error("a healthy cluster has nothing to say");
+    const measureWork = (name: string, work: () => unknown) => measure(name, times, () => Promise.resolve(work()));
     const all = [
-      await timed(`to read the ${(answer.length / 2 ** 20).toFixed(1)} MiB in which it tells of them`, () =>
+      await measureWork(`to read the ${(answer.length / 2 ** 20).toFixed(1)} MiB in which it tells of them`, () =>
         probe.parse(answer),
       ),
-      await timed("to judge it, with each DataNode watched", judge),
+      await measureWork("to judge it, with each DataNode watched", assessCluster),
     ];
     console.log(`\nHDFS, ${dataNodeCount} DataNodes with ${blockCount} blocks, medians of ${times}:`);
     for (const { name, wallMs, cpuMs } of all)
-      console.log(`  ${median(wallMs).toFixed(0)} ms, client CPU ${median(cpuMs ?? []).toFixed(0)} ms, ${name}`);
+      console.log(`  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`);
   });
 }
 
-const names = Array.from({ length: dataNodeCount }, (_, at) => `d${at}`);
+const dataNodeNames = Array.from({ length: dataNodeCount }, (_, at) => `d${at}`);
 
-function siteIn(members: Members, member: string): HdfsSite {
+function findMemberConfig(members: Members, member: string): HdfsMemberConfig {
   const found = members.find(({ site }) => site.member === member);
   if (found === undefined) throw new Error(`${member} is not in the recording`);
   return found.site;
 }
 
 /** Returns the recorded NameNode response with its three DataNodes replaced by `dataNodeCount` generated ones. */
-function largeAnswer(): string {
+function buildLargeResponse(): string {
   const raw = readResponse("hdfs", "healthy", "h1:namenode", "nameNode");
   const start = raw.indexOf("{");
   const body = JSON.parse(raw.slice(start)) as { readonly beans: Record<string, unknown>[] };
@@ -67,7 +67,7 @@ function largeAnswer(): string {
       const [one] = Object.values(JSON.parse(bean["LiveNodes"]) as Record<string, object>);
       const numBlocks = (blockCount * 3) / dataNodeCount;
       bean["LiveNodes"] = JSON.stringify(
-        Object.fromEntries(names.map((name) => [`${name}:9866`, { ...one, numBlocks }])),
+        Object.fromEntries(dataNodeNames.map((name) => [`${name}:9866`, { ...one, numBlocks }])),
       );
     }
     if ("BlocksTotal" in bean) bean["BlocksTotal"] = blockCount;
@@ -76,7 +76,7 @@ function largeAnswer(): string {
 }
 
 /** Returns the recorded NameNodes and JournalNodes, plus one DataNode for each generated name. */
-function membersOf(recorded: Members, view: unknown): Members {
+function buildMembers(recorded: Members, view: unknown): Members {
   const [dataNode] = recorded.filter(({ site }) => site.member === "h3:datanode");
   if (dataNode?.readings.dataNode?.kind !== "value") throw new Error("the recording has a DataNode that answers");
   const answer = dataNode.readings.dataNode;
@@ -88,7 +88,7 @@ function membersOf(recorded: Members, view: unknown): Members {
           ? { ...one, readings: { ...one.readings, nameNode: { ...answer, value: view } } as typeof one.readings }
           : one,
       ),
-    ...names.map((node): Members[number] => ({
+    ...dataNodeNames.map((node): Members[number] => ({
       ...dataNode,
       site: { ...dataNode.site, node, member: `${node}:datanode` },
       readings: { ...dataNode.readings, dataNode: { ...answer, value: { ...answer.value, name: `${node}:9866` } } },

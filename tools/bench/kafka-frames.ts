@@ -1,5 +1,5 @@
 /** A topic as a broker reports it in a Metadata response. Topics are encoded in the order given. */
-export interface ToldTopic {
+export interface TopicMetadata {
   readonly name: string;
   readonly partitions: readonly {
     readonly partitionIndex: number;
@@ -9,18 +9,18 @@ export interface ToldTopic {
   }[];
 }
 
-/** The version of the Metadata API that `metadataFrame` encodes. */
+/** The version of the Metadata API that `encodeMetadataResponse` encodes. */
 export const metadataVersion = 13;
 
 /**
  * Encodes a `Metadata` response exactly as a 4.x broker sends it, without the length prefix and correlation ID. This is
  * needed because the app's codec only decodes responses.
  */
-export function metadataFrame(
+export function encodeMetadataResponse(
   brokers: readonly { readonly nodeId: number; readonly host: string; readonly rack: string }[],
-  topics: readonly ToldTopic[],
+  topics: readonly TopicMetadata[],
 ): Buffer {
-  const out = new Frame();
+  const out = new FrameWriter();
   out.tags();
   out.int(4, 0);
   out.list(brokers, ({ nodeId, host, rack }) => {
@@ -40,7 +40,7 @@ export function metadataFrame(
   return out.written();
 }
 
-class Frame {
+class FrameWriter {
   private bytes = Buffer.alloc(16 << 20);
   private at = 0;
 

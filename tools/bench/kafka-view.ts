@@ -1,22 +1,22 @@
 import type { Assessment } from "../../contract/model/assessment";
-import { summaryOf } from "../../main/core/summary";
-import { frameAt, inGallery } from "../gallery/open-gallery";
-import { clusterOfCase } from "../gallery/recorded-fleet";
-import { scrolled } from "./scrolled";
+import { buildClusterSummary } from "../../main/core/summary";
+import { buildFrameUrl, withGallery } from "../gallery/open-gallery";
+import { buildCaseCluster } from "../gallery/recorded-fleet";
+import { measureScrolling } from "./scrolled";
 
 /** The ID of the recorded cluster that the generated cluster replaces in the gallery. */
-export const shownAs = "kafka/healthy";
+export const displayedClusterId = "kafka/healthy";
 
-interface Frame {
+interface GalleryWindow {
   readonly given: Record<string, unknown>;
-  tell(name: string, told: unknown): void;
+  tell(name: string, payload: unknown): void;
 }
 
 /** Measures how the pages of a large cluster open, update and scroll in the real window. */
 export async function benchKafkaView(assessment: Assessment): Promise<void> {
-  await inGallery(async (page, address) => {
-    const wish = { language: "en", colours: "light", clusterIds: [shownAs], run: null };
-    await page.goto(frameAt(address, wish, { kind: "cluster", clusterId: shownAs, page: "overview" }));
+  await withGallery(async (page, address) => {
+    const frameOptions = { language: "en", colours: "light", clusterIds: [displayedClusterId], run: null };
+    await page.goto(buildFrameUrl(address, frameOptions, { kind: "cluster", clusterId: displayedClusterId, page: "overview" }));
     await page.locator("[data-drawn]").waitFor({ state: "attached" });
     const session = await page.context().newCDPSession(page);
     // CPU time of the page's main thread, which other processes on the machine hardly affect.
@@ -36,15 +36,15 @@ export async function benchKafkaView(assessment: Assessment): Promise<void> {
       const next = { ...assessment, takenAt: Date.now() };
       return page.evaluate(
         (json) => {
-          const frame = window as unknown as Frame;
+          const frame = window as unknown as GalleryWindow;
           [frame.given["cluster:read"], frame.given["row"]] = JSON.parse(json) as unknown[];
         },
-        JSON.stringify([next, summaryOf(clusterOfCase(shownAs), next, null)]),
+        JSON.stringify([next, buildClusterSummary(buildCaseCluster(displayedClusterId), next, null)]),
       );
     };
     const deliver = (): Promise<void> =>
       page.evaluate(() =>
-        (window as unknown as Frame).tell("cluster:changed", (window as unknown as Frame).given["row"]),
+        (window as unknown as GalleryWindow).tell("cluster:changed", (window as unknown as GalleryWindow).given["row"]),
       );
     await prepare();
     await deliver();
@@ -66,7 +66,7 @@ export async function benchKafkaView(assessment: Assessment): Promise<void> {
       await prepare();
       const readingMs = await measureCpuMs(deliver);
       console.log(
-        `  its page ${name}: opens in ${switchMs} ms of CPU, an unchanged reading takes ${readingMs} ms; ${await scrolled(page)}`,
+        `  its page ${name}: opens in ${switchMs} ms of CPU, an unchanged reading takes ${readingMs} ms; ${await measureScrolling(page)}`,
       );
     }
   }, "real");

@@ -1,26 +1,26 @@
 import type { Assessment } from "../../contract/model/assessment";
-import { sentence } from "../../contract/i18n/message";
-import { assess } from "../../main/assess/assess";
+import { createMessage } from "../../contract/i18n/message";
+import { buildAssessment } from "../../main/assess/assess";
 import type { Engine, MemberReadings, RecoveryAction } from "../../main/engine/engine";
 import { kafka } from "../../main/engine/kafka";
-import { wantedOfLayout } from "../../main/engine/kafka/answers";
+import { layoutFields } from "../../main/engine/kafka/answers";
 import type { KafkaProbes } from "../../main/engine/kafka/probes";
-import { emptyBroker, spreadPartitions } from "../../main/engine/kafka/recovery/move-partitions";
-import type { kafkaSettings, KafkaSite } from "../../main/engine/kafka/settings";
+import { drainBroker, rebalancePartitions } from "../../main/engine/kafka/recovery/move-partitions";
+import type { kafkaSettings, KafkaMemberConfig } from "../../main/engine/kafka/settings";
 import type { KafkaSnapshot } from "../../main/engine/kafka/snapshot";
 import { hostEngine } from "../../main/engine/registry";
-import { siteOf } from "../../main/monitor/gather";
-import { readingOf } from "../../main/probe/run-probes";
-import { tellResponse } from "../../main/probe/wire/kafka/codec";
-import { metadataFrame, metadataVersion } from "./kafka-frames";
-import { benchKafkaView, shownAs } from "./kafka-view";
-import { heapMiB, measure, median } from "./measure";
+import { buildMemberConfig } from "../../main/monitor/gather";
+import { parseProbeResponse } from "../../main/probe/run-probes";
+import { decodeResponseToJson } from "../../main/probe/wire/kafka/codec";
+import { encodeMetadataResponse, metadataVersion } from "./kafka-frames";
+import { benchKafkaView, displayedClusterId } from "./kafka-view";
+import { measureHeapMiB, measure, computeMedian } from "./measure";
 
 const brokerCount = 60;
 const topicCount = 800;
 const partitionsPerTopic = 50;
 const groupCount = 400;
-const copies = 3;
+const replicationFactor = 3;
 const partitionBytes = 2 ** 30;
 
 type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
@@ -35,54 +35,54 @@ type Kafka = Engine<typeof kafkaSettings, KafkaProbes, KafkaSnapshot>;
 export async function benchKafka(times: number): Promise<void> {
   await kafka.open(async (opened) => {
     const engine = opened as unknown as Kafka;
-    const timed = (name: string, work: () => unknown) => measure(name, times, () => Promise.resolve(work()));
-    const answers = answersOf(brokerCount);
-    const beforeMiB = await heapMiB();
-    const read = await timed("to read what all of them answer, from the bytes of the partitions on", () =>
-      membersOf(engine, answers),
+    const measureWork = (name: string, work: () => unknown) => measure(name, times, () => Promise.resolve(work()));
+    const answers = buildResponses(brokerCount);
+    const beforeMiB = await measureHeapMiB();
+    const read = await measureWork("to read what all of them answer, from the bytes of the partitions on", () =>
+      buildMembers(engine, answers),
     );
-    let members = twoLooks(engine, answers);
-    const heldMiB = (await heapMiB()) - beforeMiB;
-    const judged = await timed("to judge it", () => assessed(engine, members));
-    members = twoLooks(engine, answersOf(brokerCount - 1));
-    const uneven = await timed("to judge it with the plan that brings an empty broker in", () =>
-      assessed(engine, members),
+    let members = buildTwoObservations(engine, answers);
+    const heldMiB = (await measureHeapMiB()) - beforeMiB;
+    const assessmentCost = await measureWork("to judge it", () => assessCluster(engine, members));
+    members = buildTwoObservations(engine, buildResponses(brokerCount - 1));
+    const uneven = await measureWork("to judge it with the plan that brings an empty broker in", () =>
+      assessCluster(engine, members),
     );
     const snapshot = engine.snapshot(members);
-    const planned = (name: string, { plan }: RecoveryAction<KafkaSnapshot>, target: string) =>
-      timed(name, () => {
+    const measurePlan = (name: string, { plan }: RecoveryAction<KafkaSnapshot>, target: string) =>
+      measureWork(name, () => {
         if (plan(snapshot, target).steps.length === 0) throw new Error(`nothing is planned ${name}`);
       });
     const plans = [
-      await planned("to plan how partitions are spread evenly", spreadPartitions, "all"),
-      await planned("to plan how a broker is emptied", emptyBroker, "k1"),
+      await measurePlan("to plan how partitions are spread evenly", rebalancePartitions, "all"),
+      await measurePlan("to plan how a broker is emptied", drainBroker, "k1"),
     ];
     console.log(
       `\nKafka, ${topicCount * partitionsPerTopic} partitions on ${brokerCount} brokers, medians of ${times}:`,
     );
-    for (const { name, wallMs, cpuMs } of [read, judged, uneven, ...plans])
-      console.log(`  ${median(wallMs).toFixed(0)} ms, client CPU ${median(cpuMs ?? []).toFixed(0)} ms, ${name}`);
+    for (const { name, wallMs, cpuMs } of [read, assessmentCost, uneven, ...plans])
+      console.log(`  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`);
     console.log(`  ${heldMiB.toFixed(0)} MiB are held of what was read, now and at the look before`);
-    await benchKafkaView(assessed(engine, members));
+    await benchKafkaView(assessCluster(engine, members));
   });
 }
 
-function twoLooks(engine: Kafka, answers: Answers): Members {
-  const before = membersOf(engine, answers, -60_000);
-  return membersOf(engine, answers).map((one, at) => ({ ...one, previous: before[at]?.readings ?? one.readings }));
+function buildTwoObservations(engine: Kafka, answers: ProbeResponses): Members {
+  const before = buildMembers(engine, answers, -60_000);
+  return buildMembers(engine, answers).map((one, at) => ({ ...one, previous: before[at]?.readings ?? one.readings }));
 }
 
-function assessed(engine: Kafka, members: Members): Assessment {
-  const cluster = { clusterId: shownAs, name: "bench", engine: "kafka", nodes: [], members: [], addedAt: 0 };
+function assessCluster(engine: Kafka, members: Members): Assessment {
+  const cluster = { clusterId: displayedClusterId, name: "bench", engine: "kafka", nodes: [], members: [], addedAt: 0 };
   return hostEngine.open((host) =>
-    assess({
+    buildAssessment({
       ...{ cluster, engine, members, host, hosts: [], transports: new Map(), evidence: [], previous: null },
       ...{ cycle: 1, takenAt: Date.now(), tookMs: 0, staleAfter: () => Date.now() + 600_000 },
     }),
   );
 }
 
-interface Answers {
+interface ProbeResponses {
   /** Returns a server's response to a probe, or null if the probe does not apply to that server. */
   of(server: number, probe: string): string | null;
 }
@@ -90,11 +90,11 @@ interface Answers {
 const controllers = [101, 102, 103];
 const brokers = Array.from({ length: brokerCount }, (_, at) => at + 1);
 
-function membersOf({ settings, probes }: Kafka, answers: Answers, takenAt = 0): Members {
+function buildMembers({ settings, probes }: Kafka, answers: ProbeResponses, takenAt = 0): Members {
   return [...brokers, ...controllers].map((nodeId) => {
     const isBroker = nodeId <= brokerCount;
     const member = `${isBroker ? "k" : "q"}${nodeId}`;
-    const site: KafkaSite = siteOf(
+    const site: KafkaMemberConfig = buildMemberConfig(
       { settings },
       {
         member,
@@ -114,12 +114,12 @@ function membersOf({ settings, probes }: Kafka, answers: Answers, takenAt = 0): 
         ...{ id: `${member}/${name}`, node: member, ask: name, outcome, takenAt, tookMs: 0 },
         rawBytes: raw?.length ?? 0,
       });
-      const untold = {
+      const missingReading = {
         kind: "not-there",
-        reason: sentence("probe/not-told"),
+        reason: createMessage("probe/not-told"),
         evidence: evidence("not-there"),
       } as const;
-      return [name, raw === null ? untold : readingOf(probe, raw, evidence)] as const;
+      return [name, raw === null ? missingReading : parseProbeResponse(probe, raw, evidence)] as const;
     });
     const reachability = { state: "reachable", roundTripMs: 1, certifiedUntil: null } as const;
     return { site, reachability, readings: Object.fromEntries(readings) as Members[number]["readings"] };
@@ -130,51 +130,51 @@ function membersOf({ settings, probes }: Kafka, answers: Answers, takenAt = 0): 
  * Builds probe responses for topics spread over `holding` brokers in three racks, with every partition led by its
  * preferred leader.
  */
-function answersOf(holding: number): Answers {
+function buildResponses(usedBrokerCount: number): ProbeResponses {
   const topics = Array.from({ length: topicCount }, (_, topic) => ({
     name: `topic-${topic}`,
     partitions: Array.from({ length: partitionsPerTopic }, (_one, partitionIndex) => {
       const first = topic * 7 + partitionIndex;
-      const replicas = Array.from({ length: copies }, (_copy, at) => ((first + at) % holding) + 1);
+      const replicas = Array.from({ length: replicationFactor }, (_copy, at) => ((first + at) % usedBrokerCount) + 1);
       return { partitionIndex, leaderId: replicas[0] ?? 0, replicaNodes: replicas, isrNodes: replicas };
     }),
   }));
-  const told = { errorCode: 0 };
+  const success = { errorCode: 0 };
   const settings = [
     ["min.insync.replicas", "2"],
     ["leader.replication.throttled.replicas", ""],
     ["follower.replication.throttled.replicas", ""],
   ].map(([name, value]) => ({ name, value, configSource: 5 }));
-  const caughtUp = (replicaId: number) => ({ replicaId, lastCaughtUpTimestamp: 1_000 });
+  const buildCaughtUpReplica = (replicaId: number) => ({ replicaId, lastCaughtUpTimestamp: 1_000 });
   const quorum = {
-    ...told,
+    ...success,
     leaderId: 101,
     leaderEpoch: 7,
-    currentVoters: controllers.map(caughtUp),
-    observers: brokers.map(caughtUp),
+    currentVoters: controllers.map(buildCaughtUpReplica),
+    observers: brokers.map(buildCaughtUpReplica),
   };
   const racked = brokers.map((nodeId) => ({ nodeId, host: `k${nodeId}`, rack: `rack-${nodeId % 3}` }));
   // Each broker lists the topics in a different order.
   const frames = Array.from({ length: 6 }, (_, at) =>
-    metadataFrame(racked, [...topics.slice(at * 100), ...topics.slice(0, at * 100)]),
+    encodeMetadataResponse(racked, [...topics.slice(at * 100), ...topics.slice(0, at * 100)]),
   );
-  const layoutOf = (server: number): string =>
-    tellResponse("Metadata", metadataVersion, frames[server % frames.length] ?? Buffer.alloc(0), wantedOfLayout);
+  const buildLayoutResponse = (server: number): string =>
+    decodeResponseToJson("Metadata", metadataVersion, frames[server % frames.length] ?? Buffer.alloc(0), layoutFields);
   const shared: Readonly<Record<string, unknown>> = {
-    served: { ...told, clusterId: "bench", endpointType: 1, controllerId: 1 },
-    moving: { ...told, topics: [] },
+    served: { ...success, clusterId: "bench", endpointType: 1, controllerId: 1 },
+    moving: { ...success, topics: [] },
     configs: {
-      results: topics.map(({ name }) => ({ ...told, resourceType: 2, resourceName: name, configs: settings })),
+      results: topics.map(({ name }) => ({ ...success, resourceType: 2, resourceName: name, configs: settings })),
     },
-    rates: { results: [{ ...told, resourceType: 4, resourceName: "1", configs: [] }] },
+    rates: { results: [{ ...success, resourceType: 4, resourceName: "1", configs: [] }] },
     assigned: { groups: [] },
   };
   const texts = new Map(Object.entries(shared).map(([name, answer]) => [name, JSON.stringify(answer)]));
-  const own = new Map(brokers.map((id) => [id, ownAnswersOf(topics, id)]));
-  const leads = JSON.stringify({ ...told, nodes: [], topics: [{ partitions: [quorum] }] });
+  const own = new Map(brokers.map((id) => [id, buildBrokerResponses(topics, id)]));
+  const leads = JSON.stringify({ ...success, nodes: [], topics: [{ partitions: [quorum] }] });
   return {
     of: (server, probe) => {
-      if (probe === "layout") return server <= brokerCount ? layoutOf(server) : null;
+      if (probe === "layout") return server <= brokerCount ? buildLayoutResponse(server) : null;
       if (probe === "quorum") return server === 101 ? leads : null;
       return probe === "served" || server <= brokerCount
         ? (texts.get(probe) ?? own.get(server)?.get(probe) ?? null)
@@ -192,12 +192,12 @@ type Topics = readonly {
  * Builds the responses specific to one broker, keyed by probe: its log directory, the end offsets of the partitions it
  * leads, and the consumer groups it coordinates. Each group reads one topic.
  */
-function ownAnswersOf(topics: Topics, broker: number): ReadonlyMap<string, string> {
+function buildBrokerResponses(topics: Topics, broker: number): ReadonlyMap<string, string> {
   const errorCode = 0;
-  const kept = topics.filter((_topic, at) => at < groupCount && (at % brokerCount) + 1 === broker);
-  const groups = (tell: (topic: Topics[number]) => object) => ({
+  const groupTopics = topics.filter((_topic, at) => at < groupCount && (at % brokerCount) + 1 === broker);
+  const groups = (getFields: (topic: Topics[number]) => object) => ({
     errorCode,
-    groups: kept.map((topic) => ({ errorCode, groupId: `readers-of-${topic.name}`, ...tell(topic) })),
+    groups: groupTopics.map((topic) => ({ errorCode, groupId: `readers-of-${topic.name}`, ...getFields(topic) })),
   });
   const offsets = ({ name, partitions }: Topics[number], offset: object) => ({
     name,
@@ -207,7 +207,7 @@ function ownAnswersOf(topics: Topics, broker: number): ReadonlyMap<string, strin
     .map(({ name, partitions }) => ({ name, partitions: partitions.filter((one) => one.replicaNodes[0] === broker) }))
     .filter(({ partitions }) => partitions.length > 0);
   const answers = {
-    directories: { errorCode, results: [directoryOf(topics, broker)] },
+    directories: { errorCode, results: [buildLogDirectory(topics, broker)] },
     ends: { topics: led.map((topic) => offsets(topic, { offset: 1_000_000 })) },
     groups: groups(() => ({ groupState: "Stable" })),
     committed: groups((topic) => ({ topics: [offsets(topic, { committedOffset: 1_000_000 })] })),
@@ -220,7 +220,7 @@ function ownAnswersOf(topics: Topics, broker: number): ReadonlyMap<string, strin
   return new Map(Object.entries(answers).map(([probe, answer]) => [probe, JSON.stringify(answer)]));
 }
 
-function directoryOf(topics: Topics, broker: number) {
+function buildLogDirectory(topics: Topics, broker: number) {
   const held = topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions

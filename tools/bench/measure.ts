@@ -3,7 +3,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 /** Returns the heap size in MiB after forcing garbage collection. */
-export async function heapMiB(): Promise<number> {
+export async function measureHeapMiB(): Promise<number> {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
   for (let round = 0; round < 3; round += 1) {
@@ -13,7 +13,7 @@ export async function heapMiB(): Promise<number> {
   return process.memoryUsage().heapUsed / 2 ** 20;
 }
 
-export interface Measured {
+export interface Measurement {
   readonly name: string;
   /** Elapsed time of each run. */
   readonly wallMs: readonly number[];
@@ -27,7 +27,7 @@ export async function measure(
   times: number,
   work: () => Promise<unknown>,
   ownCpu = true,
-): Promise<Measured> {
+): Promise<Measurement> {
   const wallMs: number[] = [];
   const cpuMs: number[] = [];
   for (let time = 0; time < times; time += 1) {
@@ -41,11 +41,11 @@ export async function measure(
   return { name, wallMs, cpuMs: ownCpu ? cpuMs : null };
 }
 
-export function median(values: readonly number[]): number {
+export function computeMedian(values: readonly number[]): number {
   const sorted = [...values].sort((one, other) => one - other);
   return sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;
 }
 
-export function rssMiB(): number {
+export function getRssMiB(): number {
   return process.memoryUsage.rss() / 2 ** 20;
 }

@@ -1,13 +1,13 @@
 import type { Page } from "@playwright/test";
-import { metric } from "./real-app";
+import { readPerformanceMetric } from "./real-app";
 
-const frames = 240;
+const frameCount = 240;
 
 /** Scrolls the page down and back up, one step per frame, and returns a summary of the frame rate and CPU time. */
-export async function scrolled(page: Page): Promise<string> {
+export async function measureScrolling(page: Page): Promise<string> {
   const cost = await page.context().newCDPSession(page);
   await cost.send("Performance.enable", { timeDomain: "threadTicks" });
-  const before = await metric(cost, "TaskDuration");
+  const before = await readPerformanceMetric(cost, "TaskDuration");
   const times = await page.getByRole("main").evaluate(async (main, count) => {
     const drawnAt: number[] = [];
     for (let frame = 0; frame <= count; frame += 1) {
@@ -15,8 +15,8 @@ export async function scrolled(page: Page): Promise<string> {
       drawnAt.push(await new Promise(requestAnimationFrame));
     }
     return drawnAt;
-  }, frames);
-  const eachMs = (((await metric(cost, "TaskDuration")) - before) * 1_000) / frames;
-  const perSecond = (1_000 * frames) / (Math.max(...times) - Math.min(...times));
+  }, frameCount);
+  const eachMs = (((await readPerformanceMetric(cost, "TaskDuration")) - before) * 1_000) / frameCount;
+  const perSecond = (1_000 * frameCount) / (Math.max(...times) - Math.min(...times));
   return `scrolled at ${perSecond.toFixed(0)} frames a second, ${eachMs.toFixed(1)} ms of the window's processor time each`;
 }

@@ -6,24 +6,24 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { writeHeapSnapshot } from "node:v8";
 import { systemClock } from "../../main/clock";
-import type { Access } from "../../main/ssh/access";
+import type { SshAccess } from "../../main/ssh/access";
 import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
-import { createAccess } from "../../main/ssh/pool";
+import { createSshAccess } from "../../main/ssh/pool";
 import { resolveLogin } from "../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../main/ssh/config/ssh-config";
 import { createSystemSsh } from "../../main/ssh/system/system-ssh";
-import { freePort } from "../lab/free-port";
+import { findFreePort } from "../lab/free-port";
 import { startSshd } from "../lab/sshd";
-import { heapMiB, measure, median, rssMiB, type Measured } from "./measure";
+import { measureHeapMiB, measure, computeMedian, getRssMiB, type Measurement } from "./measure";
 
 const limits = { deadlineMs: 60_000, maxBytes: 1 << 16 };
 /** The maximum heap growth allowed in a long session. Closing a host must not leak memory. */
-const mostGrowthMiB = 5;
+const maxGrowthMiB = 5;
 const transports = ["built-in", "system"] as const;
 type Transport = (typeof transports)[number];
 
 /**
- * Connects to a real sshd, runs a command and disconnects, `cycles` times with one `Access` instance. Measures
+ * Connects to a real sshd, runs a command and disconnects, `cycles` times with one `SshAccess` instance. Measures
  * connection time and leaks. With EVENKEEL_HEAP_SNAPSHOTS=DIRECTORY, writes a heap snapshot there after the warm-up and
  * at the end.
  */
@@ -34,7 +34,7 @@ export async function benchSoak(cycles: number): Promise<void> {
   const sshd = await startSshd({
     directory: join(directory, "sshd"),
     address: "127.0.0.1",
-    port: await freePort(["127.0.0.1"]),
+    port: await findFreePort(["127.0.0.1"]),
     authorizedKeys: [readFileSync(`${keyPath}.pub`, "utf8").trim()],
     // Override HOME so that the user's shell startup files are not run.
     config: ["LogLevel ERROR", `SetEnv HOME=${directory}`],
@@ -48,9 +48,9 @@ export async function benchSoak(cycles: number): Promise<void> {
   );
   const access = openAccess(configPath, directory);
   try {
-    console.log(`\nConnecting to one host, logged in and its shell asked once, medians of ${connects}:`);
+    console.log(`\nConnecting to one host, logged in and its shell asked once, medians of ${connectionCount}:`);
     for (const transport of transports) print(await benchConnect(access, transport));
-    await soak(access, cycles);
+    await runSoakTest(access, cycles);
   } finally {
     await access.close();
     await sshd.stop();
@@ -58,15 +58,15 @@ export async function benchSoak(cycles: number): Promise<void> {
   }
 }
 
-function openAccess(configPath: string, directory: string): Access {
-  const desktop = { homeDirectory: directory, user: userInfo().username, environment: {} };
-  return createAccess({
+function openAccess(configPath: string, directory: string): SshAccess {
+  const localHost = { homeDirectory: directory, user: userInfo().username, environment: {} };
+  return createSshAccess({
     clock: systemClock,
     random: Math.random,
     newNonce: randomUUID,
     prompter: { ask: () => Promise.resolve({ kind: "refuse" }) },
     hostKeys: hostKeyCheck,
-    resolve: async (login) => resolveLogin(await readSshConfig(configPath, desktop), login),
+    resolve: async (login) => resolveLogin(await readSshConfig(configPath, localHost), login),
     systemSsh: createSystemSsh({
       configFiles: [configPath],
       runtimeDirectory: directory,
@@ -76,9 +76,9 @@ function openAccess(configPath: string, directory: string): Access {
   });
 }
 
-const connects = 40;
+const connectionCount = 40;
 
-async function benchConnect(access: Access, transport: Transport): Promise<Measured> {
+async function benchConnect(access: SshAccess, transport: Transport): Promise<Measurement> {
   let last = 0;
   const connect = async (): Promise<void> => {
     last += 1;
@@ -87,24 +87,24 @@ async function benchConnect(access: Access, transport: Transport): Promise<Measu
     await access.node(name).ready();
   };
   for (let warm = 0; warm < 3; warm += 1) await connect();
-  const measured = await measure(transport, connects, connect, transport === "built-in");
+  const measured = await measure(transport, connectionCount, connect, transport === "built-in");
   for (let one = 1; one <= last; one += 1) await access.forget(`${transport}-${one}`);
   return measured;
 }
 
-function print({ name, wallMs, cpuMs }: Measured): void {
-  const cpu = cpuMs === null ? "" : `, client CPU ${median(cpuMs).toFixed(1)} ms`;
-  console.log(`  ${name}: ${median(wallMs).toFixed(0)} ms a host${cpu}`);
+function print({ name, wallMs, cpuMs }: Measurement): void {
+  const cpu = cpuMs === null ? "" : `, client CPU ${computeMedian(cpuMs).toFixed(1)} ms`;
+  console.log(`  ${name}: ${computeMedian(wallMs).toFixed(0)} ms a host${cpu}`);
 }
 
-interface Held {
+interface ResourceUsage {
   readonly heapMiB: number;
   readonly rssMiB: number;
   /** The number of timers, sockets and other handles that keep the event loop alive. */
   readonly resources: number;
 }
 
-async function soak(access: Access, cycles: number): Promise<void> {
+async function runSoakTest(access: SshAccess, cycles: number): Promise<void> {
   const cycle = async (at: number): Promise<void> => {
     const name = `soak-${at}`;
     access.know(name, { host: name });
@@ -114,35 +114,35 @@ async function soak(access: Access, cycles: number): Promise<void> {
   };
   const warmUp = Math.min(500, Math.ceil(cycles / 4));
   for (let at = 0; at < warmUp; at += 1) await cycle(at);
-  const before = await held("before");
+  const before = await measureUsage("before");
   const startedAt = performance.now();
   for (let at = 1; at <= cycles; at += 1) {
     await cycle(warmUp + at);
-    if (at % Math.ceil(cycles / 10) === 0) console.log(`  ${at} cycles: ${words(await held())}`);
+    if (at % Math.ceil(cycles / 10) === 0) console.log(`  ${at} cycles: ${formatUsage(await measureUsage())}`);
   }
   const tookMs = performance.now() - startedAt;
-  const after = await held("after");
+  const after = await measureUsage("after");
   console.log(`${cycles} times connected, ran a command and closed, after ${warmUp} to warm up:`);
-  console.log(`  ${(tookMs / cycles).toFixed(0)} ms each; before: ${words(before)}; after: ${words(after)}`);
+  console.log(`  ${(tookMs / cycles).toFixed(0)} ms each; before: ${formatUsage(before)}; after: ${formatUsage(after)}`);
   const grownMiB = after.heapMiB - before.heapMiB;
   console.log(`  heap growth ${grownMiB.toFixed(2)} MiB, resident ${(after.rssMiB - before.rssMiB).toFixed(2)} MiB`);
-  if (grownMiB > mostGrowthMiB || after.resources > before.resources)
-    throw new Error(`something stays behind after ${cycles} cycles: ${words(before)} became ${words(after)}`);
+  if (grownMiB > maxGrowthMiB || after.resources > before.resources)
+    throw new Error(`something stays behind after ${cycles} cycles: ${formatUsage(before)} became ${formatUsage(after)}`);
 }
 
-function words({ heapMiB, rssMiB: resident, resources }: Held): string {
+function formatUsage({ heapMiB, rssMiB: resident, resources }: ResourceUsage): string {
   return `heap ${heapMiB.toFixed(2)} MiB, resident ${resident.toFixed(1)} MiB, ${resources} resources`;
 }
 
-async function held(snapshot?: "before" | "after"): Promise<Held> {
+async function measureUsage(snapshot?: "before" | "after"): Promise<ResourceUsage> {
   // Recently closed connections hold resources until their grace periods expire.
   await pause(1_500);
-  const heap = await heapMiB();
+  const heap = await measureHeapMiB();
   const directory = process.env["EVENKEEL_HEAP_SNAPSHOTS"];
   if (snapshot !== undefined && directory !== undefined) writeHeapSnapshot(join(directory, `${snapshot}.heapsnapshot`));
   return {
     heapMiB: heap,
-    rssMiB: rssMiB(),
+    rssMiB: getRssMiB(),
     resources: process.getActiveResourcesInfo().length,
   };
 }

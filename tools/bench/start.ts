@@ -5,13 +5,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Cluster } from "../../contract/model/inventory";
 import { launchApp, type Launched } from "../../test/app/launch";
-import { freePort } from "../lab/free-port";
-import { provideDisplay } from "../setup/display";
-import { usedBy } from "./real-app";
-import { scrolled } from "./scrolled";
+import { findFreePort } from "../lab/free-port";
+import { ensureDisplay } from "../setup/display";
+import { readProcessUsage } from "./real-app";
+import { measureScrolling } from "./scrolled";
 
 const clusterCount = 50;
-const hostsEach = 20;
+const hostsPerCluster = 20;
 
 /**
  * Measures the time from launching the built app until it shows the saved state of 1,000 hosts, and how that page
@@ -21,32 +21,32 @@ const hostsEach = 20;
 export async function benchStart(times: number): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-start-"));
   const config = join(directory, "ssh_config");
-  const port = await freePort(["127.0.0.1"]);
+  const port = await findFreePort(["127.0.0.1"]);
   writeFileSync(
     config,
     `Host *\n  HostName 127.0.0.1\n  Port ${port}\n  UserKnownHostsFile ${join(directory, "known_hosts")}\n`,
   );
   writeFileSync(
     join(directory, "inventory.json"),
-    JSON.stringify(Array.from({ length: clusterCount }, (_, at) => clusterAt(at))),
+    JSON.stringify(Array.from({ length: clusterCount }, (_, at) => buildCluster(at))),
   );
-  const silent = createServer({ pauseOnConnect: true }, (socket) => socket.unref());
-  const endDisplay = await provideDisplay();
+  const unresponsiveServer = createServer({ pauseOnConnect: true }, (socket) => socket.unref());
+  const endDisplay = await ensureDisplay();
   try {
-    await inApp(directory, config, async ({ page }) => {
+    await withApp(directory, config, async ({ page }) => {
       await page.getByText(`Need a look (${clusterCount})`).waitFor({ timeout: 600_000 });
-      console.log(`\n${clusterCount} clusters with ${clusterCount * hostsEach} hosts: ${await scrolled(page)}`);
+      console.log(`\n${clusterCount} clusters with ${clusterCount * hostsPerCluster} hosts: ${await measureScrolling(page)}`);
     });
-    await once(silent.listen(port, "127.0.0.1"), "listening");
-    for (let time = 0; time < times; time += 1) await inApp(directory, config, tellPainted);
+    await once(unresponsiveServer.listen(port, "127.0.0.1"), "listening");
+    for (let time = 0; time < times; time += 1) await withApp(directory, config, reportFirstPaint);
   } finally {
-    silent.close();
+    unresponsiveServer.close();
     endDisplay?.();
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-async function inApp(directory: string, config: string, use: (launched: Launched) => Promise<void>): Promise<void> {
+async function withApp(directory: string, config: string, use: (launched: Launched) => Promise<void>): Promise<void> {
   const launched = await launchApp(directory, config);
   launched.page.setDefaultTimeout(180_000);
   try {
@@ -56,7 +56,7 @@ async function inApp(directory: string, config: string, use: (launched: Launched
   }
 }
 
-async function tellPainted({ app, page }: Launched): Promise<void> {
+async function reportFirstPaint({ app, page }: Launched): Promise<void> {
   // The condition is checked on every frame.
   const shown = await page.waitForFunction(
     () => document.querySelector("main")?.textContent.includes("Last read") === true && Date.now(),
@@ -65,14 +65,14 @@ async function tellPainted({ app, page }: Launched): Promise<void> {
     startedAt: Date.now() - process.uptime() * 1_000,
     pids: electron.app.getAppMetrics().map(({ pid }) => pid),
   }));
-  const cpuMs = pids.reduce((sum, pid) => sum + usedBy(pid).cpuMs, 0);
+  const cpuMs = pids.reduce((sum, pid) => sum + readProcessUsage(pid).cpuMs, 0);
   console.log(
     `  shown ${Math.round(Number(await shown.jsonValue()) - startedAt)} ms after the start, ${cpuMs} ms of processor in all its processes`,
   );
 }
 
-function clusterAt(at: number): Cluster {
-  const names = Array.from({ length: hostsEach }, (_, index) => `cache-${at}-${index}`);
+function buildCluster(at: number): Cluster {
+  const names = Array.from({ length: hostsPerCluster }, (_, index) => `cache-${at}-${index}`);
   return {
     clusterId: `cache-${at}`,
     name: `cache-${at}`,

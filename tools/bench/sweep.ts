@@ -5,21 +5,21 @@ import { homedir, tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "../../main/clock";
 import { linuxProbes } from "../../main/engine/linux/probes";
-import { createTakeReadings } from "../../main/probe/run-probes";
-import { createWire } from "../../main/probe/wire/wire";
+import { createProbeRunner } from "../../main/probe/run-probes";
+import { createServiceClient } from "../../main/probe/wire/wire";
 import { everyCertificate, passwordsOf } from "../../test/support/wire-parts";
-import type { Access } from "../../main/ssh/access";
+import type { SshAccess } from "../../main/ssh/access";
 import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
-import { createAccess } from "../../main/ssh/pool";
+import { createSshAccess } from "../../main/ssh/pool";
 import { resolveLogin } from "../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../main/ssh/config/ssh-config";
-import { freePort } from "../lab/free-port";
+import { findFreePort } from "../lab/free-port";
 import { startSshd } from "../lab/sshd";
 import { benchBare } from "./bare";
-import { measure, median, rssMiB, type Measured } from "./measure";
+import { measure, computeMedian, getRssMiB, type Measurement } from "./measure";
 
 /** The command used for comparison runs: a single `cat` of the files that the host metrics probe reads. */
-const peerCommand = [
+const comparisonCommand = [
   "cat",
   "/proc/loadavg",
   "/proc/meminfo",
@@ -45,7 +45,7 @@ export async function benchSweep(hosts: number, sweeps: number): Promise<void> {
   const sshd = await startSshd({
     directory: join(directory, "sshd"),
     address: root ? "0.0.0.0" : "127.0.0.1",
-    port: await freePort([root ? "0.0.0.0" : "127.0.0.1"]),
+    port: await findFreePort([root ? "0.0.0.0" : "127.0.0.1"]),
     authorizedKeys: [readFileSync(`${keyPath}.pub`, "utf8").trim()],
     // Override HOME so that the user's shell startup files are not run. They can make every exec many times slower,
     // while the host metrics probe would be unaffected.
@@ -63,7 +63,7 @@ export async function benchSweep(hosts: number, sweeps: number): Promise<void> {
   );
   const access = openAccess(configPath);
   try {
-    const rssBefore = rssMiB();
+    const rssBefore = getRssMiB();
     const startedAt = performance.now();
     for (const name of names) access.know(name, { host: name });
     await Promise.all(names.map((name) => access.node(name).ready()));
@@ -71,8 +71,8 @@ export async function benchSweep(hosts: number, sweeps: number): Promise<void> {
       `\n${hosts} hosts connected in ${Math.round(performance.now() - startedAt)} ms; ${sweeps} sweeps each, medians:`,
     );
     const login = { port: sshd.port, username: userInfo().username, privateKey: readFileSync(keyPath) };
-    const bare = (): Promise<readonly Measured[]> => benchBare(addresses, login, pulseScript(), sweeps);
-    await report(access, names, sweeps, rssBefore, bare, configPath, directory);
+    const bare = (): Promise<readonly Measurement[]> => benchBare(addresses, login, getHostMetricsScript(), sweeps);
+    await measureAndReport(access, names, sweeps, rssBefore, bare, configPath, directory);
   } finally {
     await access.close();
     await sshd.stop();
@@ -80,46 +80,46 @@ export async function benchSweep(hosts: number, sweeps: number): Promise<void> {
   }
 }
 
-function openAccess(configPath: string): Access {
-  const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: {} };
-  return createAccess({
+function openAccess(configPath: string): SshAccess {
+  const localHost = { homeDirectory: homedir(), user: userInfo().username, environment: {} };
+  return createSshAccess({
     clock: systemClock,
     random: Math.random,
     newNonce: randomUUID,
     prompter: { ask: () => Promise.resolve({ kind: "refuse" }) },
     hostKeys: hostKeyCheck,
-    resolve: async (login) => resolveLogin(await readSshConfig(configPath, desktop), login),
+    resolve: async (login) => resolveLogin(await readSshConfig(configPath, localHost), login),
   });
 }
 
-async function report(
-  access: Access,
+async function measureAndReport(
+  access: SshAccess,
   names: readonly string[],
   sweeps: number,
   rssBefore: number,
-  bare: () => Promise<readonly Measured[]>,
+  bare: () => Promise<readonly Measurement[]>,
   configPath: string,
   directory: string,
 ): Promise<void> {
-  const wire = createWire(passwordsOf(), everyCertificate);
-  const take = createTakeReadings({ clock: systemClock, wire });
+  const wire = createServiceClient(passwordsOf(), everyCertificate);
+  const take = createProbeRunner({ clock: systemClock, wire });
   const pulse = async (name: string): Promise<void> => {
     const { pulse: taken } = await take(access.node(name), "host", { pulse: linuxProbes.pulse }, new Map());
     if (taken?.reading.kind !== "value") throw new Error(`${name} gave no pulse: ${JSON.stringify(taken?.reading)}`);
   };
   const exec = async (name: string): Promise<void> => {
-    const { ending } = await access.node(name).run({ argv: peerCommand }, limits);
+    const { ending } = await access.node(name).run({ argv: comparisonCommand }, limits);
     if (ending.kind !== "exited" || ending.code !== 0) throw new Error(`${name}: ${JSON.stringify(ending)}`);
   };
   const sweep = (ask: (name: string) => Promise<void>): Promise<unknown> => Promise.all(names.map(ask));
   // Warm up: the first sweeps hit unoptimized code and idle shells, so they do not represent steady state.
   for (let warm = 0; warm < 100; warm += 1) await sweep(pulse);
   const ours = await measure("Evenkeel's pulse", sweeps, () => sweep(pulse));
-  const rss = rssMiB();
-  const rows: Measured[] = [ours, ...(await bare())];
+  const rss = getRssMiB();
+  const rows: Measurement[] = [ours, ...(await bare())];
   await sweep(exec);
   rows.push(await measure("one exec a host, same connections", sweeps, () => sweep(exec)));
-  if (existsSync("/usr/bin/clush")) rows.push(await clush(names, Math.min(sweeps, 9), configPath, directory));
+  if (existsSync("/usr/bin/clush")) rows.push(await measureClush(names, Math.min(sweeps, 9), configPath, directory));
   else console.log("clush is not installed (Debian package clustershell), so it is not compared.");
   for (const row of rows) print(row, ours, names.length);
   console.log(
@@ -127,16 +127,16 @@ async function report(
   );
 }
 
-function pulseScript(): string {
+function getHostMetricsScript(): string {
   const { ask } = linuxProbes.pulse;
   if (ask.kind !== "read") throw new Error("the pulse is no read of the shell");
   return ask.script;
 }
 
-function print(row: Measured, ours: Measured, hosts: number): void {
-  const wall = median(row.wallMs);
-  const cpu = row.cpuMs === null ? "" : `, client CPU ${(median(row.cpuMs) / hosts).toFixed(3)} ms a host`;
-  const factor = row === ours ? "" : `, ${(wall / median(ours.wallMs)).toFixed(1)} x the pulse`;
+function print(row: Measurement, ours: Measurement, hosts: number): void {
+  const wall = computeMedian(row.wallMs);
+  const cpu = row.cpuMs === null ? "" : `, client CPU ${(computeMedian(row.cpuMs) / hosts).toFixed(3)} ms a host`;
+  const factor = row === ours ? "" : `, ${(wall / computeMedian(ours.wallMs)).toFixed(1)} x the pulse`;
   console.log(`  ${row.name}: ${wall.toFixed(1)} ms a sweep${cpu}${factor}`);
 }
 
@@ -144,19 +144,19 @@ function print(row: Measured, ours: Measured, hosts: number): void {
  * Measures clush with its SSH control masters already connected. The startup time of clush is included, because its
  * users also wait for it.
  */
-async function clush(
+async function measureClush(
   names: readonly string[],
   sweeps: number,
   configPath: string,
   directory: string,
-): Promise<Measured> {
+): Promise<Measurement> {
   const options = `-F ${configPath} -o ControlMaster=auto -o ControlPersist=120 -o ControlPath=${directory}/%C`;
   // clush expands percent signs, so they must be escaped.
   const once = (): Promise<void> =>
     new Promise((resolve, reject) => {
       const child = spawn(
         "clush",
-        ["-q", "-f", "250", "-w", names.join(","), "-o", options.replace("%", "%%"), peerCommand.join(" ")],
+        ["-q", "-f", "250", "-w", names.join(","), "-o", options.replace("%", "%%"), comparisonCommand.join(" ")],
         {
           stdio: ["ignore", "ignore", "inherit"],
         },

@@ -4,25 +4,25 @@ import { loadavg, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Page } from "@playwright/test";
-import type { Level } from "../../contract/model/health";
+import type { HealthLevel } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
-import { levelNow } from "../../contract/logic/level";
+import { getCurrentLevel } from "../../contract/logic/level";
 import { launchApp, type Launched } from "../../test/app/launch";
-import { systemRedis } from "../lab/redis-process";
-import { provideDisplay } from "../setup/display";
-import { median } from "./measure";
-import { ask, corePid, usedBy } from "./real-app";
-import { addressOf, clusterAt, membersEach, startRedisCluster, startServer, writeConfig } from "./watched-fleet";
+import { getRedisServerPath } from "../lab/redis-process";
+import { ensureDisplay } from "../setup/display";
+import { computeMedian } from "./measure";
+import { requestFromCore, findCorePid, readProcessUsage } from "./real-app";
+import { getHostAddress, buildBenchCluster, membersPerCluster, startRedisCluster, startFleetSshd, writeFleetSshConfig } from "./watched-fleet";
 
 /** How often a host is taken off the network, and how long it stays offline. */
-const leavesEveryMs = 30_000;
-const staysAwayMs = 60_000;
+const outageIntervalMs = 30_000;
+const outageDurationMs = 60_000;
 /** How often one cluster is removed and another is added. */
-const changesEveryMs = 60_000;
+const replaceIntervalMs = 60_000;
 /** The number of clusters that are connected concurrently. */
-const loginsAtOnce = 3;
-const tellsEveryMs = 120_000;
-const levelNames: readonly Level[] = ["ok", "watch", "degraded", "critical", "unknown"];
+const concurrentLogins = 3;
+const reportIntervalMs = 120_000;
+const levelNames: readonly HealthLevel[] = ["ok", "watch", "degraded", "critical", "unknown"];
 
 /**
  * Monitors `hosts` hosts for `minutes` minutes in the built app with its window hidden. The hosts form Redis clusters
@@ -32,28 +32,28 @@ const levelNames: readonly Level[] = ["ok", "watch", "degraded", "critical", "un
  */
 export async function benchWatch(hosts: number, minutes: number): Promise<void> {
   if (process.getuid?.() !== 0) throw new Error("--watch needs root, for a network of its own");
-  if (systemRedis() === null) throw new Error("--watch needs redis-server (Debian package redis-server)");
+  if (getRedisServerPath() === null) throw new Error("--watch needs redis-server (Debian package redis-server)");
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-watch-"));
   const stops: (() => Promise<void>)[] = [];
   try {
     stops.push(...(await startRedisCluster(directory)).map((one) => () => one.stop()));
-    const sshd = await startServer(directory);
+    const sshd = await startFleetSshd(directory);
     stops.push(() => sshd.stop());
-    const clusters = Array.from({ length: Math.ceil(hosts / membersEach) }, (_, at) => clusterAt(directory, at));
+    const clusters = Array.from({ length: Math.ceil(hosts / membersPerCluster) }, (_, at) => buildBenchCluster(directory, at));
     const userData = join(directory, "app");
     mkdirSync(userData);
     writeFileSync(join(userData, "inventory.json"), JSON.stringify(clusters));
-    route(
+    changeUnreachableRoutes(
       "add",
-      clusters.flatMap((_, at) => addressesOf(at)),
+      clusters.flatMap((_, at) => listClusterAddresses(at)),
     );
-    const endDisplay = await provideDisplay();
+    const endDisplay = await ensureDisplay();
     stops.push(() => Promise.resolve(endDisplay?.()));
-    const launched = await launchApp(userData, writeConfig(directory, sshd, clusters.length * 2));
+    const launched = await launchApp(userData, writeFleetSshConfig(directory, sshd, clusters.length * 2));
     stops.push(() => launched.app.close());
-    await putWindowAside(launched);
-    await bringUp(launched, clusters);
-    await watch(launched, directory, clusters, minutes);
+    await hideWindow(launched);
+    await bringClustersOnline(launched, clusters);
+    await monitorFleet(launched, directory, clusters, minutes);
   } finally {
     for (const stop of stops.reverse()) await stop();
     rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
@@ -64,7 +64,7 @@ export async function benchWatch(hosts: number, minutes: number): Promise<void> 
  * Hides the window and resets the priority of the app's processes. With software rendering and the priority it gets as
  * root, the window would starve the core of CPU. The window still receives every reading.
  */
-async function putWindowAside({ app, page }: Launched): Promise<void> {
+async function hideWindow({ app, page }: Launched): Promise<void> {
   await page.locator(".side-foot button").dispatchEvent("click", {}, { timeout: 180_000 });
   await page.addStyleTag({ content: "body { display: none }" });
   const processes = await app.evaluate((electron) => {
@@ -78,68 +78,68 @@ async function putWindowAside({ app, page }: Launched): Promise<void> {
  * Brings the clusters online gradually, because all hosts share this machine's CPUs and a login costs the server much
  * more than the client.
  */
-async function bringUp({ app, page }: Launched, clusters: readonly Cluster[]): Promise<void> {
+async function bringClustersOnline({ app, page }: Launched, clusters: readonly Cluster[]): Promise<void> {
   const startedAt = performance.now();
-  console.log(`\n${clusters.length * membersEach} hosts in ${clusters.length} clusters, from the start of the app:`);
+  console.log(`\n${clusters.length * membersPerCluster} hosts in ${clusters.length} clusters, from the start of the app:`);
   const waiting = clusters.entries();
   const work = async (): Promise<void> => {
     for (const [at, { clusterId }] of waiting) {
-      route("del", addressesOf(at));
-      await ask(page, "cluster:refresh", { clusterId });
+      changeUnreachableRoutes("del", listClusterAddresses(at));
+      await requestFromCore(page, "cluster:refresh", { clusterId });
       if ((at + 1) % 50 !== 0 && at + 1 < clusters.length) continue;
-      const { cpuMs, nowMB } = usedBy(await corePid(app));
+      const { cpuMs, nowMB } = readProcessUsage(await findCorePid(app));
       console.log(
-        `  ${seconds(performance.now() - startedAt)}: ${seconds(cpuMs)} of a processor, ${nowMB} MB, ${await fleetWords(page)}`,
+        `  ${formatSeconds(performance.now() - startedAt)}: ${formatSeconds(cpuMs)} of a processor, ${nowMB} MB, ${await describeFleet(page)}`,
       );
     }
   };
-  await Promise.all(Array.from({ length: loginsAtOnce }, work));
+  await Promise.all(Array.from({ length: concurrentLogins }, work));
 }
 
-function addressesOf(cluster: number): readonly string[] {
-  return Array.from({ length: membersEach }, (_, at) => addressOf(cluster * membersEach + at));
+function listClusterAddresses(cluster: number): readonly string[] {
+  return Array.from({ length: membersPerCluster }, (_, at) => getHostAddress(cluster * membersPerCluster + at));
 }
 
-function route(verb: "add" | "del", unreachable: readonly string[]): void {
+function changeUnreachableRoutes(verb: "add" | "del", unreachable: readonly string[]): void {
   const input = unreachable.map((address) => `route ${verb} unreachable ${address} table local\n`).join("");
   execFileSync("ip", ["-batch", "-"], { input });
 }
 
-async function watch(
+async function monitorFleet(
   { app, page }: Launched,
   directory: string,
   first: readonly Cluster[],
   minutes: number,
 ): Promise<void> {
-  const pid = await corePid(app);
-  const mark = () => ({ atMs: performance.now(), ...usedBy(pid) });
-  const began = mark();
-  const share = (from: typeof began, until: typeof began): number =>
+  const pid = await findCorePid(app);
+  const sampleUsage = () => ({ atMs: performance.now(), ...readProcessUsage(pid) });
+  const firstSample = sampleUsage();
+  const computeCpuPercent = (from: typeof firstSample, until: typeof firstSample): number =>
     (100 * (until.cpuMs - from.cpuMs)) / (until.atMs - from.atMs);
-  const came = comeAndGo(
+  const churn = startChurn(
     page,
     directory,
     first.map(({ clusterId }, at) => ({ clusterId, at })),
   );
-  const endsAt = began.atMs + minutes * 60_000;
-  let last = began;
-  let most = 0;
+  const endsAt = firstSample.atMs + minutes * 60_000;
+  let last = firstSample;
+  let peakCpuPercent = 0;
   try {
     while (endsAt - last.atMs > 1_000) {
-      await pause(Math.min(tellsEveryMs, endsAt - last.atMs));
-      came.check();
-      const now = mark();
-      most = Math.max(most, share(last, now));
+      await pause(Math.min(reportIntervalMs, endsAt - last.atMs));
+      churn.check();
+      const now = sampleUsage();
+      peakCpuPercent = Math.max(peakCpuPercent, computeCpuPercent(last, now));
       console.log(
-        `  ${seconds(now.atMs - began.atMs)}: ${share(last, now).toFixed(1)} % of a processor, ${now.nowMB} MB, ${await fleetWords(page)}, ${came.words()}, load ${loadavg()[0]?.toFixed(0) ?? "unknown"}`,
+        `  ${formatSeconds(now.atMs - firstSample.atMs)}: ${computeCpuPercent(last, now).toFixed(1)} % of a processor, ${now.nowMB} MB, ${await describeFleet(page)}, ${churn.words()}, load ${loadavg()[0]?.toFixed(0) ?? "unknown"}`,
       );
       last = now;
     }
   } finally {
-    came.stop();
+    churn.stop();
   }
   console.log(
-    `  in all ${share(began, last).toFixed(1)} % of a processor (at most ${most.toFixed(1)} in two minutes), at most ${last.mostMB} MB resident since the start`,
+    `  in all ${computeCpuPercent(firstSample, last).toFixed(1)} % of a processor (at most ${peakCpuPercent.toFixed(1)} in two minutes), at most ${last.mostMB} MB resident since the start`,
   );
 }
 
@@ -147,27 +147,27 @@ async function watch(
  * Summarizes reachability, health and reading age across the fleet. Low CPU usage is meaningful only if the readings
  * stay current.
  */
-async function fleetWords(page: Page): Promise<string> {
-  const fleet = await ask(page, "fleet:read", undefined);
+async function describeFleet(page: Page): Promise<string> {
+  const fleet = await requestFromCore(page, "fleet:read", undefined);
   const levels = levelNames.map(
-    (level) => `${fleet.filter((one) => levelNow(one, Date.now()) === level).length} ${level}`,
+    (level) => `${fleet.filter((one) => getCurrentLevel(one, Date.now()) === level).length} ${level}`,
   );
   const agesMs = fleet.flatMap(({ takenAt }) => (takenAt === null ? [] : [Date.now() - takenAt]));
   const answering = fleet.reduce((sum, one) => sum + (one.reachableNodeCount ?? 0), 0);
-  return `${answering} hosts answer, ${levels.join(", ")}, read ${seconds(median(agesMs))} ago (${seconds(Math.max(...agesMs))} at most)`;
+  return `${answering} hosts answer, ${levels.join(", ")}, read ${formatSeconds(computeMedian(agesMs))} ago (${formatSeconds(Math.max(...agesMs))} at most)`;
 }
 
-interface Kept {
+interface SavedCluster {
   readonly clusterId: string;
   readonly at: number;
 }
 
-async function keep(page: Page, { engine, nodes, members, name }: Cluster): Promise<string> {
+async function saveCluster(page: Page, { engine, nodes, members, name }: Cluster): Promise<string> {
   const cluster = { engine, nodes, members, suggestedName: name, problems: [] };
-  return (await ask(page, "discovery:keep", { name, cluster })).clusterId;
+  return (await requestFromCore(page, "discovery:keep", { name, cluster })).clusterId;
 }
 
-interface Coming {
+interface FleetChurn {
   /** Throws if a background change to the fleet has failed. */
   check(): void;
   words(): string;
@@ -175,57 +175,57 @@ interface Coming {
 }
 
 /** Starts timers that take hosts off the network without warning, bring them back, and remove and add clusters. */
-function comeAndGo(page: Page, directory: string, kept: Kept[]): Coming {
-  const atStart = kept.length;
-  let gone = 0;
+function startChurn(page: Page, directory: string, savedClusters: SavedCluster[]): FleetChurn {
+  const atStart = savedClusters.length;
+  let outageCount = 0;
   let changed = 0;
   let failure: Error | null = null;
-  const away = new Set<string>();
-  const leave = (): void => {
+  const offlineAddresses = new Set<string>();
+  const takeHostOffline = (): void => {
     // Spread the outages evenly over the fleet, so that no cluster loses two hosts at once.
-    const cluster = kept[(gone * 7) % kept.length];
+    const cluster = savedClusters[(outageCount * 7) % savedClusters.length];
     if (cluster === undefined) return;
-    const address = addressOf(cluster.at * membersEach + (gone % membersEach));
-    gone += 1;
-    if (away.has(address)) return;
-    route("add", [address]);
-    away.add(address);
+    const address = getHostAddress(cluster.at * membersPerCluster + (outageCount % membersPerCluster));
+    outageCount += 1;
+    if (offlineAddresses.has(address)) return;
+    changeUnreachableRoutes("add", [address]);
+    offlineAddresses.add(address);
     setTimeout(() => {
-      if (away.delete(address)) route("del", [address]);
-    }, staysAwayMs).unref();
+      if (offlineAddresses.delete(address)) changeUnreachableRoutes("del", [address]);
+    }, outageDurationMs).unref();
   };
-  const change = async (): Promise<void> => {
-    const old = kept.shift();
+  const replaceCluster = async (): Promise<void> => {
+    const old = savedClusters.shift();
     if (old === undefined) return;
-    await ask(page, "cluster:forget", { clusterId: old.clusterId });
+    await requestFromCore(page, "cluster:forget", { clusterId: old.clusterId });
     // There are twice as many cluster definitions as initial clusters, and they are used in rotation.
     const at = (atStart + changed) % (atStart * 2);
     changed += 1;
-    kept.push({ clusterId: await keep(page, clusterAt(directory, at)), at });
+    savedClusters.push({ clusterId: await saveCluster(page, buildBenchCluster(directory, at)), at });
   };
   const timers = [
-    setInterval(leave, leavesEveryMs),
+    setInterval(takeHostOffline, outageIntervalMs),
     setInterval(
       () =>
-        void change().catch(
+        void replaceCluster().catch(
           (error: unknown) => (failure = new Error("a cluster could not be changed", { cause: error })),
         ),
-      changesEveryMs,
+      replaceIntervalMs,
     ),
   ];
   return {
     check: () => {
       if (failure !== null) throw failure;
     },
-    words: () => `${gone} hosts fell silent, ${changed} clusters changed`,
+    words: () => `${outageCount} hosts fell silent, ${changed} clusters changed`,
     stop: () => {
       timers.forEach((timer) => clearInterval(timer));
-      route("del", [...away]);
-      away.clear();
+      changeUnreachableRoutes("del", [...offlineAddresses]);
+      offlineAddresses.clear();
     },
   };
 }
 
-function seconds(ms: number): string {
+function formatSeconds(ms: number): string {
   return `${Math.round(ms / 1000)} s`;
 }

@@ -3,32 +3,32 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import type { Cluster } from "../../contract/model/inventory";
-import { freePort } from "../lab/free-port";
+import { findFreePort } from "../lab/free-port";
 import { startRedis, type RedisProcess } from "../lab/redis-process";
-import { startSshd, type Sshd } from "../lab/sshd";
+import { startSshd, type SshdProcess } from "../lab/sshd";
 
-export const membersEach = 6;
+export const membersPerCluster = 6;
 const firstRedisPort = 7_101;
 
 /**
  * Returns the path of a server's PID file. Without a PID file, each simulated host would search the processes of all
  * hosts for its server.
  */
-const pidFileOf = (directory: string, at: number): string => join(directory, `redis-${at}.pid`);
+const getPidFilePath = (directory: string, at: number): string => join(directory, `redis-${at}.pid`);
 
 export async function startRedisCluster(directory: string): Promise<readonly RedisProcess[]> {
   const servers: RedisProcess[] = [];
-  for (let at = 0; at < membersEach; at += 1) {
-    const words = ["--bind", "0.0.0.0", "--protected-mode", "no", "--cluster-enabled", "yes", "--maxclients", "10000"];
+  for (let at = 0; at < membersPerCluster; at += 1) {
+    const commonArgs = ["--bind", "0.0.0.0", "--protected-mode", "no", "--cluster-enabled", "yes", "--maxclients", "10000"];
     const own = [
       "--cluster-announce-ip",
       `127.1.0.${at + 1}`,
       "--appendonly",
       "yes",
       "--pidfile",
-      pidFileOf(directory, at),
+      getPidFilePath(directory, at),
     ];
-    servers.push(await startRedis(join(directory, `redis-${at}`), firstRedisPort + at, [...words, ...own]));
+    servers.push(await startRedis(join(directory, `redis-${at}`), firstRedisPort + at, [...commonArgs, ...own]));
   }
   const addresses = servers.map(({ port }, at) => `127.1.0.${at + 1}:${port}`);
   execFileSync("redis-cli", ["--cluster", "create", ...addresses, "--cluster-replicas", "1", "--cluster-yes"]);
@@ -39,30 +39,30 @@ export async function startRedisCluster(directory: string): Promise<readonly Red
       "-t",
       "tmpfs",
       "none",
-      `/proc/${readFileSync(pidFileOf(directory, at), "utf8").trim()}/net`,
+      `/proc/${readFileSync(getPidFilePath(directory, at), "utf8").trim()}/net`,
     ]);
   return servers;
 }
 
-export async function startServer(directory: string): Promise<Sshd> {
+export async function startFleetSshd(directory: string): Promise<SshdProcess> {
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", join(directory, "key")]);
   return startSshd({
     directory: join(directory, "sshd"),
     address: "0.0.0.0",
-    port: await freePort(["0.0.0.0"]),
+    port: await findFreePort(["0.0.0.0"]),
     authorizedKeys: [readFileSync(join(directory, "key.pub"), "utf8").trim()],
     config: ["MaxStartups 1000:30:2000", "PerSourceMaxStartups none", "LogLevel ERROR", `SetEnv HOME=${directory}`],
   });
 }
 
-const nodeOf = (at: number): string => `watched-${at + 1}`;
-export const addressOf = (at: number): string => `127.9.${Math.floor(at / 250)}.${(at % 250) + 1}`;
+const getHostName = (at: number): string => `watched-${at + 1}`;
+export const getHostAddress = (at: number): string => `127.9.${Math.floor(at / 250)}.${(at % 250) + 1}`;
 
-export function clusterAt(directory: string, at: number): Cluster {
-  const members = Array.from({ length: membersEach }, (_, index) => ({
+export function buildBenchCluster(directory: string, at: number): Cluster {
+  const members = Array.from({ length: membersPerCluster }, (_, index) => ({
     member: `r${index + 1}`,
-    node: nodeOf(at * membersEach + index),
-    settings: { port: firstRedisPort + index, pidFile: pidFileOf(directory, index) },
+    node: getHostName(at * membersPerCluster + index),
+    settings: { port: firstRedisPort + index, pidFile: getPidFilePath(directory, index) },
   }));
   const nodes = members.map(({ node }) => ({ node, login: { host: node } }));
   return {
@@ -75,13 +75,13 @@ export function clusterAt(directory: string, at: number): Cluster {
   };
 }
 
-export function writeConfig(directory: string, sshd: Sshd, clusterCount: number): string {
+export function writeFleetSshConfig(directory: string, sshd: SshdProcess, clusterCount: number): string {
   const path = join(directory, "ssh_config");
   const knownHosts = join(directory, "known_hosts");
   writeFileSync(knownHosts, sshd.hostKeys.map((key) => `* ${key}\n`).join(""));
   const entries = Array.from(
-    { length: clusterCount * membersEach },
-    (_, at) => `Host ${nodeOf(at)}\n  HostName ${addressOf(at)}\n`,
+    { length: clusterCount * membersPerCluster },
+    (_, at) => `Host ${getHostName(at)}\n  HostName ${getHostAddress(at)}\n`,
   );
   writeFileSync(
     path,

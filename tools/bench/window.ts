@@ -3,68 +3,68 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { CDPSession, Page } from "@playwright/test";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
-import type { NamedFigure } from "../../contract/model/health";
-import { summaryOf } from "../../main/core/summary";
-import { nowMs } from "../gallery/moment";
-import { frameAt, inGallery } from "../gallery/open-gallery";
-import { fleetAround } from "../gallery/recorded-core";
-import { assessmentOfCase, clusterOfCase } from "../gallery/recorded-fleet";
-import { median } from "./measure";
-import { metric } from "./real-app";
+import type { NamedMetric } from "../../contract/model/health";
+import { buildClusterSummary } from "../../main/core/summary";
+import { getGalleryTimeMs } from "../gallery/moment";
+import { buildFrameUrl, withGallery } from "../gallery/open-gallery";
+import { listFleetClusterIds } from "../gallery/recorded-core";
+import { buildCaseAssessment, buildCaseCluster } from "../gallery/recorded-fleet";
+import { computeMedian } from "./measure";
+import { readPerformanceMetric } from "./real-app";
 
-const shown = "redis-cluster/healthy";
+const openClusterId = "redis-cluster/healthy";
 const other = "postgresql/healthy";
-const servers = 20;
+const serverCount = 20;
 
 /**
  * Measures the cost of the real UI in its own window. Uses the CPU time of the main thread, so that other load on the
  * machine does not affect the result.
  */
 export async function benchWindow(times: number): Promise<void> {
-  const { start, whole } = codeKiB();
+  const { start, whole } = measureBundleKiB();
   console.log(
     `\nThe window: ${start} KiB of code at its start, gzip (${whole} KiB with all that is loaded when needed)`,
   );
-  await inGallery(async (page, address) => {
+  await withGallery(async (page, address) => {
     // Only CPU time is measured, so allow a long timeout for slow machines.
     page.setDefaultTimeout(180_000);
     const cost = await page.context().newCDPSession(page);
     await cost.send("Performance.enable", { timeDomain: "threadTicks" });
-    const clusterIds = fleetAround(shown, true);
-    const wish = { language: "en", colours: "light", clusterIds, run: null };
+    const clusterIds = listFleetClusterIds(openClusterId, true);
+    const frameOptions = { language: "en", colours: "light", clusterIds, run: null };
 
     // Assess every cluster in advance, because assessment is the core's work and must not count against the window.
-    for (const one of clusterIds) assessmentOfCase(one, nowMs());
-    const beganAt = performance.now();
-    await page.goto(frameAt(address, wish, { kind: "fleet" }));
+    for (const one of clusterIds) buildCaseAssessment(one, getGalleryTimeMs());
+    const startedAt = performance.now();
+    await page.goto(buildFrameUrl(address, frameOptions, { kind: "fleet" }));
     await page.getByRole("table", { name: "Clusters" }).getByRole("row").nth(3).waitFor();
-    const tookMs = Math.round(performance.now() - beganAt);
+    const tookMs = Math.round(performance.now() - startedAt);
     // After this attribute is set, the gallery frame has reached its initial route and does not navigate again.
     await page.locator("[data-drawn]").waitFor({ state: "attached" });
-    const hosts = clusterIds.reduce((sum, one) => sum + clusterOfCase(one).nodes.length, 0);
+    const hosts = clusterIds.reduce((sum, one) => sum + buildCaseCluster(one).nodes.length, 0);
     console.log(`  fleet of ${clusterIds.length} clusters with ${hosts} hosts: first rows after ${tookMs} ms`);
 
     // Use the keyboard, because off-screen rows get their height only when scrolled into view and would shift under the
     // mouse.
     await page
       .getByRole("row")
-      .getByRole("button", { name: clusterOfCase(shown).name, exact: true })
+      .getByRole("button", { name: buildCaseCluster(openClusterId).name, exact: true })
       .press("Enter");
     await page.getByRole("tab", { name: "Servers", exact: true }).waitFor();
     console.log(`  one of them open, processor time of the window, medians:`);
     for (const [what, clusterId] of [
       ["nothing is told", null],
       ["another cluster was read", other],
-      [`the open one was read, ${servers} servers`, shown],
+      [`the open one was read, ${serverCount} servers`, openClusterId],
     ] as const) {
-      const spentMs = await readings(page, cost, clusterId, times);
-      console.log(`    ${what}: ${median(spentMs).toFixed(1)} ms`);
+      const spentMs = await measureUpdates(page, cost, clusterId, times);
+      console.log(`    ${what}: ${computeMedian(spentMs).toFixed(1)} ms`);
     }
-    const before = await leftBehind(page, cost);
+    const before = await countNodesAndListeners(page, cost);
     for (let turn = 0; turn < times * 2; turn += 1)
       for (const name of ["Balance", "Consistency", "Metrics", "Servers", "Logs", "Recoveries", "Health"])
         await page.getByRole("tab", { name }).click();
-    const after = await leftBehind(page, cost);
+    const after = await countNodesAndListeners(page, cost);
     console.log(
       `  pages opened and closed ${times * 10} times: nodes ${before.nodes} before, ${after.nodes} after; listeners ${before.listeners}, ${after.listeners}`,
     );
@@ -72,22 +72,22 @@ export async function benchWindow(times: number): Promise<void> {
 }
 
 /** Returns the gzipped size of the scripts that `index.html` loads, and of all scripts. */
-function codeKiB(): { readonly start: number; readonly whole: number } {
+function measureBundleKiB(): { readonly start: number; readonly whole: number } {
   const directory = "out/renderer";
   const page = readFileSync(join(directory, "index.html"), "utf8");
   const assets = readdirSync(join(directory, "assets")).filter((name) => name.endsWith(".js"));
-  const sizeOf = (names: readonly string[]): number =>
+  const computeGzipKiB = (names: readonly string[]): number =>
     Math.round(
       names.reduce((sum, name) => sum + gzipSync(readFileSync(join(directory, "assets", name))).length, 0) / 1024,
     );
-  return { start: sizeOf(assets.filter((name) => page.includes(name))), whole: sizeOf(assets) };
+  return { start: computeGzipKiB(assets.filter((name) => page.includes(name))), whole: computeGzipKiB(assets) };
 }
 
 /**
  * Sends the UI a series of readings with every metric changed, waits for each to render, and returns the CPU time of
  * each.
  */
-async function readings(
+async function measureUpdates(
   page: Page,
   cost: CDPSession,
   clusterId: string | null,
@@ -95,45 +95,45 @@ async function readings(
 ): Promise<readonly number[]> {
   const spentMs: number[] = [];
   for (let turn = 0; turn < times; turn += 1) {
-    const assessment = clusterId === null ? null : changed(clusterId, turn);
-    const row = clusterId === null ? null : summaryOf(clusterOfCase(clusterId), assessment, null);
+    const assessment = clusterId === null ? null : buildChangedAssessment(clusterId, turn);
+    const row = clusterId === null ? null : buildClusterSummary(buildCaseCluster(clusterId), assessment, null);
     await page.evaluate(
       ([assessed, told]) => {
-        if (assessed !== null) Object.assign((window as unknown as Telling).given, { "cluster:read": assessed });
+        if (assessed !== null) Object.assign((window as unknown as BenchWindow).given, { "cluster:read": assessed });
         Object.assign(window, { told });
       },
       [assessment, row] as const,
     );
-    const before = await metric(cost, "TaskDuration");
+    const before = await readPerformanceMetric(cost, "TaskDuration");
     await page.evaluate(async () => {
-      const { tell, told } = window as unknown as Telling;
+      const { tell, told } = window as unknown as BenchWindow;
       if (told !== null) tell("cluster:changed", told);
       await new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)));
     });
-    spentMs.push(((await metric(cost, "TaskDuration")) - before) * 1000);
+    spentMs.push(((await readPerformanceMetric(cost, "TaskDuration")) - before) * 1000);
   }
   // Discard the first samples, which run before the JIT compiler has optimized the code.
   return spentMs.slice(Math.floor(times / 4));
 }
 
 /** The globals that the gallery frame and this benchmark set on `window`. */
-interface Telling {
+interface BenchWindow {
   readonly tell: (name: string, told: unknown) => void;
   readonly told: ClusterSummary | null;
   readonly given: Record<string, unknown>;
 }
 
 /** Returns the recorded assessment with additional servers, and with metric values that change on every call. */
-function changed(clusterId: string, turn: number): Assessment {
-  const assessment = assessmentOfCase(clusterId, nowMs());
-  const other = (figures: readonly NamedFigure[], at: number): NamedFigure[] =>
+function buildChangedAssessment(clusterId: string, turn: number): Assessment {
+  const assessment = buildCaseAssessment(clusterId, getGalleryTimeMs());
+  const other = (figures: readonly NamedMetric[], at: number): NamedMetric[] =>
     figures.map((named) =>
       named.figure.state === "known" && typeof named.figure.value === "number"
         ? { ...named, figure: { ...named.figure, value: named.figure.value * (1 + ((turn * 7 + at) % 10) / 100) } }
         : named,
     );
   const many = <T>(rows: readonly T[], make: (row: T, at: number) => T): T[] =>
-    Array.from({ length: servers }, (_, at) => make(rows[at % rows.length] as T, at));
+    Array.from({ length: serverCount }, (_, at) => make(rows[at % rows.length] as T, at));
   return {
     ...assessment,
     cycle: turn,
@@ -147,11 +147,11 @@ function changed(clusterId: string, turn: number): Assessment {
   };
 }
 
-async function leftBehind(
+async function countNodesAndListeners(
   page: Page,
   cost: CDPSession,
 ): Promise<{ readonly nodes: number; readonly listeners: number }> {
   await page.waitForLoadState("networkidle");
   await cost.send("HeapProfiler.collectGarbage");
-  return { nodes: await metric(cost, "Nodes"), listeners: await metric(cost, "JSEventListeners") };
+  return { nodes: await readPerformanceMetric(cost, "Nodes"), listeners: await readPerformanceMetric(cost, "JSEventListeners") };
 }

@@ -5,30 +5,30 @@ import type { yarnSettings } from "../../main/engine/yarn/settings";
 import type { YarnSnapshot } from "../../main/engine/yarn/snapshot";
 import { replay } from "../record/case";
 import { assessMembers } from "../record/judged";
-import { measure, median } from "./measure";
+import { measure, computeMedian } from "./measure";
 
 const nodeManagerCount = 2_000;
 
-type Opened = Engine<typeof yarnSettings, YarnProbes, YarnSnapshot>;
+type YarnEngine = Engine<typeof yarnSettings, YarnProbes, YarnSnapshot>;
 type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
 
 /** Measures the cost of assessing a large YARN cluster with every NodeManager monitored. */
 export async function benchYarn(times: number): Promise<void> {
   await yarn.open(async (opened) => {
-    const engine = opened as unknown as Opened;
-    const members = membersOf(replay(engine, "healthy"));
-    const judge = () => assessMembers(engine, "large", members);
-    if (judge().level !== "ok") throw new Error("a healthy cluster has nothing to say");
-    const { name, wallMs, cpuMs } = await measure("to judge it", times, () => Promise.resolve(judge()));
+    const engine = opened as unknown as YarnEngine;
+    const members = buildMembers(replay(engine, "healthy"));
+    const assessCluster = () => assessMembers(engine, "large", members);
+    if (assessCluster().level !== "ok") throw new Error("a healthy cluster has nothing to say");
+    const { name, wallMs, cpuMs } = await measure("to judge it", times, () => Promise.resolve(assessCluster()));
     console.log(`\nYARN, ${nodeManagerCount} NodeManagers, medians of ${times}:`);
-    console.log(`  ${median(wallMs).toFixed(0)} ms, client CPU ${median(cpuMs ?? []).toFixed(0)} ms, ${name}`);
+    console.log(`  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`);
   });
 }
 
 /**
  * Returns the recorded ResourceManagers plus many copies of one NodeManager, all listed by the active ResourceManager.
  */
-function membersOf(recorded: Members): Members {
+function buildMembers(recorded: Members): Members {
   const hosts = Array.from({ length: nodeManagerCount }, (_, at) => `w${at}`);
   const nodeManager = recorded.find(({ site }) => site.member === "y3:nodemanager");
   if (nodeManager === undefined) throw new Error("the recording has a NodeManager");

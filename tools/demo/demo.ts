@@ -5,16 +5,16 @@ import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { createCore } from "../../main/core/core";
 import { noKeyStorage } from "../../main/store/secrets";
-import type { Gives, RequestName, Takes } from "../../contract/ipc/channels";
-import { provideDisplay } from "../setup/display";
+import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
+import { ensureDisplay } from "../setup/display";
 import { electronProgram } from "../setup/electron-runtime.mjs";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../lab/embedded/embedded-cluster";
-import { describeMissingPostgres, providePostgres } from "../lab/embedded/install-postgres";
-import { walkMainJob } from "./walk";
+import { describeMissingPostgres, ensurePostgresInstalled } from "../lab/embedded/install-postgres";
+import { runFailoverWalkthrough } from "./walk";
 
 /** Opens the app on a real temporary cluster, which is removed when the app closes. */
-async function demo(): Promise<void> {
-  if (!providePostgres()) {
+async function runDemo(): Promise<void> {
+  if (!ensurePostgresInstalled()) {
     console.error(`The demo cannot start: ${describeMissingPostgres()}`);
     process.exitCode = 1;
     return;
@@ -23,10 +23,10 @@ async function demo(): Promise<void> {
   const lab = await startEmbeddedCluster();
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-demo-"));
   try {
-    await keepCluster(lab, directory);
+    await addDemoCluster(lab, directory);
     if (process.platform === "linux" && process.env.DISPLAY === undefined && process.env.WAYLAND_DISPLAY === undefined)
-      await withoutDisplay(lab, directory);
-    else await withDisplay(lab, directory);
+      await runHeadlessDemo(lab, directory);
+    else await runInteractiveDemo(lab, directory);
   } finally {
     await lab.stop();
     rmSync(directory, { recursive: true, force: true });
@@ -34,34 +34,34 @@ async function demo(): Promise<void> {
 }
 
 /** Discovers the cluster over SSH and saves it, as a user would in the app. */
-async function keepCluster(lab: EmbeddedCluster, directory: string): Promise<void> {
-  const nothing = (): Promise<null> => Promise.resolve(null);
+async function addDemoCluster(lab: EmbeddedCluster, directory: string): Promise<void> {
+  const resolveNull = (): Promise<null> => Promise.resolve(null);
   const core = createCore({
     userDataDirectory: directory,
     version: "demo",
     electron: "none",
-    shell: { keyStorage: noKeyStorage, chooseSavePath: nothing, chooseOpenPath: nothing, printPdf: null },
+    shell: { keyStorage: noKeyStorage, chooseSavePath: resolveNull, chooseOpenPath: resolveNull, printPdf: null },
     sshConfigPath: lab.sshConfigPath,
     interactive: false,
     watch: false,
     mayRecover: false,
   });
-  const ask = async <N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>> => {
+  const sendRequest = async <N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> => {
     const reply = await core.handle(name, argument);
     if (!reply.ok) throw new Error(`${name}: ${JSON.stringify(reply.sentence)}`);
     return reply.value;
   };
   try {
-    const found = await ask("discovery:start", { discoveryId: "demo", login: { host: "keel-1" } });
+    const found = await sendRequest("discovery:start", { discoveryId: "demo", login: { host: "keel-1" } });
     const [cluster] = found.clusters;
     if (cluster === undefined) throw new Error(`nothing was found: ${JSON.stringify(found.problems)}`);
-    await ask("discovery:keep", { name: "demo", cluster });
+    await sendRequest("discovery:keep", { name: "demo", cluster });
   } finally {
     await core.close();
   }
 }
 
-async function withDisplay(lab: EmbeddedCluster, directory: string): Promise<void> {
+async function runInteractiveDemo(lab: EmbeddedCluster, directory: string): Promise<void> {
   console.log(
     "Break it by hand: 1, 2 or 3 and Enter kills that server; h1, h2, h3 hangs it; r1, r2, r3 lets it go on. Close the window to end.",
   );
@@ -69,7 +69,7 @@ async function withDisplay(lab: EmbeddedCluster, directory: string): Promise<voi
   const environment = { ...process.env, EVENKEEL_USER_DATA: directory, EVENKEEL_SSH_CONFIG: lab.sshConfigPath };
   const app = spawn(electronProgram(), [".", ...root], { stdio: ["ignore", "inherit", "inherit"], env: environment });
   const keys = createInterface({ input: process.stdin });
-  keys.on("line", (line) => breakByHand(lab, line.trim()));
+  keys.on("line", (line) => injectTypedFault(lab, line.trim()));
   const end = (): void => void app.kill();
   process.once("SIGINT", end);
   process.once("SIGTERM", end);
@@ -77,7 +77,7 @@ async function withDisplay(lab: EmbeddedCluster, directory: string): Promise<voi
   keys.close();
 }
 
-function breakByHand(lab: EmbeddedCluster, line: string): void {
+function injectTypedFault(lab: EmbeddedCluster, line: string): void {
   const found = /^([hr]?)([123])$/.exec(line);
   if (found === null) return;
   const node = `keel-${found[2] ?? ""}`;
@@ -91,14 +91,14 @@ function breakByHand(lab: EmbeddedCluster, line: string): void {
   }
 }
 
-async function withoutDisplay(lab: EmbeddedCluster, directory: string): Promise<void> {
+async function runHeadlessDemo(lab: EmbeddedCluster, directory: string): Promise<void> {
   console.log("There is no display: a virtual one is used, and the main job is walked once.");
-  const endDisplay = await provideDisplay();
+  const endDisplay = await ensureDisplay();
   const artifacts = resolve("artifacts/demo");
   mkdirSync(artifacts, { recursive: true });
   try {
     const report = join(directory, "demo.html");
-    await walkMainJob(lab, directory, artifacts, report);
+    await runFailoverWalkthrough(lab, directory, artifacts, report);
     copyFileSync(report, join(artifacts, "report.html"));
     console.log(`The pictures and the report are in ${artifacts}.`);
   } finally {
@@ -106,4 +106,4 @@ async function withoutDisplay(lab: EmbeddedCluster, directory: string): Promise<
   }
 }
 
-await demo();
+await runDemo();

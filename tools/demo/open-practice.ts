@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "@playwright/test";
 import { launchApp } from "../../test/app/launch";
-import { password as postgresPassword, subjects } from "../drill/subjects";
+import { password as postgresPassword, drillTargets } from "../drill/subjects";
 import { startLab, type Lab } from "../lab/start-lab";
 import { openConsole } from "../lab/console";
-import { stage } from "./stage";
+import { prepareFaultForRecovery } from "./stage";
 
 const name = "practice";
-const passwordOf = (engine: string): string => (engine === "cassandra" ? "cassandra" : postgresPassword);
+const getLabPassword = (engine: string): string => (engine === "cassandra" ? "cassandra" : postgresPassword);
 
 /**
  * Starts a lab cluster and a separate app instance without the user's clusters, then opens the plan for a recovery.
@@ -24,10 +24,10 @@ export async function withPractice(
   const lab = await startLab(engine, { say: console.log, hostCount });
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-practice-"));
   try {
-    const target = await prepare(lab, engine, action, directory);
+    const target = await preparePractice(lab, engine, action, directory);
     const { app, page } = await launchApp(directory, lab.sshConfigPath);
     try {
-      await leadTo(page, passwordOf(engine), target === null ? null : action);
+      await navigateToPlan(page, getLabPassword(engine), target === null ? null : action);
       await use(page, target !== null);
     } finally {
       await app.close();
@@ -38,27 +38,27 @@ export async function withPractice(
   }
 }
 
-async function prepare(lab: Lab, engine: string, action: string, directory: string): Promise<string | null> {
-  await subjects[engine]?.prepare(lab);
-  const desk = openConsole(lab.sshConfigPath, passwordOf(engine));
+async function preparePractice(lab: Lab, engine: string, action: string, directory: string): Promise<string | null> {
+  await drillTargets[engine]?.prepare(lab);
+  const client = openConsole(lab.sshConfigPath, getLabPassword(engine));
   try {
-    await desk.findAndKeep(lab.hosts[0]?.name ?? "", engine, name);
-    copyFileSync(join(desk.directory, "inventory.json"), join(directory, "inventory.json"));
-    return await stage(lab, desk, action);
+    await client.findAndKeep(lab.hosts[0]?.name ?? "", engine, name);
+    copyFileSync(join(client.directory, "inventory.json"), join(directory, "inventory.json"));
+    return await prepareFaultForRecovery(lab, client, action);
   } finally {
-    await desk.close();
+    await client.close();
   }
 }
 
 /** Navigates to the recovery plan. The selectors avoid UI text, because the window is in the user's language. */
-async function leadTo(page: Page, password: string, action: string | null): Promise<void> {
+async function navigateToPlan(page: Page, password: string, action: string | null): Promise<void> {
   page.setDefaultTimeout(120_000);
-  const question = page.locator("input[type=password]");
-  const answer = async (): Promise<void> => {
-    await question.fill(password);
-    await question.press("Enter");
+  const passwordInput = page.locator("input[type=password]");
+  const submitPassword = async (): Promise<void> => {
+    await passwordInput.fill(password);
+    await passwordInput.press("Enter");
   };
-  await page.addLocatorHandler(question, answer, { noWaitAfter: true });
+  await page.addLocatorHandler(passwordInput, submitPassword, { noWaitAfter: true });
   await page.getByRole("button", { name }).first().click();
   await page.locator("[role=tab][id$=recovery]").click();
   if (action === null) return;

@@ -1,9 +1,9 @@
 import type { Assessment } from "../../contract/model/assessment";
-import { controlOf } from "../../main/engine/shared/service-control";
+import { parseServiceControl } from "../../main/engine/shared/service-control";
 import type { Lab } from "../lab/start-lab";
 import { targetsOf, type Console } from "../lab/console";
 
-interface Scene {
+interface PracticeContext {
   readonly lab: Lab;
   readonly desk: Console;
   readonly leader: string;
@@ -12,41 +12,41 @@ interface Scene {
   readonly kill: (member: string) => Promise<void>;
 }
 
-type Staging = (scene: Scene) => Promise<unknown>;
+type FaultSetup = (scene: PracticeContext) => Promise<unknown>;
 
-const leaderKilled: Staging = ({ kill, leader }) => kill(leader);
-const followerKilled: Staging = ({ kill, follower }) => kill(follower);
-const failedOver: Staging = async ({ kill, leader, desk }) => {
+const killLeader: FaultSetup = ({ kill, leader }) => kill(leader);
+const killFollower: FaultSetup = ({ kill, follower }) => kill(follower);
+const killLeaderAndFailOver: FaultSetup = async ({ kill, leader, desk }) => {
   await kill(leader);
-  await desk.recover("postgresql/failover", await firstTarget(desk, "postgresql/failover"));
+  await desk.recover("postgresql/failover", await waitForTarget(desk, "postgresql/failover"));
 };
 
 /**
  * The faults that must be injected into a healthy cluster before each recovery is offered. Recoveries not listed here
  * need no fault, or one that the user injects.
  */
-const stagings: Readonly<Record<string, Staging>> = {
-  "postgresql/failover": leaderKilled,
-  "postgresql/start-primary": leaderKilled,
-  "postgresql/start-standby": followerKilled,
+const faultSetups: Readonly<Record<string, FaultSetup>> = {
+  "postgresql/failover": killLeader,
+  "postgresql/start-primary": killLeader,
+  "postgresql/start-standby": killFollower,
   "postgresql/failover-on-attestation": ({ lab, leader }) => lab.faults.switchOff(leader),
-  "postgresql/rejoin-as-standby": failedOver,
-  "postgresql/rewind-to-primary": failedOver,
-  "postgresql/rebuild-from-primary": failedOver,
+  "postgresql/rejoin-as-standby": killLeaderAndFailOver,
+  "postgresql/rewind-to-primary": killLeaderAndFailOver,
+  "postgresql/rebuild-from-primary": killLeaderAndFailOver,
   "patroni/resume": ({ desk }) => desk.recover("patroni/pause", "lab"),
   "patroni/failover": async ({ desk, lab, kill, leader }) => {
     await desk.recover("patroni/pause", "lab");
     await kill(leader);
     await lab.attempt(leader, "pkill -KILL -x postgres");
   },
-  "redis-cluster/start-node": followerKilled,
+  "redis-cluster/start-node": killFollower,
   "redis-cluster/forced-failover": async ({ lab, kill, leader, follower }) => {
     await lab.run(follower, "redis-cli config set cluster-replica-no-failover yes");
     await kill(leader);
   },
-  "redis-replication/failover": leaderKilled,
-  "redis-replication/start-server": followerKilled,
-  "redis-sentinel/start-member": leaderKilled,
+  "redis-replication/failover": killLeader,
+  "redis-replication/start-server": killFollower,
+  "redis-sentinel/start-member": killLeader,
   "redis-sentinel/failover-after-loss": async ({ lab, kill, leader }) => {
     for (const { name } of lab.hosts.slice(0, 2)) await lab.faults.kill(name, "redis-sentinel");
     await kill(leader);
@@ -56,31 +56,31 @@ const stagings: Readonly<Record<string, Staging>> = {
 /**
  * Injects the fault that the recovery requires and returns its first target, or null if the recovery is not offered.
  */
-export async function stage(lab: Lab, desk: Console, action: string): Promise<string | null> {
-  const staging = stagings[action];
-  if (staging === undefined) {
-    const settledAt = Date.now() + 30_000;
-    const seen = await desk.until((now) => targetsOf(now, action).length > 0 || Date.now() > settledAt);
+export async function prepareFaultForRecovery(lab: Lab, desk: Console, action: string): Promise<string | null> {
+  const faultSetup = faultSetups[action];
+  if (faultSetup === undefined) {
+    const deadline = Date.now() + 30_000;
+    const seen = await desk.until((now) => targetsOf(now, action).length > 0 || Date.now() > deadline);
     return targetsOf(seen, action)[0] ?? null;
   }
   const { relieves: leader = "", target: follower = "" } =
-    handOverIn(await desk.until((now) => handOverIn(now) !== undefined)) ?? {};
+    findSwitchoverTarget(await desk.until((now) => findSwitchoverTarget(now) !== undefined)) ?? {};
   const kill = async (member: string): Promise<void> => {
     const found = desk.cluster().members.find((one) => one.member === member);
-    const control = controlOf(String(found?.settings["control"]));
+    const control = parseServiceControl(String(found?.settings["control"]));
     if (found === undefined || control?.kind !== "systemd") throw new Error(`no unit keeps ${member}`);
     await lab.faults.kill(found.node, control.unit.replace(/\.service$/, ""));
   };
-  await staging({ lab, desk, leader, follower, kill });
-  return firstTarget(desk, action);
+  await faultSetup({ lab, desk, leader, follower, kill });
+  return waitForTarget(desk, action);
 }
 
-function handOverIn({ recoveries }: Assessment): Assessment["recoveries"][number]["targets"][number] | undefined {
+function findSwitchoverTarget({ recoveries }: Assessment): Assessment["recoveries"][number]["targets"][number] | undefined {
   return recoveries
     .flatMap(({ objections, targets }) => (objections.length === 0 ? targets : []))
     .find(({ relieves, objections }) => relieves !== undefined && objections.length === 0);
 }
 
-async function firstTarget(desk: Console, action: string): Promise<string> {
+async function waitForTarget(desk: Console, action: string): Promise<string> {
   return targetsOf(await desk.until((now) => targetsOf(now, action).length > 0, 180_000), action)[0] ?? "";
 }

@@ -1,12 +1,12 @@
 import { parseArgs } from "node:util";
 import fc from "fast-check";
-import { automaticKinds } from "../../contract/model/automatic";
-import { median } from "../bench/measure";
+import { autoRecoveryKinds } from "../../contract/model/automatic";
+import { computeMedian } from "../bench/measure";
 import { startLab } from "../lab/start-lab";
 import { openConsole, outcome as howItEnded } from "../lab/console";
-import { faults } from "./faults";
-import { playRound, type Outcome, type Round } from "./round";
-import { password, subjects, type Subject } from "./subjects";
+import { drillFaults } from "./faults";
+import { runDrillRound, type RoundOutcome, type DrillRound } from "./round";
+import { password, drillTargets, type DrillTarget } from "./subjects";
 
 /**
  * `npm run drill ENGINE [-- --rounds N] [-- --seed N] [-- --fault NAME]` injects a series of faults into a real lab
@@ -25,35 +25,35 @@ const { values, positionals } = parseArgs({
   },
 });
 const [engine = ""] = positionals;
-const names = values.fault ?? Object.keys(faults);
-const chosen = subjects[engine];
-if (chosen === undefined) throw new Error(`name one of: ${Object.keys(subjects).join(", ")}`);
-if (names.some((name) => !(name in faults))) throw new Error(`the faults are: ${Object.keys(faults).join(", ")}`);
+const faultNames = values.fault ?? Object.keys(drillFaults);
+const selectedTarget = drillTargets[engine];
+if (selectedTarget === undefined) throw new Error(`name one of: ${Object.keys(drillTargets).join(", ")}`);
+if (faultNames.some((name) => !(name in drillFaults))) throw new Error(`the faults are: ${Object.keys(drillFaults).join(", ")}`);
 if (!/^[1-9]\d*$/.test(values.rounds) || !/^\d+$/.test(values.seed))
   throw new Error("--rounds and --seed take a number");
 
-const waiting = roundsOf(Number(values.rounds), Number(values.seed));
-const played: (Round & Outcome)[] = [];
-let unplayed = 0;
-while (waiting.length > 0) await playOnNewLab(chosen);
-console.table(Object.fromEntries(names.map((name) => [name, summaryOf(played.filter(({ fault }) => fault === name))])));
-console.log(`${played.length} rounds played, ${unplayed} broken off`);
-const isBad = played.some((one) => one.hadTwoLeaders || one.lostOtherwise > 0 || one.left.length > 0);
-process.exitCode = isBad || unplayed > 0 ? 1 : 0;
+const pendingRounds = buildRounds(Number(values.rounds), Number(values.seed));
+const completedRounds: (DrillRound & RoundOutcome)[] = [];
+let abortedCount = 0;
+while (pendingRounds.length > 0) await runRoundsOnNewLab(selectedTarget);
+console.table(Object.fromEntries(faultNames.map((name) => [name, summarizeRounds(completedRounds.filter(({ fault }) => fault === name))])));
+console.log(`${completedRounds.length} rounds played, ${abortedCount} broken off`);
+const isBad = completedRounds.some((one) => one.hadTwoLeaders || one.lostOtherwise > 0 || one.left.length > 0);
+process.exitCode = isBad || abortedCount > 0 ? 1 : 0;
 
 /**
  * Builds rounds that use every fault equally often, in random order. Automatic start takes precedence over failover, so
  * it is disabled in every second pass.
  */
-function roundsOf(count: number, seed: number): Round[] {
+function buildRounds(count: number, seed: number): DrillRound[] {
   const chances = fc.sample(fc.nat(100), { seed, numRuns: count, unbiased: true });
   return fc
-    .sample(fc.shuffledSubarray(names, { minLength: names.length }), { seed, numRuns: count })
+    .sample(fc.shuffledSubarray(faultNames, { minLength: faultNames.length }), { seed, numRuns: count })
     .flatMap((pass, at) => pass.map((fault) => ({ fault, mayStart: at % 2 === 1 })))
     .slice(0, count)
     .map(({ fault, mayStart }, at) => ({
       fault,
-      allowed: values["by-hand"] ? [] : automaticKinds.filter((kind) => mayStart || kind !== "start"),
+      allowed: values["by-hand"] ? [] : autoRecoveryKinds.filter((kind) => mayStart || kind !== "start"),
       chance: (chances[at] ?? 0) / 100,
     }));
 }
@@ -62,20 +62,20 @@ function roundsOf(count: number, seed: number): Round[] {
  * Runs rounds on a new lab until one leaves the cluster broken. Each round uses a new Evenkeel instance, because a
  * single instance would hit its daily limit of automatic recoveries.
  */
-async function playOnNewLab(subject: Subject): Promise<void> {
+async function runRoundsOnNewLab(subject: DrillTarget): Promise<void> {
   const lab = await startLab(engine);
   try {
     await subject.prepare(lab);
-    for (let round = waiting.shift(); round !== undefined; round = waiting.shift()) {
-      const desk = openConsole(lab.sshConfigPath, password, true);
+    for (let round = pendingRounds.shift(); round !== undefined; round = pendingRounds.shift()) {
+      const client = openConsole(lab.sshConfigPath, password, true);
       try {
-        const { clusters, problems } = await desk.discover(subject.hosts[0]);
+        const { clusters, problems } = await client.discover(subject.hosts[0]);
         const found = clusters.find((one) => one.engine === (subject.engine ?? engine));
         if (found?.nodes.length !== subject.hosts.length)
           throw new Error(`not all hosts were found: ${JSON.stringify(problems)}`);
-        await desk.keep(found, "drill");
-        const outcome = await playRound(lab, subject, desk, round);
-        played.push({ ...round, ...outcome });
+        await client.keep(found, "drill");
+        const outcome = await runDrillRound(lab, subject, client, round);
+        completedRounds.push({ ...round, ...outcome });
         const runs = outcome.runs.map((run) => [
           run.isAutomatic ? "by itself" : "by hand",
           run.action,
@@ -86,10 +86,10 @@ async function playOnNewLab(subject: Subject): Promise<void> {
         if (outcome.left.length > 0) return;
         for (const host of subject.hosts) await lab.faults.revive(host, subject.unit);
       } catch (error) {
-        unplayed += 1;
+        abortedCount += 1;
         return console.log(`${round.fault} was broken off: ${String(error)}`);
       } finally {
-        await desk.close();
+        await client.close();
       }
     }
   } finally {
@@ -97,12 +97,12 @@ async function playOnNewLab(subject: Subject): Promise<void> {
   }
 }
 
-function summaryOf(rounds: readonly Outcome[]): Readonly<Record<string, number>> {
-  const sum = (of: (one: Outcome) => number | boolean): number =>
+function summarizeRounds(rounds: readonly RoundOutcome[]): Readonly<Record<string, number>> {
+  const sum = (of: (one: RoundOutcome) => number | boolean): number =>
     rounds.reduce((total, one) => total + Number(of(one)), 0);
   return {
     rounds: rounds.length,
-    "no writes, s": Math.round(median(rounds.map(({ outageMs }) => outageMs)) / 1000),
+    "no writes, s": Math.round(computeMedian(rounds.map(({ outageMs }) => outageMs)) / 1000),
     "two leaders": sum((one) => one.hadTwoLeaders),
     "last writes lost": sum((one) => one.lostAtEnd),
     "other losses": sum((one) => one.lostOtherwise),

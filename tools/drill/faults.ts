@@ -1,6 +1,6 @@
 import type { Lab } from "../lab/start-lab";
 
-export interface Scene {
+export interface FaultContext {
   readonly lab: Lab;
   readonly unit: string;
   readonly leader: string;
@@ -14,24 +14,24 @@ export interface Scene {
  * is what the drill tests.
  */
 interface Fault {
-  begin(scene: Scene): Promise<unknown>;
+  begin(scene: FaultContext): Promise<unknown>;
   /** How long the fault lasts, if different from the default. */
   readonly lastsMs?: number;
-  end?(scene: Scene): Promise<unknown>;
+  end?(scene: FaultContext): Promise<unknown>;
 }
 
-const hung: Fault = {
+const leaderHang: Fault = {
   begin: ({ lab, leader, unit }) => lab.faults.hang(leader, unit),
   // Ignore failure, because a recovery may already have killed the process.
   end: ({ lab, leader, unit }) => lab.attempt(leader, `systemctl kill -s CONT ${unit}`),
 };
 
-export const faults: Readonly<Record<string, Fault>> = {
+export const drillFaults: Readonly<Record<string, Fault>> = {
   "leader-killed": { begin: ({ lab, leader, unit }) => lab.faults.kill(leader, unit) },
   "replica-killed": { begin: ({ lab, others, unit }) => lab.faults.kill(others[0], unit) },
   // With "leader-hung" the leader resumes before it can be fenced; with "leader-hung-long" it resumes afterwards.
-  "leader-hung": hung,
-  "leader-hung-long": { ...hung, lastsMs: 100_000 },
+  "leader-hung": leaderHang,
+  "leader-hung-long": { ...leaderHang, lastsMs: 100_000 },
   "leader-cut-off": {
     begin: ({ lab, leader, others }) => lab.faults.partition([leader], others),
     end: ({ lab }) => lab.faults.healPartitions(),

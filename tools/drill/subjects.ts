@@ -4,38 +4,38 @@ import pg from "pg";
 import type { Lab } from "../lab/start-lab";
 
 export const password = "postgres";
-const answerMs = 2_000;
+const responseTimeoutMs = 2_000;
 
-export interface Client {
+export interface DrillClient {
   /** Resolves to whether the server acknowledged the write. Rejects if the connection is no longer usable. */
   write(id: number): Promise<boolean>;
   close(): void;
 }
 
 /** A lab cluster that a drill can run against, registered under its recipe name. */
-export interface Subject {
+export interface DrillTarget {
   /** The engine ID, if it differs from the recipe name. */
   readonly engine?: string;
   readonly hosts: readonly [string, ...string[]];
   readonly unit: string;
   prepare(lab: Lab): Promise<void>;
-  connect(address: string): Promise<Client>;
+  connect(address: string): Promise<DrillClient>;
   /** A shell command that prints the IDs stored on a server, one per line. */
   readonly keptScript: string;
 }
 
-const psql = (statement: string): string => `cd / && runuser -u postgres -- psql -qAtX -c "${statement}"`;
+const buildPsqlCommand = (statement: string): string => `cd / && runuser -u postgres -- psql -qAtX -c "${statement}"`;
 
-function postgres(hosts: Subject["hosts"], unit: string): Subject {
+function definePostgresTarget(hosts: DrillTarget["hosts"], unit: string): DrillTarget {
   return {
     hosts,
     unit,
-    keptScript: psql("select id from drill"),
+    keptScript: buildPsqlCommand("select id from drill"),
     prepare: async (lab) => {
       for (const { name: host } of lab.hosts) {
         await lab.run(host, `echo '*:*:*:postgres:${password}' >> /var/lib/postgresql/.pgpass`);
-        if ((await lab.run(host, psql("select pg_is_in_recovery()"))).trim() === "f")
-          await lab.run(host, psql(`alter role postgres password '${password}'; create table drill (id int)`));
+        if ((await lab.run(host, buildPsqlCommand("select pg_is_in_recovery()"))).trim() === "f")
+          await lab.run(host, buildPsqlCommand(`alter role postgres password '${password}'; create table drill (id int)`));
       }
     },
     connect: async (host) => {
@@ -43,8 +43,8 @@ function postgres(hosts: Subject["hosts"], unit: string): Subject {
         host,
         user: "postgres",
         password,
-        connectionTimeoutMillis: answerMs,
-        query_timeout: answerMs,
+        connectionTimeoutMillis: responseTimeoutMs,
+        query_timeout: responseTimeoutMs,
       });
       const close = (): void => void client.connection.stream.destroy();
       client.on("error", close);
@@ -61,7 +61,7 @@ function postgres(hosts: Subject["hosts"], unit: string): Subject {
   };
 }
 
-const sentinel: Subject = {
+const sentinelTarget: DrillTarget = {
   hosts: ["s1", "s2", "s3"],
   unit: "redis-server",
   keptScript: "redis-cli smembers drill",
@@ -78,15 +78,15 @@ const sentinel: Subject = {
       close: () => void socket.destroy(),
       write: async (id) => {
         socket.write(`SADD drill ${id}\r\n`);
-        return String(await once(socket, "data", { signal: AbortSignal.timeout(answerMs) })) === ":1\r\n";
+        return String(await once(socket, "data", { signal: AbortSignal.timeout(responseTimeoutMs) })) === ":1\r\n";
       },
     });
   },
 };
 
-export const subjects: Readonly<Record<string, Subject>> = {
-  postgresql: postgres(["p1", "p2", "p3"], "postgresql@15-main"),
-  patroni: postgres(["t1", "t2", "t3"], "patroni"),
-  "patroni-4": { ...postgres(["t1", "t2", "t3"], "patroni"), engine: "patroni" },
-  "redis-sentinel": sentinel,
+export const drillTargets: Readonly<Record<string, DrillTarget>> = {
+  postgresql: definePostgresTarget(["p1", "p2", "p3"], "postgresql@15-main"),
+  patroni: definePostgresTarget(["t1", "t2", "t3"], "patroni"),
+  "patroni-4": { ...definePostgresTarget(["t1", "t2", "t3"], "patroni"), engine: "patroni" },
+  "redis-sentinel": sentinelTarget,
 };

@@ -1,5 +1,5 @@
 /** A write that a server acknowledged. Times are in milliseconds on a single monotonic clock. */
-export interface Write {
+export interface AcknowledgedWrite {
   readonly id: number;
   readonly host: string;
   readonly sentAt: number;
@@ -7,7 +7,7 @@ export interface Write {
 }
 
 /** The results of one round, as observed by a client that writes continuously to every server. */
-export interface Seen {
+export interface WriteAnalysis {
   /** True if a server accepted a write that was sent after another server had replaced it as leader. */
   readonly hadTwoLeaders: boolean;
   /** The longest period during which no server accepted a write. */
@@ -27,15 +27,15 @@ export interface Seen {
  * Computes the outage and data loss of a round. `writes` must be in order of acknowledgement; `kept` holds the IDs
  * stored on the final leader.
  */
-export function seenOf(writes: readonly Write[], kept: ReadonlySet<number>): Seen {
+export function analyzeWrites(writes: readonly AcknowledgedWrite[], storedIds: ReadonlySet<number>): WriteAnalysis {
   const hosts = [...new Set(writes.map(({ host }) => host))];
   const takenOverAt = new Map(
     hosts.map((host, at) => [host, writes.find((one) => one.host === hosts[at + 1])?.acknowledgedAt]),
   );
-  const lastKept = new Map(writes.filter(({ id }) => kept.has(id)).map(({ host, sentAt }) => [host, sentAt]));
-  const lost = writes.filter(({ id }) => !kept.has(id));
+  const lastStoredAt = new Map(writes.filter(({ id }) => storedIds.has(id)).map(({ host, sentAt }) => [host, sentAt]));
+  const lost = writes.filter(({ id }) => !storedIds.has(id));
   const atEnd = lost.filter(
-    ({ host, sentAt }) => takenOverAt.get(host) !== undefined && sentAt > (lastKept.get(host) ?? Infinity),
+    ({ host, sentAt }) => takenOverAt.get(host) !== undefined && sentAt > (lastStoredAt.get(host) ?? Infinity),
   );
   return {
     hadTwoLeaders: writes.some(({ host, sentAt }) => sentAt > (takenOverAt.get(host) ?? Infinity)),

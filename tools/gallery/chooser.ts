@@ -1,5 +1,5 @@
-import { pages, type Place } from "../../renderer/state/place";
-import type { Wish } from "./recorded-core";
+import { clusterTabs, type Route } from "../../renderer/state/place";
+import type { GalleryOptions } from "./recorded-core";
 
 /**
  * The gallery's controls for case, page, color scheme and language. Each change reloads the preview and is saved in the
@@ -10,10 +10,10 @@ const view = document.querySelector<HTMLIFrameElement>("#view");
 if (form === null || view === null) throw new Error("the page lacks its chooser");
 
 const cases = (await (await fetch("/recorded/cases", { method: "POST" })).json()) as readonly string[];
-const kept = new URLSearchParams(location.search);
+const urlParams = new URLSearchParams(location.search);
 const choices: Readonly<Record<string, readonly string[]>> = {
   case: cases,
-  page: ["fleet", ...pages, "settings"],
+  page: ["fleet", ...clusterTabs, "settings"],
   run: ["none", "running", "verifying", "done", "in-doubt", "stopped", "failed"],
   colours: ["light", "dark"],
   language: ["en", "zh-CN"],
@@ -23,47 +23,47 @@ const selects = Object.entries(choices).map(([name, values]) => {
   const select = document.createElement("select");
   select.name = name;
   select.append(...values.map((value) => new Option(value)));
-  select.value = kept.get(name) ?? values[0] ?? "";
+  select.value = urlParams.get(name) ?? values[0] ?? "";
   const label = document.createElement("label");
   label.append(`${name} `, select);
   form.append(label);
   return select;
 });
 
-function show(): void {
+function showPreview(): void {
   const chosen = Object.fromEntries(selects.map(({ name, value }) => [name, value]));
   const clusterId = chosen.case ?? "";
-  const page = pages.find((one) => one === chosen.page);
-  const place: Place =
+  const page = clusterTabs.find((one) => one === chosen.page);
+  const place: Route =
     page !== undefined
       ? { kind: "cluster", clusterId, page }
       : { kind: chosen.page === "settings" ? "settings" : "fleet" };
-  const wish: Wish = {
+  const wish: GalleryOptions = {
     clusterIds:
       chosen.fleet === "none"
         ? []
         : chosen.fleet === "all"
           ? [clusterId, ...cases.filter((one) => one !== clusterId)]
           : [clusterId, ...cases.filter((one) => one !== clusterId && /healthy|lagging|limits|unreachable/.test(one))],
-    run: chosen.run === "none" ? null : (chosen.run as Wish["run"]),
+    run: chosen.run === "none" ? null : (chosen.run as GalleryOptions["run"]),
     colours: chosen.colours === "dark" ? "dark" : "light",
     language: chosen.language === "zh-CN" ? "zh-CN" : "en",
   };
   history.replaceState(null, "", `?${new URLSearchParams(chosen).toString()}`);
-  const asked = new URLSearchParams({ wish: JSON.stringify(wish), place: JSON.stringify(place) });
-  view!.src = `frame.html?${asked.toString()}`;
+  const frameParams = new URLSearchParams({ wish: JSON.stringify(wish), place: JSON.stringify(place) });
+  view!.src = `frame.html?${frameParams.toString()}`;
 }
 
-form.addEventListener("change", show);
-show();
+form.addEventListener("change", showPreview);
+showPreview();
 
 /** Reload the preview whenever the source has been rebuilt. */
-let seen = "";
+let lastBuildCount = "";
 setInterval(() => {
   void fetch("/builds")
     .then((reply) => reply.text())
     .then((builds) => {
-      if (seen !== "" && seen !== builds) view.contentWindow?.location.reload();
-      seen = builds;
+      if (lastBuildCount !== "" && lastBuildCount !== builds) view.contentWindow?.location.reload();
+      lastBuildCount = builds;
     });
 }, 1_000);

@@ -1,9 +1,9 @@
-import type { Place } from "../../renderer/state/place";
-import type { Wish } from "./recorded-core";
+import type { Route } from "../../renderer/state/place";
+import type { GalleryOptions } from "./recorded-core";
 
 /** Runs the real UI with a fake IPC bridge whose responses come from recordings. */
-const asked = new URLSearchParams(location.search);
-const wish = JSON.parse(asked.get("wish") ?? "{}") as Wish;
+const urlParams = new URLSearchParams(location.search);
+const wish = JSON.parse(urlParams.get("wish") ?? "{}") as GalleryOptions;
 
 /** Responses that a benchmark sets to override the recorded ones, keyed by request name. */
 const given: Record<string, unknown> = {};
@@ -17,25 +17,25 @@ async function request(name: string, taken: unknown): Promise<unknown> {
   return response.json();
 }
 
-const listeners = new Map<string, Set<(told: unknown) => void>>();
+const listeners = new Map<string, Set<(payload: unknown) => void>>();
 
-function listen(name: string, listener: (told: unknown) => void): () => void {
-  const those = listeners.get(name) ?? new Set();
-  listeners.set(name, those.add(listener));
-  return () => those.delete(listener);
+function listen(name: string, listener: (payload: unknown) => void): () => void {
+  const eventListeners = listeners.get(name) ?? new Set();
+  listeners.set(name, eventListeners.add(listener));
+  return () => eventListeners.delete(listener);
 }
 
 const bridge = {
   request: new Proxy({}, { get: (_target, name) => (taken: unknown) => request(String(name), taken) }),
-  on: new Proxy({}, { get: (_target, name) => (listener: (told: unknown) => void) => listen(String(name), listener) }),
+  on: new Proxy({}, { get: (_target, name) => (listener: (payload: unknown) => void) => listen(String(name), listener) }),
 };
 Object.defineProperty(window, "evenkeel", { value: bridge });
 // Emits an event to the UI. Only benchmarks use this, because recordings never change.
-const tell = (name: string, told: unknown): void => listeners.get(name)?.forEach((one) => one(told));
+const tell = (name: string, payload: unknown): void => listeners.get(name)?.forEach((one) => one(payload));
 Object.assign(window, { tell, given });
 
-const { begin, go } = await import("../../renderer/state/store");
+const { initializeStore: begin, navigate: go } = await import("../../renderer/state/store");
 await import("../../renderer/draw");
 await begin();
-go(JSON.parse(asked.get("place") ?? '{"kind":"fleet"}') as Place);
+go(JSON.parse(urlParams.get("place") ?? '{"kind":"fleet"}') as Route);
 requestAnimationFrame(() => document.body.setAttribute("data-drawn", ""));

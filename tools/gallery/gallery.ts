@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Page } from "@playwright/test";
-import { frameAt, inGallery } from "./open-gallery";
-import { pictures, tourPrefix, type Picture } from "./pictures";
+import { buildFrameUrl, withGallery } from "./open-gallery";
+import { screenshotSpecs, tourScreenshotPrefix, type ScreenshotSpec } from "./pictures";
 import { serveGallery } from "./serve";
 
 /**
@@ -10,35 +10,35 @@ import { serveGallery } from "./serve";
  * when the source changes. `npm run gallery -- --pictures [words]` saves screenshots of the views whose names match
  * every argument, with commas separating alternatives: `--pictures redis,etcd overview en-light`.
  */
-async function main([first, ...words]: readonly string[]): Promise<void> {
+async function main([first, ...filters]: readonly string[]): Promise<void> {
   if (first !== "--pictures") {
     const { address } = await serveGallery(true);
     console.log(`The gallery is open at ${address} until you press Ctrl C.`);
     return;
   }
-  const wanted = pictures.filter(({ name }) =>
-    words.every((word) => word.split(",").some((one) => name.includes(one))),
+  const selectedScreenshots = screenshotSpecs.filter(({ name }) =>
+    filters.every((word) => word.split(",").some((one) => name.includes(one))),
   );
-  await inGallery(async (page, address) => {
-    for (const picture of wanted) {
-      const path = pathOf(picture);
+  await withGallery(async (page, address) => {
+    for (const picture of selectedScreenshots) {
+      const path = getScreenshotPath(picture);
       mkdirSync(dirname(path), { recursive: true });
-      await take(page, address, picture, path);
+      await takeScreenshot(page, address, picture, path);
       console.log(path);
     }
   });
 }
 
-function pathOf({ name }: Picture): string {
+function getScreenshotPath({ name }: ScreenshotSpec): string {
   return resolve(
-    name.startsWith(tourPrefix) ? `docs/tour/${name.slice(tourPrefix.length)}.png` : `artifacts/gallery/${name}.png`,
+    name.startsWith(tourScreenshotPrefix) ? `docs/tour/${name.slice(tourScreenshotPrefix.length)}.png` : `artifacts/gallery/${name}.png`,
   );
 }
 
-async function take(page: Page, address: string, picture: Picture, path: string): Promise<void> {
+async function takeScreenshot(page: Page, address: string, picture: ScreenshotSpec, path: string): Promise<void> {
   const { wish, place, width, height, act } = picture;
   await page.setViewportSize({ width, height });
-  await page.goto(frameAt(address, wish, place));
+  await page.goto(buildFrameUrl(address, wish, place));
   await page.locator("[data-drawn]").waitFor({ state: "attached", timeout: 120_000 });
   await act?.(page);
   // Wait for lazy loading: charts request their history once they are mounted, and views load when they are opened.

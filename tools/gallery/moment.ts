@@ -1,5 +1,5 @@
-const begunAt = Date.now();
+const startedAt = Date.now();
 /** Screenshots all use one fixed time, however long they take. The interactive gallery uses the real clock. */
-const isPictured = process.argv.includes("--pictures");
+const isTakingScreenshots = process.argv.includes("--pictures");
 
-export const nowMs = (): number => (isPictured ? begunAt : Date.now());
+export const getGalleryTimeMs = (): number => (isTakingScreenshots ? startedAt : Date.now());

@@ -1,19 +1,19 @@
 import { _electron, type Page } from "@playwright/test";
-import { provideDisplay } from "../setup/display";
+import { ensureDisplay } from "../setup/display";
 import { electronProgram } from "../setup/electron-runtime.mjs";
-import { nowMs } from "./moment";
+import { getGalleryTimeMs } from "./moment";
 import { serveGallery } from "./serve";
 
 /**
  * Opens the gallery in a real Electron window for the duration of `use`, starting a virtual display if needed. Frame
  * rates can be measured only with the real clock.
  */
-export async function inGallery(
+export async function withGallery(
   use: (page: Page, address: string) => Promise<void>,
   clock: "standing" | "real" = "standing",
 ): Promise<void> {
   const served = await serveGallery(false);
-  const endDisplay = await provideDisplay();
+  const endDisplay = await ensureDisplay();
   const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
   const app = await _electron.launch({
     executablePath: electronProgram(),
@@ -23,7 +23,7 @@ export async function inGallery(
     const page = await app.firstWindow();
     // Use a long timeout, because the first page waits until every recorded case in its fleet has been assessed.
     page.setDefaultTimeout(120_000);
-    if (clock === "standing") await page.clock.setFixedTime(nowMs());
+    if (clock === "standing") await page.clock.setFixedTime(getGalleryTimeMs());
     page.on("pageerror", (error) => console.error(error));
     await use(page, served.address);
   } finally {
@@ -34,7 +34,7 @@ export async function inGallery(
 }
 
 /** Returns the URL of the gallery frame for the given options and route. */
-export function frameAt(address: string, wish: unknown, place: unknown): string {
-  const asked = new URLSearchParams({ wish: JSON.stringify(wish), place: JSON.stringify(place) });
-  return `${address}frame.html?${asked.toString()}`;
+export function buildFrameUrl(address: string, wish: unknown, place: unknown): string {
+  const urlParams = new URLSearchParams({ wish: JSON.stringify(wish), place: JSON.stringify(place) });
+  return `${address}frame.html?${urlParams.toString()}`;
 }

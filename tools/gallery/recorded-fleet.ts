@@ -7,22 +7,22 @@ import { casesOf, readCase } from "../record/case";
 import { assessCase } from "../record/judged";
 
 /** Lists one cluster ID for each recorded case, in the form `<engine>/<case>`. */
-export function allClusterIds(): readonly string[] {
+export function listRecordedClusterIds(): readonly string[] {
   return engines.flatMap(({ id }) => casesOf(id).map((name) => `${id}/${name}`));
 }
 
-export function engineOfCase(clusterId: string): AnyEngine {
+export function getCaseEngine(clusterId: string): AnyEngine {
   const engine = engines.find(({ id }) => clusterId.startsWith(`${id}/`));
   if (engine === undefined) throw new Error(`no engine has the case ${clusterId}`);
   return engine;
 }
 
-export function nameOfCase(clusterId: string): string {
+export function getCaseName(clusterId: string): string {
   return clusterId.slice(clusterId.indexOf("/") + 1);
 }
 
 /** Realistic cluster names for the cases that appear in most screenshots. */
-const names: Readonly<Record<string, string>> = {
+const displayNames: Readonly<Record<string, string>> = {
   "postgresql/primary-killed": "orders",
   "patroni/replica-lagging": "payments",
   "postgresql/one-node-unreachable": "reporting",
@@ -45,12 +45,12 @@ const names: Readonly<Record<string, string>> = {
 
 const environments = ["production", "production", "staging"] as const;
 
-export function clusterOfCase(clusterId: string): Cluster {
-  const engine = engineOfCase(clusterId);
-  const members = readCase(engine.id, nameOfCase(clusterId)).members.map(({ member }) => member);
+export function buildCaseCluster(clusterId: string): Cluster {
+  const engine = getCaseEngine(clusterId);
+  const members = readCase(engine.id, getCaseName(clusterId)).members.map(({ member }) => member);
   return {
     clusterId,
-    name: names[clusterId] ?? `${engine.id}-${nameOfCase(clusterId)}`,
+    name: displayNames[clusterId] ?? `${engine.id}-${getCaseName(clusterId)}`,
     engine: engine.id,
     nodes: [...new Set(members.map(({ node }) => node))].map((node) => ({ node, login: { host: node } })),
     members,
@@ -62,27 +62,27 @@ export function clusterOfCase(clusterId: string): Cluster {
 /**
  * Cluster recordings contain no host metrics, so every reachable host is shown with the metrics of one recorded host.
  */
-const hostFigures = hostEngine.open((host) => assessCase(host, "healthy")).members[0]?.figures ?? [];
+const recordedHostMetrics = hostEngine.open((host) => assessCase(host, "healthy")).members[0]?.figures ?? [];
 /** Simulated ages for the findings in the recordings. */
-const agesMs = [252_000, 2_280_000, 7_200_000, 41_000, 660_000];
+const findingAgesMs = [252_000, 2_280_000, 7_200_000, 41_000, 660_000];
 
 /** Caches assessments, because each render of the fleet page requests about fifty clusters. */
-const assessed = new Map<string, Assessment>();
+const assessmentCache = new Map<string, Assessment>();
 
-function assessedCase(clusterId: string): Assessment {
+function getCachedAssessment(clusterId: string): Assessment {
   const known =
-    assessed.get(clusterId) ?? engineOfCase(clusterId).open((one) => assessCase(one, nameOfCase(clusterId)));
-  assessed.set(clusterId, known);
+    assessmentCache.get(clusterId) ?? getCaseEngine(clusterId).open((one) => assessCase(one, getCaseName(clusterId)));
+  assessmentCache.set(clusterId, known);
   return known;
 }
 
 /** Returns the assessment of a recorded case as the core would report it at the given time. */
-export function assessmentOfCase(clusterId: string, nowMs: number): Assessment {
-  const engine = engineOfCase(clusterId);
-  const cluster = clusterOfCase(clusterId);
-  const recorded = readCase(engine.id, nameOfCase(clusterId)).members;
-  const beganAt = nowMs - (agesMs[clusterId.length % agesMs.length] ?? 0);
-  const known = assessedCase(clusterId);
+export function buildCaseAssessment(clusterId: string, nowMs: number): Assessment {
+  const engine = getCaseEngine(clusterId);
+  const cluster = buildCaseCluster(clusterId);
+  const recorded = readCase(engine.id, getCaseName(clusterId)).members;
+  const firstFindingAt = nowMs - (findingAgesMs[clusterId.length % findingAgesMs.length] ?? 0);
+  const known = getCachedAssessment(clusterId);
   return {
     ...known,
     clusterId,
@@ -99,11 +99,11 @@ export function assessmentOfCase(clusterId: string, nowMs: number): Assessment {
         node,
         address: node,
         level: isRead ? "ok" : "unknown",
-        reachability: reachability.state === "unreachable" ? { ...reachability, since: beganAt } : reachability,
+        reachability: reachability.state === "unreachable" ? { ...reachability, since: firstFindingAt } : reachability,
         transport: null,
-        figures: isRead ? [...hostFigures] : [],
+        figures: isRead ? [...recordedHostMetrics] : [],
       };
     }),
-    findings: known.findings.map((finding) => ({ ...finding, firstSeenAt: beganAt })),
+    findings: known.findings.map((finding) => ({ ...finding, firstSeenAt: firstFindingAt })),
   };
 }

@@ -5,11 +5,11 @@ import { extname, join, resolve } from "node:path";
 import react from "@vitejs/plugin-react";
 import { build } from "vite";
 import { requests, type RequestName } from "../../contract/ipc/channels";
-import { answers, type Wish } from "./recorded-core";
-import { allClusterIds } from "./recorded-fleet";
+import { recordedHandlers, type GalleryOptions } from "./recorded-core";
+import { listRecordedClusterIds } from "./recorded-fleet";
 
-const output = resolve("out/gallery");
-const types: Readonly<Record<string, string>> = {
+const outputDirectory = resolve("out/gallery");
+const contentTypes: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
   ".js": "text/javascript",
   ".css": "text/css",
@@ -21,7 +21,7 @@ const types: Readonly<Record<string, string>> = {
  * the source changes.
  */
 export async function serveGallery(
-  isFollowed: boolean,
+  watchSource: boolean,
 ): Promise<{ readonly address: string; readonly close: () => void }> {
   let builds = 0;
   await build({
@@ -31,28 +31,28 @@ export async function serveGallery(
     plugins: [react(), { name: "count-builds", writeBundle: () => void (builds += 1) }],
     build: {
       target: "chrome130",
-      outDir: output,
+      outDir: outputDirectory,
       emptyOutDir: true,
       minify: false,
-      watch: isFollowed ? {} : null,
+      watch: watchSource ? {} : null,
       rolldownOptions: { input: [resolve("tools/gallery/index.html"), resolve("tools/gallery/frame.html")] },
     },
   });
-  const server = createServer((asked, response) => {
-    const path = new URL(asked.url ?? "/", "http://localhost").pathname;
+  const server = createServer((httpRequest, response) => {
+    const path = new URL(httpRequest.url ?? "/", "http://localhost").pathname;
     if (path === "/builds") response.end(String(builds));
-    else if (path.startsWith("/recorded/")) answerRecorded(path.slice("/recorded/".length), asked, response);
-    else void answerFile(path === "/" ? "/index.html" : path, response);
+    else if (path.startsWith("/recorded/")) serveRecordedRequest(path.slice("/recorded/".length), httpRequest, response);
+    else void serveFile(path === "/" ? "/index.html" : path, response);
   });
   await new Promise<void>((listening) => server.listen(0, "127.0.0.1", listening));
   const { port } = server.address() as AddressInfo;
   return { address: `http://127.0.0.1:${port}/`, close: () => server.close() };
 }
 
-async function answerFile(path: string, response: ServerResponse): Promise<void> {
+async function serveFile(path: string, response: ServerResponse): Promise<void> {
   try {
-    const bytes = await readFile(join(output, path));
-    response.setHeader("content-type", types[extname(path)] ?? "application/octet-stream");
+    const bytes = await readFile(join(outputDirectory, path));
+    response.setHeader("content-type", contentTypes[extname(path)] ?? "application/octet-stream");
     response.end(bytes);
   } catch {
     // The file does not exist, as with the favicon that browsers request.
@@ -62,21 +62,21 @@ async function answerFile(path: string, response: ServerResponse): Promise<void>
 }
 
 /** Handles `POST /recorded/<request>`. The body holds the request's argument and the gallery options. */
-function answerRecorded(name: string, asked: IncomingMessage, response: ServerResponse): void {
-  const parts: Buffer[] = [];
-  asked.on("data", (part: Buffer) => parts.push(part));
-  asked.on("end", () => {
-    const { taken, wish } = JSON.parse(Buffer.concat(parts).toString() || "{}") as { taken?: unknown; wish: Wish };
-    void replyTo(decodeURIComponent(name), taken, wish).then((reply) =>
+function serveRecordedRequest(name: string, httpRequest: IncomingMessage, response: ServerResponse): void {
+  const chunks: Buffer[] = [];
+  httpRequest.on("data", (chunk: Buffer) => chunks.push(chunk));
+  httpRequest.on("end", () => {
+    const { taken, wish } = JSON.parse(Buffer.concat(chunks).toString() || "{}") as { taken?: unknown; wish: GalleryOptions };
+    void buildReply(decodeURIComponent(name), taken, wish).then((reply) =>
       // Replace the temporary directories of the recorded test servers with a realistic path.
       response.end(JSON.stringify(reply).replaceAll(/\/tmp\/keel-\w+/g, "/var/lib/postgresql")),
     );
   });
 }
 
-async function replyTo(name: string, taken: unknown, wish: Wish): Promise<unknown> {
-  if (name === "cases") return allClusterIds();
-  const answer = answers[name as RequestName] as ((argument: unknown, wished: Wish) => unknown) | undefined;
+async function buildReply(name: string, taken: unknown, wish: GalleryOptions): Promise<unknown> {
+  if (name === "cases") return listRecordedClusterIds();
+  const answer = recordedHandlers[name as RequestName] as ((argument: unknown, wished: GalleryOptions) => unknown) | undefined;
   if (answer === undefined)
     return { ok: false, kind: "unavailable", sentence: { code: `The gallery has no answer to ${name}.`, facts: {} } };
   const argument = requests[name as RequestName].takes.parse(taken);

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 
-export interface IssuedFiles {
+export interface CertificateFiles {
   readonly ca: string;
   readonly cert: string;
   readonly key: string;
@@ -12,10 +12,10 @@ export interface IssuedFiles {
  * Creates a certificate authority in `directory`. Returns a function that issues loopback certificates, usable by both
  * servers and clients.
  */
-export function makeAuthority(directory: string): (name: string, days?: number, subject?: string) => IssuedFiles {
+export function createCertificateAuthority(directory: string): (name: string, days?: number, subject?: string) => CertificateFiles {
   mkdirSync(directory, { recursive: true });
   const at = (file: string): string => join(directory, file);
-  const openssl = (...words: readonly string[]): void => void execFileSync("openssl", words, { stdio: "ignore" });
+  const openssl = (...args: readonly string[]): void => void execFileSync("openssl", args, { stdio: "ignore" });
   const newKey = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
   openssl("req", "-x509", ...newKey, "-days", "400", "-subj", "/CN=ca", "-keyout", at("ca.key"), "-out", at("ca.crt"));
   return (name, days = 400, subject = `/CN=${name}`) => {

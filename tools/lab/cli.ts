@@ -1,8 +1,8 @@
 import { clusterRecipes } from "./clusters/recipes";
-import { desktop } from "./faults/network-faults";
-import { verbs } from "./faults/verbs";
-import { endLab } from "./hosts/keeper";
-import { removeDeadLabs, runningLabs, thisCheckout, type LabRecord } from "./hosts/labs";
+import { clientHostName } from "./faults/network-faults";
+import { faultCommands } from "./faults/verbs";
+import { stopLab } from "./hosts/keeper";
+import { removeDeadLabs, listRunningLabs, checkoutDirectory, type LabRecord } from "./hosts/labs";
 import { openLab, startLab, type Lab } from "./start-lab";
 
 const commands: readonly (readonly [string, string])[] = [
@@ -10,31 +10,31 @@ const commands: readonly (readonly [string, string])[] = [
   ["status", "the labs that run, their hosts and addresses"],
   ["run HOST COMMAND", "run a command as root on a host, also when SSH to it is broken"],
   ["down", "end the labs that `up` started and remove what dead ones left"],
-  ...verbs.map((verb) => [`${verb.name} ${verb.takes}`, verb.does] as const),
+  ...faultCommands.map((verb) => [`${verb.name} ${verb.takes}`, verb.does] as const),
 ];
-const usage = commands.map(([words, does]) => `npm run lab ${words.padEnd(36)}${does}`).join("\n");
+const usage = commands.map(([args, does]) => `npm run lab ${args.padEnd(36)}${does}`).join("\n");
 
-async function main([verb, ...words]: readonly string[]): Promise<void> {
-  if (verb === "up" && words.length > 0) return up(words);
-  if (verb === "status") return status();
-  if (verb === "down") return down();
-  if (verb === "run" && words.length > 1) return runCommand(words[0] ?? "", words.slice(1).join(" "));
-  const fault = verbs.find((one) => one.name === verb);
-  if (fault !== undefined && words.length >= fault.takes.split(" ").filter((word) => /^[A-Z]/.test(word)).length)
-    return fault.act(labOfHosts(words[0]?.split(",") ?? []).faults, words);
+async function main([verb, ...args]: readonly string[]): Promise<void> {
+  if (verb === "up" && args.length > 0) return startClusters(args);
+  if (verb === "status") return printStatus();
+  if (verb === "down") return stopLabs();
+  if (verb === "run" && args.length > 1) return runCommand(args[0] ?? "", args.slice(1).join(" "));
+  const fault = faultCommands.find((one) => one.name === verb);
+  if (fault !== undefined && args.length >= fault.takes.split(" ").filter((word) => /^[A-Z]/.test(word)).length)
+    return fault.act(findLabWithHosts(args[0]?.split(",") ?? []).faults, args);
   console.error(usage);
   process.exitCode = 2;
 }
 
-async function up(clusters: readonly string[]): Promise<void> {
+async function startClusters(clusters: readonly string[]): Promise<void> {
   const lab = await startLab(clusters, { stays: true, say: (line) => console.log(line) });
   console.log(`Hosts: ${lab.hosts.map((host) => host.name).join(" ")}`);
   console.log(`ssh -F ${lab.sshConfigPath} ${lab.hosts[0]?.name ?? ""}`);
   console.log("`npm start` offers these hosts. `npm run lab down` ends them.");
 }
 
-function status(): void {
-  const labs = runningLabs();
+function printStatus(): void {
+  const labs = listRunningLabs();
   if (labs.length === 0) console.log("No lab is running.");
   for (const lab of labs) {
     console.log(
@@ -44,27 +44,27 @@ function status(): void {
   }
 }
 
-async function down(): Promise<void> {
-  const labs = byHand();
+async function stopLabs(): Promise<void> {
+  const labs = listManualLabs();
   if (labs.length === 0) console.log("No lab is running that `up` started.");
   for (const lab of labs) {
-    await endLab(lab.directory, lab.inside);
+    await stopLab(lab.directory, lab.inside);
     console.log(`${lab.clusters.join(" ")} is down.`);
   }
   removeDeadLabs();
 }
 
 async function runCommand(host: string, command: string): Promise<void> {
-  const ended = await labOfHosts([host]).attempt(host, command);
+  const ended = await findLabWithHosts([host]).attempt(host, command);
   process.stdout.write(ended.stdout);
   process.stderr.write(ended.stderr);
   process.exitCode = ended.code;
 }
 
 /** Returns the running lab that contains these hosts, or the first running lab if no host is named. */
-function labOfHosts(hosts: readonly string[]): Lab {
-  const named = hosts.filter((host) => host !== desktop);
-  const [lab] = byHand().filter((one) => named.every((name) => one.hosts.some((host) => host.name === name)));
+function findLabWithHosts(hosts: readonly string[]): Lab {
+  const named = hosts.filter((host) => host !== clientHostName);
+  const [lab] = listManualLabs().filter((one) => named.every((name) => one.hosts.some((host) => host.name === name)));
   if (lab === undefined)
     throw new Error(`no lab that runs has ${named.join(" and ") || "any host"}; see \`npm run lab status\``);
   return openLab(lab);
@@ -74,8 +74,8 @@ function labOfHosts(hosts: readonly string[]): Lab {
  * Lists the labs started with `npm run lab up` from this checkout. Labs that belong to running tests or other checkouts
  * are excluded.
  */
-function byHand(): readonly LabRecord[] {
-  return runningLabs().filter((lab) => lab.stays && lab.checkout === thisCheckout);
+function listManualLabs(): readonly LabRecord[] {
+  return listRunningLabs().filter((lab) => lab.stays && lab.checkout === checkoutDirectory);
 }
 
 main(process.argv.slice(2)).catch((error: unknown) => {

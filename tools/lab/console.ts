@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Assessment } from "../../contract/model/assessment";
-import type { Gives, RequestName, Takes } from "../../contract/ipc/channels";
-import type { Answer, DiscoveredCluster, Question, SettingValue } from "../../contract/model/inventory";
-import type { PlanAnswer, RunRecord } from "../../contract/model/recovery";
+import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
+import type { PromptResponse, DiscoveredCluster, UserPrompt, SettingValue } from "../../contract/model/inventory";
+import type { PlanResponse, RunRecord } from "../../contract/model/recovery";
 import { createCore } from "../../main/core/core";
 import { noKeyStorage } from "../../main/store/secrets";
 
@@ -14,10 +14,10 @@ import { noKeyStorage } from "../../main/store/secrets";
 export interface Console {
   readonly directory: string;
   /** What the person was asked so far. */
-  readonly asked: readonly Question[];
-  ask<N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>>;
+  readonly asked: readonly UserPrompt[];
+  ask<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>>;
   /** Finds clusters from one host. */
-  discover(host: string): Promise<Gives<"discovery:start">>;
+  discover(host: string): Promise<RequestOutput<"discovery:start">>;
   /** Keeps a cluster that was found; everything below is about it. */
   keep(cluster: DiscoveredCluster, name: string): Promise<{ readonly clusterId: string }>;
   /** Both for the cluster of one engine. */
@@ -35,11 +35,11 @@ export interface Console {
   /** The codes of the log lines of all members that are explained, each once. */
   explained(): Promise<readonly string[]>;
   /** `command`: the person's own, for while each server is stopped. */
-  plan(action: string, target: string, command?: string): Promise<PlanAnswer>;
+  plan(action: string, target: string, command?: string): Promise<PlanResponse>;
   /** Plans and approves; yields the run's id. */
   begin(action: string, target: string, command?: string): Promise<string>;
   /** Approves what was planned; yields the run's id. */
-  approve(answer: PlanAnswer): Promise<string>;
+  approve(answer: PlanResponse): Promise<string>;
   /** The run as it is now. */
   run(runId: string): Promise<RunRecord>;
   /** Waits for the end of a run and acknowledges it. */
@@ -70,12 +70,12 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
     watch,
     mayRecover: true,
   });
-  const asked: Question[] = [];
+  const asked: UserPrompt[] = [];
   core.onEvent((name, payload) => {
     if (name !== "question:raised") return;
-    const question = payload as Question;
+    const question = payload as UserPrompt;
     asked.push(question);
-    const answer: Answer =
+    const answer: PromptResponse =
       question.kind === "engine-password"
         ? { kind: "secret", secret: databasePassword ?? "", keep: false }
         : { kind: "refuse" };
@@ -85,7 +85,7 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
   let clusterId = "";
   let kept: { readonly cluster: DiscoveredCluster; readonly name: string } | null = null;
 
-  async function ask<N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>> {
+  async function ask<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> {
     const reply = await core.handle(name, argument);
     if (!reply.ok) throw new Error(`${name}: ${reply.kind} ${JSON.stringify(reply.sentence)}`);
     return reply.value;
@@ -109,7 +109,7 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
     return kept.cluster;
   }
 
-  async function plan(action: string, target: string, command?: string): Promise<PlanAnswer> {
+  async function plan(action: string, target: string, command?: string): Promise<PlanResponse> {
     const wish = { clusterId, action, target, ...(command !== undefined && { command }) };
     return againAfterStandstill(() => ask("recovery:plan", wish));
   }
@@ -127,7 +127,7 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
     return againAfterStandstill(async () => approve(await plan(action, target, command)));
   }
 
-  async function approve(answer: PlanAnswer): Promise<string> {
+  async function approve(answer: PlanResponse): Promise<string> {
     if (answer.state === "refused") throw new Error(`the plan was refused: ${JSON.stringify(answer.objections)}`);
     const { planId, fingerprint, confirmation } = answer.plan;
     const typed = confirmation.kind === "type" ? confirmation.text : "";

@@ -2,7 +2,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePort } from "./free-port";
+import { findFreePort } from "./free-port";
 
 const realm = "EVENKEEL.TEST";
 const password = "a password of the realm";
@@ -13,7 +13,7 @@ export function hasKerberos(): boolean {
 }
 
 /** A real Kerberos realm on loopback. */
-export interface Kerberos {
+export interface KerberosRealm {
   /** Environment variables for a client, pointing to a credential cache with the account's ticket. */
   readonly client: Readonly<Record<string, string>>;
   /** Environment variables for a client that has no ticket. */
@@ -27,10 +27,10 @@ export interface Kerberos {
  * Starts a Kerberos realm with a ticket for the account and a host principal for 127.0.0.1. The machine's own Kerberos
  * configuration is not changed.
  */
-export async function startKerberos(directory: string, account: string): Promise<Kerberos> {
+export async function startKerberos(directory: string, account: string): Promise<KerberosRealm> {
   mkdirSync(directory, { recursive: true });
   const at = (name: string): string => join(directory, name);
-  const kdcAddress = `127.0.0.1:${await freePort(["127.0.0.1"])}`;
+  const kdcAddress = `127.0.0.1:${await findFreePort(["127.0.0.1"])}`;
   writeFileSync(
     at("krb5.conf"),
     `[libdefaults]

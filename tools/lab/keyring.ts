@@ -13,7 +13,7 @@ export interface Keyring {
 const programs = ["/usr/bin/dbus-daemon", "/usr/bin/dbus-send", "/usr/bin/gnome-keyring-daemon"];
 
 /** Returns the reason why a keyring cannot run on this machine, or null if it can. */
-export function whyNoKeyring(): string | null {
+export function checkKeyringRequirements(): string | null {
   const missing = programs.filter((path) => !existsSync(path));
   return missing.length === 0 ? null : `this machine has no ${missing.join(", ")}`;
 }
@@ -42,20 +42,20 @@ export async function startKeyring(directory: string): Promise<Keyring> {
     stdio: ["pipe", "ignore", "ignore"],
   });
   keyring.stdin.end("password of the keyring");
-  while (!isOwned(env)) {
+  while (!isSecretServiceRegistered(env)) {
     if (keyring.exitCode !== null) throw new Error(`gnome-keyring-daemon ended with ${keyring.exitCode}`);
     await pause(100);
   }
   return {
     environment,
     stop: async () => {
-      await end(keyring);
-      await end(bus);
+      await stopProcess(keyring);
+      await stopProcess(bus);
     },
   };
 }
 
-function isOwned(env: NodeJS.ProcessEnv): boolean {
+function isSecretServiceRegistered(env: NodeJS.ProcessEnv): boolean {
   const ask = ["--session", "--print-reply", "--dest=org.freedesktop.DBus", "/"];
   const answer = execFileSync(
     "/usr/bin/dbus-send",
@@ -65,7 +65,7 @@ function isOwned(env: NodeJS.ProcessEnv): boolean {
   return answer.includes("boolean true");
 }
 
-function end(child: ChildProcess): Promise<void> {
+function stopProcess(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return Promise.resolve();
   const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   child.kill();

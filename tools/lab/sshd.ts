@@ -24,7 +24,7 @@ export interface SshdOptions {
   readonly program?: string;
 }
 
-export interface Sshd {
+export interface SshdProcess {
   readonly pid: number;
   readonly address: string;
   readonly port: number;
@@ -44,12 +44,12 @@ const sshdPath =
   ["/usr/sbin/sshd", "/usr/local/sbin/sshd", "/usr/bin/sshd"].find(existsSync) ?? findUnpacked("/usr/sbin/sshd");
 
 /** Returns the path of the system's OpenSSH server, or null if it is not installed. */
-export function systemSshd(): string | null {
+export function getSshdPath(): string | null {
   return sshdPath;
 }
 
 /** Starts a real OpenSSH server on loopback and waits until it accepts connections. */
-export async function startSshd(options: SshdOptions): Promise<Sshd> {
+export async function startSshd(options: SshdOptions): Promise<SshdProcess> {
   if (sshdPath === null) throw new Error("this machine has no OpenSSH sshd");
   mkdirSync(options.directory, { recursive: true, mode: 0o700 });
   // As root, sshd refuses to start without its privilege separation directory, which the systemd unit normally creates.
@@ -60,7 +60,7 @@ export async function startSshd(options: SshdOptions): Promise<Sshd> {
     hostKeys.map((key) => key.path),
   );
   if (options.account !== undefined)
-    giveTo(options.account, [options.directory, ...hostKeys.map((key) => key.path), configPath]);
+    chownAll(options.account, [options.directory, ...hostKeys.map((key) => key.path), configPath]);
 
   const prefix = options.prefix ?? [];
   const [program, ...args] = [...prefix, options.program ?? sshdPath, "-D", "-e", "-f", configPath];
@@ -73,7 +73,7 @@ export async function startSshd(options: SshdOptions): Promise<Sshd> {
   });
   let log = "";
   child.stderr.setEncoding("utf8").on("data", (text: string) => (log = (log + text).slice(-65_536)));
-  await answering(child, options.address, options.port, () => log);
+  await waitUntilListening(child, options.address, options.port, () => log);
   return {
     pid: child.pid ?? -1,
     address: options.address,
@@ -131,21 +131,21 @@ function listUnpackedHelpers(): readonly string[] {
   });
 }
 
-function giveTo(account: { uid: number; gid: number }, paths: readonly string[]): void {
+function chownAll(account: { uid: number; gid: number }, paths: readonly string[]): void {
   for (const path of paths) chownSync(path, account.uid, account.gid);
 }
 
-async function answering(child: ChildProcess, address: string, port: number, log: () => string): Promise<void> {
+async function waitUntilListening(child: ChildProcess, address: string, port: number, log: () => string): Promise<void> {
   for (let attempt = 0; attempt < 200; attempt += 1) {
     if (child.exitCode !== null) throw new Error(`sshd ended with ${child.exitCode}:\n${log()}`);
-    if (await accepts(address, port)) return;
+    if (await canConnect(address, port)) return;
     await pause(25);
   }
   child.kill("SIGKILL");
   throw new Error(`sshd did not answer on ${address}:${port}:\n${log()}`);
 }
 
-function accepts(address: string, port: number): Promise<boolean> {
+function canConnect(address: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: address, port }, () => {
       socket.destroy();
@@ -159,21 +159,21 @@ async function stop(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   // Collect the session processes first, because they are children of the listener and would outlive it.
-  const sessions = childrenOf(child.pid ?? -1);
+  const sessions = listDescendantPids(child.pid ?? -1);
   child.kill("SIGTERM");
   await ended;
-  for (const pid of sessions) endQuietly(pid);
+  for (const pid of sessions) killIfRunning(pid);
 }
 
 /**
  * Returns the PIDs of all descendants of a process, read from /proc. Returns an empty list on systems without /proc.
  */
-export function childrenOf(pid: number): number[] {
-  const children = childrenText(pid).split(" ").filter(Boolean).map(Number);
-  return children.flatMap((child) => [child, ...childrenOf(child)]);
+export function listDescendantPids(pid: number): number[] {
+  const children = readChildPids(pid).split(" ").filter(Boolean).map(Number);
+  return children.flatMap((child) => [child, ...listDescendantPids(child)]);
 }
 
-function childrenText(pid: number): string {
+function readChildPids(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8");
   } catch (error) {
@@ -184,7 +184,7 @@ function childrenText(pid: number): string {
   }
 }
 
-function endQuietly(pid: number): void {
+function killIfRunning(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch (error) {

@@ -1,25 +1,25 @@
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { recipeOf } from "./clusters/recipes";
-import { scaled, type ClusterRecipe, type PlacedHost, type RunOn } from "./clusters/cluster-recipe";
+import { getClusterRecipe } from "./clusters/recipes";
+import { scaleRecipe, type ClusterRecipe, type HostWithAddress, type HostScriptRunner } from "./clusters/cluster-recipe";
 import { makeClientKey } from "./embedded/client-files";
-import { answerFaults, type AnswerFaults } from "./faults/answer-faults";
-import { hostFaults, type HostFaults } from "./faults/host-faults";
-import { networkFaults, type NetworkFaults } from "./faults/network-faults";
-import { processFaults, type ProcessFaults } from "./faults/process-faults";
-import { makeCgroups, placeCgroups } from "./hosts/cgroups";
-import { runOnHost, seedHost, switchOn, untilAccepts, type Ended } from "./hosts/host";
-import { endLab, plugInDesktop, startKeeper } from "./hosts/keeper";
-import { claimLab, thisCheckout, writeRecord, type HostRecord, type LabRecord } from "./hosts/labs";
-import { layersOf } from "./hosts/layers";
-import { rootFileSystem } from "./hosts/root-filesystem";
+import { createOutputFaults, type OutputFaults } from "./faults/answer-faults";
+import { createHostFaults, type HostFaults } from "./faults/host-faults";
+import { createNetworkFaults, type NetworkFaults } from "./faults/network-faults";
+import { createProcessFaults, type ProcessFaults } from "./faults/process-faults";
+import { makeCgroups, chooseCgroupPaths } from "./hosts/cgroups";
+import { runOnHost, writeHostSeedFiles, powerOnHost, waitForPort, type ScriptResult } from "./hosts/host";
+import { stopLab, connectToLabNetwork, startLabSupervisor } from "./hosts/keeper";
+import { claimLab, checkoutDirectory, writeLabRecord, type LabHostRecord, type LabRecord } from "./hosts/labs";
+import { buildClusterLayers } from "./hosts/layers";
+import { ensureRootFileSystem } from "./hosts/root-filesystem";
 import { writeSshFiles } from "./hosts/ssh-files";
-import { whyNoLab } from "./why-no-lab";
+import { checkLabRequirements } from "./why-no-lab";
 
-export { whyNoLab } from "./why-no-lab";
+export { checkLabRequirements } from "./why-no-lab";
 
 const bootDeadlineMs = 60_000;
-const bootsAtOnce = 4;
+const concurrentBoots = 4;
 const diskSize = "512M";
 /**
  * Each systemd host uses about six inotify instances, so the kernel's default limit of 128 per user allows only about
@@ -37,25 +37,25 @@ export interface LabOptions {
 }
 
 /** All faults that can be injected into a lab, with the operations that undo them. */
-export type Faults = ProcessFaults & NetworkFaults & HostFaults & AnswerFaults;
+export type LabFaults = ProcessFaults & NetworkFaults & HostFaults & OutputFaults;
 
 /** A running lab: real hosts that are reachable over SSH, plus direct access for tests that inject faults. */
 export interface Lab {
   readonly record: LabRecord;
-  readonly hosts: readonly HostRecord[];
+  readonly hosts: readonly LabHostRecord[];
   /** The path of an ssh_config that logs in as root. */
   readonly sshConfigPath: string;
   /** The path of an ssh_config that logs in as `admin`, who has passwordless sudo. */
   readonly adminSshConfigPath: string;
   /** Returns the host with this name, or throws an error that lists the valid names. */
-  host(name: string): HostRecord;
+  host(name: string): LabHostRecord;
   /**
    * Runs a shell script as root on a host, without SSH, and returns its standard output. Rejects if the script fails.
    */
   run(host: string, script: string): Promise<string>;
   /** Like `run`, but returns the exit code and output instead of rejecting if the script fails. */
-  attempt(host: string, script: string): Promise<Ended>;
-  readonly faults: Faults;
+  attempt(host: string, script: string): Promise<ScriptResult>;
+  readonly faults: LabFaults;
   /** Stops all hosts and resolves when the lab has been completely removed. */
   stop(): Promise<void>;
 }
@@ -65,24 +65,24 @@ export interface Lab {
  * healthy.
  */
 export async function startLab(clusters: string | readonly string[], options: LabOptions = {}): Promise<Lab> {
-  const recipes = [clusters].flat().map((name) => scaled(recipeOf(name), options.hostCount));
-  const why = whyNoLab(...recipes.map((recipe) => recipe.name));
+  const recipes = [clusters].flat().map((name) => scaleRecipe(getClusterRecipe(name), options.hostCount));
+  const why = checkLabRequirements(...recipes.map((recipe) => recipe.name));
   if (why !== null) throw new Error(why);
   const say = options.say ?? (() => undefined);
-  const base = await rootFileSystem(say);
+  const base = await ensureRootFileSystem(say);
   const layers = new Map<string, readonly string[]>();
-  for (const recipe of recipes) layers.set(recipe.name, await layersOf(recipe, base, say));
+  for (const recipe of recipes) layers.set(recipe.name, await buildClusterLayers(recipe, base, say));
   const startedMs = Date.now();
-  allowManyWatchers();
+  raiseInotifyLimit();
   const claim = claimLab();
-  const placed = recipes.map((recipe) => place(recipe, claim.network));
-  const hosts = placed.flatMap(({ recipe, hosts: all }) =>
+  const addressedClusters = recipes.map((recipe) => assignAddresses(recipe, claim.network));
+  const hosts = addressedClusters.flatMap(({ recipe, hosts: all }) =>
     all.map(({ name, address, memoryMb, disks }) => ({ name, cluster: recipe.name, address, memoryMb, disks })),
   );
   symlinkSync(base, join(claim.directory, "base"));
-  const cgroups = placeCgroups(claim.name);
+  const cgroups = chooseCgroupPaths(claim.name);
   makeCgroups(cgroups, hosts);
-  const { keeper, inside, letStay } = await startKeeper(claim.directory, cgroups, diskSize);
+  const { keeper, inside, letStay } = await startLabSupervisor(claim.directory, cgroups, diskSize);
   const record: LabRecord = {
     directory: claim.directory,
     network: claim.network,
@@ -91,19 +91,19 @@ export async function startLab(clusters: string | readonly string[], options: La
     cgroups,
     keeper,
     inside,
-    checkout: thisCheckout,
+    checkout: checkoutDirectory,
     stays: false,
   };
-  writeRecord(record);
+  writeLabRecord(record);
   const lab = openLab(record);
   try {
-    await plugInDesktop(inside, claim.name.replace("evenkeel-lab-", "evkl"), `${claim.network}.254`);
-    await boot(record, placed, layers);
-    say(`${hosts.length} hosts answer on SSH after ${seconds(startedMs)} s`);
+    await connectToLabNetwork(inside, claim.name.replace("evenkeel-lab-", "evkl"), `${claim.network}.254`);
+    await bootHosts(record, addressedClusters, layers);
+    say(`${hosts.length} hosts answer on SSH after ${formatElapsedSeconds(startedMs)} s`);
     await Promise.all(
-      placed.map(async ({ recipe, hosts: all }) => {
+      addressedClusters.map(async ({ recipe, hosts: all }) => {
         await recipe.bringUp(lab.run, all);
-        say(`${recipe.name} is healthy after ${seconds(startedMs)} s`);
+        say(`${recipe.name} is healthy after ${formatElapsedSeconds(startedMs)} s`);
       }),
     );
   } catch (error) {
@@ -111,7 +111,7 @@ export async function startLab(clusters: string | readonly string[], options: La
     throw error;
   }
   if (options.stays === true) {
-    writeRecord({ ...record, stays: true });
+    writeLabRecord({ ...record, stays: true });
     letStay();
   }
   return lab;
@@ -119,13 +119,13 @@ export async function startLab(clusters: string | readonly string[], options: La
 
 /** Returns a handle for a lab that is already running. */
 export function openLab(record: LabRecord): Lab {
-  const host = (name: string): HostRecord => {
+  const host = (name: string): LabHostRecord => {
     const found = record.hosts.find((one) => one.name === name);
     if (found !== undefined) return found;
     throw new Error(`the lab has no host "${name}"; it has ${record.hosts.map((one) => one.name).join(", ")}`);
   };
-  const attempt = (name: string, script: string): Promise<Ended> => runOnHost(record, host(name), script);
-  const run: RunOn = async (name, script) => {
+  const attempt = (name: string, script: string): Promise<ScriptResult> => runOnHost(record, host(name), script);
+  const run: HostScriptRunner = async (name, script) => {
     const ended = await attempt(name, script);
     if (ended.code === 0) return ended.stdout;
     throw new Error(
@@ -140,32 +140,32 @@ export function openLab(record: LabRecord): Lab {
     host,
     attempt,
     run,
-    faults: { ...processFaults(run), ...networkFaults(record), ...hostFaults(record, host, run), ...answerFaults(run) },
-    stop: () => endLab(record.directory, record.inside),
+    faults: { ...createProcessFaults(run), ...createNetworkFaults(record), ...createHostFaults(record, host, run), ...createOutputFaults(run) },
+    stop: () => stopLab(record.directory, record.inside),
   };
 }
 
-interface Placed {
+interface AddressedCluster {
   readonly recipe: ClusterRecipe;
-  readonly hosts: readonly PlacedHost[];
+  readonly hosts: readonly HostWithAddress[];
 }
 
-function place(recipe: ClusterRecipe, network: string): Placed {
+function assignAddresses(recipe: ClusterRecipe, network: string): AddressedCluster {
   return { recipe, hosts: recipe.hosts.map((host) => ({ ...host, address: `${network}.${host.lastNumber}` })) };
 }
 
-async function boot(
+async function bootHosts(
   lab: LabRecord,
-  placed: readonly Placed[],
+  addressedClusters: readonly AddressedCluster[],
   layers: ReadonlyMap<string, readonly string[]>,
 ): Promise<void> {
   const key = makeClientKey(join(lab.directory, "client"));
   const prepare = new Map(
-    placed.flatMap(({ recipe, hosts }) => hosts.map((host) => [host.name, recipe.prepare(host, hosts)] as const)),
+    addressedClusters.flatMap(({ recipe, hosts }) => hosts.map((host) => [host.name, recipe.prepare(host, hosts)] as const)),
   );
   await Promise.all(
     lab.hosts.map((host) =>
-      seedHost(lab, host, key.publicLine, prepare.get(host.name) ?? "", layers.get(host.cluster) ?? []),
+      writeHostSeedFiles(lab, host, key.publicLine, prepare.get(host.name) ?? "", layers.get(host.cluster) ?? []),
     ),
   );
   writeSshFiles(lab, key);
@@ -173,18 +173,18 @@ async function boot(
   const waiting = [...lab.hosts];
   const bootOneByOne = async (): Promise<void> => {
     for (let host = waiting.shift(); host !== undefined; host = waiting.shift()) {
-      await switchOn(lab, host);
-      await untilAccepts(host.address, 22, bootDeadlineMs);
+      await powerOnHost(lab, host);
+      await waitForPort(host.address, 22, bootDeadlineMs);
     }
   };
-  await Promise.all(Array.from({ length: bootsAtOnce }, bootOneByOne));
+  await Promise.all(Array.from({ length: concurrentBoots }, bootOneByOne));
 }
 
-function allowManyWatchers(): void {
+function raiseInotifyLimit(): void {
   const { path, needed } = inotifyInstances;
   if (Number(readFileSync(path, "utf8")) < needed) writeFileSync(path, String(needed));
 }
 
-function seconds(sinceMs: number): string {
+function formatElapsedSeconds(sinceMs: number): string {
   return ((Date.now() - sinceMs) / 1000).toFixed(1);
 }

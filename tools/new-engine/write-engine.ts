@@ -14,27 +14,27 @@ export function writeEngine(root: string, name: string): readonly string[] {
     );
   if (existsSync(join(root, "main/engine", name))) throw new Error(`there is an engine "${name}" already`);
   const [first = "", ...rest] = name.split("-");
-  const variable = first + rest.map(capital).join("");
-  const addresses = freeAddresses(root);
+  const variable = first + rest.map(capitalize).join("");
+  const addresses = findFreeAddressBlock(root);
   // The host name becomes part of a network interface name, which the kernel limits to 15 characters.
   const host = variable.toLowerCase().slice(0, 6);
-  const own = (text: string): string =>
+  const fillTemplate = (text: string): string =>
     text
       .replaceAll(/example-(?=\d|\$\{number\})/g, host)
       .replaceAll(/example(?=[A-Z])|(?<=import \{ |export const |recordCaseOf\()example\b/g, variable)
-      .replaceAll("Example", capital(variable))
+      .replaceAll("Example", capitalize(variable))
       .replaceAll("example", name)
       .replaceAll("900 + number", `${addresses} + number`);
 
   const written = new Map<string, string>();
   for (const file of readdirSync(join(template, "engine"), { recursive: true, encoding: "utf8" }))
     if (file.endsWith(".txt"))
-      written.set(`main/engine/${name}/${file.slice(0, -4)}`, own(read(template, "engine", file)));
-  written.set(`tools/lab/clusters/${name}.ts`, own(read(template, "test/recipe.ts.txt")));
-  written.set(`test/live/${name}.test.ts`, own(read(template, "test/live.test.ts.txt")));
-  written.set(`test/recordings/${name}/not-recorded.json`, own(read(template, "test/not-recorded.json.txt")));
+      written.set(`main/engine/${name}/${file.slice(0, -4)}`, fillTemplate(read(template, "engine", file)));
+  written.set(`tools/lab/clusters/${name}.ts`, fillTemplate(read(template, "test/recipe.ts.txt")));
+  written.set(`test/live/${name}.test.ts`, fillTemplate(read(template, "test/live.test.ts.txt")));
+  written.set(`test/recordings/${name}/not-recorded.json`, fillTemplate(read(template, "test/not-recorded.json.txt")));
 
-  const enter = (file: string, ...additions: readonly (readonly [before: RegExp, text: string])[]): void => {
+  const insertIntoFile = (file: string, ...additions: readonly (readonly [before: RegExp, text: string])[]): void => {
     let text = read(root, file);
     for (const [before, added] of additions) {
       if (!before.test(text)) throw new Error(`${file} has no place for an engine any more: ${before.source}`);
@@ -42,18 +42,18 @@ export function writeEngine(root: string, name: string): readonly string[] {
     }
     written.set(file, text);
   };
-  enter(
+  insertIntoFile(
     "main/engine/registry.ts",
     [/import type \{ AnyEngine \} from "\.\/engine";\n/, `import { ${variable} } from "./${name}";\n`],
     [/export const engines: readonly AnyEngine\[\] = \[/, `${variable}, `],
   );
-  enter(
+  insertIntoFile(
     "main/core/message-codes.d.ts",
     [/^/, `import type ${variable} from "../engine/${name}/messages.en.json";\n`],
     [/type OfEngines = /, `typeof ${variable} & `],
   );
-  enter("main/engine/shared/messages.ts", [/export type MemberEngine =(?:\n {2}\|)?/, ` "${name}" |`]);
-  enter(
+  insertIntoFile("main/engine/shared/messages.ts", [/export type MemberEngine =(?:\n {2}\|)?/, ` "${name}" |`]);
+  insertIntoFile(
     "tools/lab/clusters/recipes.ts",
     [/import type \{ ClusterRecipe \} from "\.\/cluster-recipe";\n/, `import { ${variable} } from "./${name}";\n`],
     [/export const clusterRecipes: readonly ClusterRecipe\[\] = \[/, `${variable}, `],
@@ -69,7 +69,7 @@ function read(...path: readonly string[]): string {
   return readFileSync(join(...path), "utf8");
 }
 
-function capital(word: string): string {
+function capitalize(word: string): string {
   return word.charAt(0).toUpperCase() + word.slice(1);
 }
 
@@ -77,7 +77,7 @@ function capital(word: string): string {
  * Returns the start of the next free block of ten host addresses. The last octet must be unique across all lab
  * clusters.
  */
-function freeAddresses(root: string): number {
+function findFreeAddressBlock(root: string): number {
   const folder = join(root, "tools/lab/clusters");
   const taken = readdirSync(folder).flatMap((file) =>
     [...read(folder, file).matchAll(/lastNumber: (\d+)/g)].map((found) => Number(found[1])),

@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { z } from "zod";
 import { reachabilitySchema } from "../../contract/model/health";
 import { memberSchema } from "../../contract/model/inventory";
-import { sentence, sentenceSchema } from "../../contract/i18n/message";
+import { createMessage, messageSchema } from "../../contract/i18n/message";
 import { addressesScript } from "../../main/engine/shared/host-addresses";
 import type { Engine, MemberReadings, SettingFields } from "../../main/engine/engine";
 import type { Evidence } from "../../contract/model/figure";
-import { evidenceId, type Probes, type Reading, type Readings } from "../../main/probe/probe";
-import { readingOf } from "../../main/probe/run-probes";
-import { siteOf } from "../../main/monitor/gather";
+import { buildEvidenceId, type Probes, type Reading, type Readings } from "../../main/probe/probe";
+import { parseProbeResponse } from "../../main/probe/run-probes";
+import { buildMemberConfig } from "../../main/monitor/gather";
 import { caseExtension, casesRoot, readSections, writeSections } from "./case-file";
 
 /** One recorded poll of a cluster. The recorder writes it from a real cluster; nobody edits it by hand. */
@@ -32,7 +32,7 @@ export const caseSchema = z.object({
           takenAt: z.number(),
           tookMs: z.number(),
           /** Set if the probe got no response. The case then has no section for it. */
-          reason: sentenceSchema.optional(),
+          reason: messageSchema.optional(),
         }),
       ),
     }),
@@ -138,7 +138,7 @@ function replayPoll<F extends SettingFields, P extends Probes>(
 ): readonly MemberReadings<F, P>[] {
   const recorded = readCase(engine.id, caseName, prefix);
   return recorded.members.map(({ member, reachability, probes }) => {
-    const site = siteOf(engine, member);
+    const site = buildMemberConfig(engine, member);
     const readings = Object.entries(engine.probes(site)).map(([name, probe]): readonly [string, Reading<unknown>] => {
       const taken = probes[name];
       if (taken === undefined) return [name, notAsked(member.node, member.member, name)];
@@ -147,7 +147,7 @@ function replayPoll<F extends SettingFields, P extends Probes>(
           ? alter(readResponse(engine.id, caseName, member.member, name, prefix), name, member.member)
           : "";
       const evidence = (outcome: Evidence["outcome"]): Evidence => ({
-        id: evidenceId(member.node, member.member, name),
+        id: buildEvidenceId(member.node, member.member, name),
         node: member.node,
         ask: name,
         outcome,
@@ -158,7 +158,7 @@ function replayPoll<F extends SettingFields, P extends Probes>(
       return [
         name,
         taken.reason === undefined
-          ? readingOf(probe, raw, evidence)
+          ? parseProbeResponse(probe, raw, evidence)
           : { kind: "failed", reason: taken.reason, evidence: evidence("failed") },
       ];
     });
@@ -168,10 +168,10 @@ function replayPoll<F extends SettingFields, P extends Probes>(
 
 /** A recording older than the probe does not tell, as a host that does not answer does not: missing, with a reason, and never a value. */
 function notAsked(node: string, member: string, probe: string): Reading<unknown> {
-  const id = evidenceId(node, member, probe);
+  const id = buildEvidenceId(node, member, probe);
   return {
     kind: "failed",
-    reason: sentence("probe/not-told"),
+    reason: createMessage("probe/not-told"),
     evidence: { id, node, ask: probe, outcome: "failed", takenAt: 0, tookMs: 0, rawBytes: 0 },
   };
 }

@@ -1,8 +1,8 @@
 import type { Engine, MemberReadings, SettingFields } from "../../main/engine/engine";
-import type { Sentence } from "../../contract/i18n/message";
+import type { Message } from "../../contract/i18n/message";
 import type { Assessment } from "../../contract/model/assessment";
-import { assess } from "../../main/assess/assess";
-import type { InMaintenance } from "../../main/assess/maintenance";
+import { buildAssessment } from "../../main/assess/assess";
+import type { MaintenanceByHost } from "../../main/assess/maintenance";
 import { hostEngine } from "../../main/engine/registry";
 import type { Probes } from "../../main/probe/probe";
 import { replay, type Alter } from "./case";
@@ -31,7 +31,7 @@ export interface Judged {
   readonly recoveries: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 }
 
-const codes = (sentences: readonly Sentence[]): readonly string[] => sentences.map(({ code }) => code);
+const codes = (sentences: readonly Message[]): readonly string[] => sentences.map(({ code }) => code);
 
 /** Pure over the recording. */
 export function assessCase<F extends SettingFields, P extends Probes, S>(
@@ -46,10 +46,10 @@ export function assessMembers<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   name: string,
   members: readonly MemberReadings<F, P>[],
-  inMaintenance?: InMaintenance,
+  inMaintenance?: MaintenanceByHost,
 ): Assessment {
   return hostEngine.open((host) =>
-    assess({
+    buildAssessment({
       cluster: {
         clusterId: "case",
         name,

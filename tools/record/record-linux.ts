@@ -1,5 +1,5 @@
 import type { Cluster } from "../../contract/model/inventory";
-import { linux } from "../../main/engine/linux";
+import { linuxEngine } from "../../main/engine/linux";
 import { startLab } from "../lab/start-lab";
 import { openRecorder, type RecordOptions } from "./recorder";
 
@@ -20,7 +20,7 @@ try {
     nodes = cluster.nodes,
   ): Promise<void> => {
     if (!wanted.includes(name)) return;
-    await openRecorder(lab.sshConfigPath).record(linux, { ...cluster, nodes }, name, {
+    await openRecorder(lab.sshConfigPath).record(linuxEngine, { ...cluster, nodes }, name, {
       what,
       version,
       origin: "hosts of the lab",

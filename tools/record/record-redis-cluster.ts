@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Assessment } from "../../contract/model/assessment";
 import type { DiscoveredCluster, Member } from "../../contract/model/inventory";
-import { redisCluster } from "../../main/engine/redis-cluster";
-import { freePort } from "../lab/free-port";
+import { redisClusterEngine } from "../../main/engine/redis-cluster";
+import { findFreePort } from "../lab/free-port";
 import { startRedis } from "../lab/redis-process";
 import { startSshd } from "../lab/sshd";
 import { startLab, type Lab } from "../lab/start-lab";
@@ -41,7 +41,7 @@ async function onCluster(
       cluster,
       console: seat,
       keep: async (name, what, { withPrevious, ...change } = {}) => {
-        await recorder.record(redisCluster, { ...cluster, ...change }, name, {
+        await recorder.record(redisClusterEngine, { ...cluster, ...change }, name, {
           what,
           ...about,
           ...(withPrevious === true && { withPrevious }),
@@ -450,7 +450,7 @@ if (isWanted("one-host")) {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-redis-"));
   const key = join(directory, "id");
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
-  const port = await freePort(["127.0.0.1"]);
+  const port = await findFreePort(["127.0.0.1"]);
   const sshd = await startSshd({
     directory: join(directory, "sshd"),
     address: "127.0.0.1",

@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { engines, hostEngine } from "../../main/engine/registry";
-import { depthOf, depthPage, mergedWith } from "../setup/depth/depth-table";
-import { recordingsOf } from "../setup/depth/recordings";
+import { computeEngineCoverage, renderCoveragePage, mergeWithCommittedPage } from "../setup/depth/depth-table";
+import { readRecordedCoverage } from "../setup/depth/recordings";
 import { writeRecordings } from "../setup/depth/recordings-file";
 import { casesOf } from "./case";
 import { scenariosIn, type Scenario } from "./scenarios";
@@ -64,9 +64,9 @@ function run(program: string, words: readonly string[], environment: Readonly<Re
 
 /** The page tells of recordings too. */
 function writeDepthOfRecordings(): void {
-  const recordings = engines.map((engine) => recordingsOf(engine.id, engine.recoveries));
+  const recordings = engines.map((engine) => readRecordedCoverage(engine.id, engine.recoveries));
   writeRecordings(recordings);
-  writeFileSync(page, depthPage(mergedWith(readFileSync(page, "utf8"), depthOf(recordings, []), [])));
+  writeFileSync(page, renderCoveragePage(mergeWithCommittedPage(readFileSync(page, "utf8"), computeEngineCoverage(recordings, []), [])));
 }
 
 function fail(why: string): never {

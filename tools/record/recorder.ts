@@ -5,13 +5,13 @@ import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
 import type { AnyEngine } from "../../main/engine/engine";
 import type { Reading } from "../../main/probe/probe";
-import { gather } from "../../main/monitor/gather";
-import { createTakeReadings, type Purpose, type TakeReadings } from "../../main/probe/run-probes";
-import { createWire } from "../../main/probe/wire/wire";
+import { gatherReadings } from "../../main/monitor/gather";
+import { createProbeRunner, type ProbePurpose, type ProbeRunner } from "../../main/probe/run-probes";
+import { createServiceClient } from "../../main/probe/wire/wire";
 import { everyCertificate, passwordsOf } from "../../test/support/wire-parts";
 import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
-import type { Access } from "../../main/ssh/access";
-import { createAccess } from "../../main/ssh/pool";
+import type { SshAccess } from "../../main/ssh/access";
+import { createSshAccess } from "../../main/ssh/pool";
 import { resolveLogin } from "../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../main/ssh/config/ssh-config";
 import { casesOf, writeCase, type RecordedCase, type RecordedPoll } from "./case";
@@ -26,7 +26,7 @@ export interface RecordOptions extends Pick<RecordedCase, "what" | "version" | "
   /** Looks twice, so that rates can be made. */
   readonly withPrevious?: boolean;
   /** `recovery` also records the probes that only recoveries ask. */
-  readonly purpose?: Purpose;
+  readonly purpose?: ProbePurpose;
   /** What happens between the two looks; two seconds pass when left out. */
   readonly betweenLooks?: () => Promise<void>;
 }
@@ -59,15 +59,15 @@ export function openRecorder(sshConfigPath: string, databasePassword: string | n
 }
 
 interface Eyes {
-  readonly access: Access;
-  readonly take: TakeReadings;
+  readonly access: SshAccess;
+  readonly take: ProbeRunner;
   close(): Promise<void>;
 }
 
 function openEyes(sshConfigPath: string, databasePassword: string | null): Eyes {
   const clock = systemClock;
   const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
-  const access = createAccess({
+  const access = createSshAccess({
     clock,
     random: Math.random,
     newNonce: randomUUID,
@@ -75,13 +75,13 @@ function openEyes(sshConfigPath: string, databasePassword: string | null): Eyes 
     hostKeys: hostKeyCheck,
     resolve: async (login) => resolveLogin(await readSshConfig(sshConfigPath, desktop), login),
   });
-  const wire = createWire(
+  const wire = createServiceClient(
     passwordsOf(() => databasePassword),
     everyCertificate,
   );
   return {
     access,
-    take: createTakeReadings({ clock, wire, keptRawBytes: Number.MAX_SAFE_INTEGER }),
+    take: createProbeRunner({ clock, wire, keptRawBytes: Number.MAX_SAFE_INTEGER }),
     close: async () => {
       wire.close();
       await access.close();
@@ -97,7 +97,7 @@ async function look(
 ): Promise<RecordedPoll> {
   for (const { node, login } of nodes) access.know(node, login);
   return engine.open(async (opened) => {
-    const { members: seen, taken } = await gather({ access, take }, opened, members, null, purpose);
+    const { members: seen, taken } = await gatherReadings({ access, take }, opened, members, null, purpose);
     const raws = new Map<string, string>();
     const recorded: RecordedCase = {
       engine: engine.id,

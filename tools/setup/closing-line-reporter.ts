@@ -5,13 +5,13 @@ import { joinTitles } from "./tiers/scenario";
  * The maximum number of tests on real servers that may pass only on retry in one suite. More than that indicates a bug
  * in the product or its tests.
  */
-const mostSecondAttempts = 6;
+const maxRetriedTests = 6;
 
 /**
  * Prints `N passed, N failed, N skipped` as the last line. Above it, lists each test that was skipped, failed or passed
  * only on retry, with its error message.
  */
-export class ClosingLineReporter implements Reporter {
+export class SummaryLineReporter implements Reporter {
   private filter: RegExp | undefined;
 
   onInit(vitest: Vitest): void {
@@ -44,8 +44,8 @@ export class ClosingLineReporter implements Reporter {
         }
       }
     }
-    if (secondAttempts > mostSecondAttempts) {
-      console.log(`failed: ${secondAttempts} scenarios needed a second attempt, and ${mostSecondAttempts} may`);
+    if (secondAttempts > maxRetriedTests) {
+      console.log(`failed: ${secondAttempts} scenarios needed a second attempt, and ${maxRetriedTests} may`);
       counts.failed += 1;
       process.exitCode = 1;
     }

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { findUnpacked } from "./unpacked-tools.mjs";
 
 /** Starts a virtual display if there is no display, and returns a function that stops it. */
-export async function provideDisplay(): Promise<(() => void) | undefined> {
+export async function ensureDisplay(): Promise<(() => void) | undefined> {
   if (process.platform !== "linux" || process.env.DISPLAY !== undefined) return undefined;
   const xvfb = findUnpacked("/usr/bin/Xvfb");
   const keymaps = findUnpacked("/usr/share/X11/xkb/rules");
@@ -31,4 +31,4 @@ export async function provideDisplay(): Promise<(() => void) | undefined> {
 }
 
 // Playwright requires its global setup to be the default export.
-export { provideDisplay as default };
+export { ensureDisplay as default };

@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Starts the largest scenario files first, so that no long one is left running alone at the end. */
-export class LabOrder extends BaseSequencer {
+export class LargestFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isScenario = ({ moduleId }: TestSpecification): boolean => moduleId.includes("/test/live/");
     const size = ({ moduleId }: TestSpecification): number => statSync(moduleId).size;

@@ -5,7 +5,7 @@ import { FuseV1Options, getCurrentFuseWire } from "@electron/fuses";
 import { parse, stringify } from "yaml";
 import { electronProgram } from "./electron-runtime.mjs";
 
-interface Configuration {
+interface BuilderConfig {
   readonly electronFuses: Readonly<Record<string, boolean>>;
   readonly [key: string]: unknown;
 }
@@ -23,25 +23,25 @@ const fuses: Readonly<Record<string, FuseV1Options>> = {
 };
 
 /** An enabled fuse is stored in the binary as the character "1". */
-const enabled = 0x31;
+const fuseEnabledByte = 0x31;
 
 /**
  * Reads the fuses of an Electron binary, keyed by electron-builder's names. Fuses that this Electron version lacks are
  * omitted.
  */
-export async function fusesOf(program: string): Promise<Readonly<Record<string, boolean>>> {
+export async function readElectronFuses(program: string): Promise<Readonly<Record<string, boolean>>> {
   const wire = await getCurrentFuseWire(program);
   return Object.fromEntries(
     Object.entries(fuses).flatMap(([name, place]) => {
       const state = wire[place];
-      return state === undefined ? [] : [[name, (state as number) === enabled]];
+      return state === undefined ? [] : [[name, (state as number) === fuseEnabledByte]];
     }),
   );
 }
 
 /** Reads the project's electron-builder.yml. */
-export function declaredConfiguration(): Configuration {
-  return parse(readFileSync("electron-builder.yml", "utf8")) as Configuration;
+export function readBuilderConfig(): BuilderConfig {
+  return parse(readFileSync("electron-builder.yml", "utf8")) as BuilderConfig;
 }
 
 /**
@@ -50,8 +50,8 @@ export function declaredConfiguration(): Configuration {
  */
 export async function packageForTest(directory: string): Promise<string> {
   const program = electronProgram();
-  const declared = declaredConfiguration();
-  const known = Object.keys(await fusesOf(program));
+  const declared = readBuilderConfig();
+  const known = Object.keys(await readElectronFuses(program));
   const configuration = {
     ...declared,
     directories: { ...(declared["directories"] as object), output: join(directory, "packages") },

@@ -1,7 +1,7 @@
 import type { Reporter, TestCase, TestResult } from "@playwright/test/reporter";
 
 /** Prints `N passed, N failed, N skipped` as the last line. Above it, lists each skipped or failed test by name. */
-class ClosingLine implements Reporter {
+class PlaywrightSummaryReporter implements Reporter {
   private readonly counts = { passed: 0, failed: 0, skipped: 0 };
   private readonly failed: string[] = [];
 
@@ -26,4 +26,4 @@ class ClosingLine implements Reporter {
 }
 
 // Playwright requires a reporter to be the file's default export.
-export { ClosingLine as default };
+export { PlaywrightSummaryReporter as default };

@@ -3,13 +3,13 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { Argument, Command, Option } from "commander";
 import { engines } from "../../main/engine/registry";
-import { providePostgres } from "../lab/embedded/install-postgres";
+import { ensurePostgresInstalled } from "../lab/embedded/install-postgres";
 import { checkEnginesPage } from "./depth/held-against-page";
-import { forgetShown } from "./depth/recordings-file";
-import { addOutcomes, evaluateCheck, failSkipped, type Outcome } from "./tiers/outcome";
-import { narrowPlan, planAll, planCi, planDefault, planLab, type Plan } from "./tiers/plan";
+import { clearTestResults } from "./depth/recordings-file";
+import { addOutcomes, evaluateCheck, failSkipped, type TestOutcome } from "./tiers/outcome";
+import { narrowPlan, planAll, planCi, planDefault, planLab, type TestPlan } from "./tiers/plan";
 import { runStage } from "./tiers/run-stage";
-import { whatIsSkipped } from "./what-is-skipped";
+import { listSkippedTests } from "./what-is-skipped";
 
 interface Options {
   readonly list?: true;
@@ -45,16 +45,16 @@ process.env = originalEnvironment;
 if (options.list === true) printList(plan);
 else printOutcome(plan, await runPlan(plan));
 
-async function makePlan(): Promise<Plan> {
+async function makePlan(): Promise<TestPlan> {
   if (engine !== undefined && tier !== "lab") throw new Error(`To test one engine, run: npm run test:lab ${engine}`);
   if (tier !== "ci" && (options.commit ?? options.share ?? options.only) !== undefined)
     throw new Error("--commit, --share and --only are options of .ci/run.");
-  if (tier !== "lab" && options.list !== true) providePostgres();
+  if (tier !== "lab" && options.list !== true) ensurePostgresInstalled();
   const plan = await planTier(engines.map(({ id }) => id));
   return options.stage === undefined ? plan : narrowPlan(plan, options.stage);
 }
 
-async function planTier(ids: readonly string[]): Promise<Plan> {
+async function planTier(ids: readonly string[]): Promise<TestPlan> {
   if (tier === "lab") return planLab(engine, ids);
   if (tier === "all") return planAll();
   if (tier === "ci") return planCi({ commit: resolveCommit(), share: options.share, only: options.only }, ids);
@@ -73,27 +73,27 @@ function resolveCommit(): string {
   return execFileSync("git", args, { encoding: "utf8", stdio: "pipe" }).trim();
 }
 
-function printList({ phases, all, selected, summary }: Plan): void {
+function printList({ phases, all, selected, summary }: TestPlan): void {
   for (const scenario of all)
     if (selected.includes(scenario) || tier === "ci")
       console.log(`${selected.includes(scenario) ? "run " : "omit"} ${scenario.file}: ${scenario.title}`);
   console.log([describeStages(phases), ...summary].join("\n"));
 }
 
-function describeStages(phases: Plan["phases"]): string {
+function describeStages(phases: TestPlan["phases"]): string {
   const names = phases.flat(2).map(({ name }) => name);
   return `Stages: ${names.join(", ")}.`;
 }
 
-async function runPlan({ phases, all, summary, outcomes }: Plan): Promise<Outcome> {
+async function runPlan({ phases, all, summary, outcomes }: TestPlan): Promise<TestOutcome> {
   console.log([describeStages(phases), ...summary].join("\n"));
   if (tier !== "default")
-    for (const { what, why } of whatIsSkipped(tier === "lab"))
+    for (const { what, why } of listSkippedTests(tier === "lab"))
       console.log(`${isCi ? "will fail" : "will be skipped"}: ${what} (${why})`);
   const results = [...outcomes];
   if (options.afterNpmTest === true) results.unshift(readNpmTestOutcome());
   else {
-    forgetShown();
+    clearTestResults();
     rmSync(npmTestOutcome, { force: true });
   }
   for (const phase of phases) {
@@ -112,7 +112,7 @@ async function runPlan({ phases, all, summary, outcomes }: Plan): Promise<Outcom
   return outcome;
 }
 
-function checkPage(labTitles: readonly string[], hasUnitTests: boolean): Outcome {
+function checkPage(labTitles: readonly string[], hasUnitTests: boolean): TestOutcome {
   try {
     return evaluateCheck(checkEnginesPage(labTitles, hasUnitTests));
   } catch (error) {
@@ -121,12 +121,12 @@ function checkPage(labTitles: readonly string[], hasUnitTests: boolean): Outcome
   }
 }
 
-function readNpmTestOutcome(): Outcome {
+function readNpmTestOutcome(): TestOutcome {
   if (!existsSync(npmTestOutcome)) return evaluateCheck(["npm test ended before it counted its tests"]);
-  return JSON.parse(readFileSync(npmTestOutcome, "utf8")) as Outcome;
+  return JSON.parse(readFileSync(npmTestOutcome, "utf8")) as TestOutcome;
 }
 
-function printOutcome({ summary }: Plan, outcome: Outcome): void {
+function printOutcome({ summary }: TestPlan, outcome: TestOutcome): void {
   const { passed, failed, skipped, notes, durations } = isCi ? failSkipped(outcome) : outcome;
   console.log(["", `Durations: ${durations.join(", ")}.`, ...summary, ...notes, ""].join("\n"));
   console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);

@@ -2,10 +2,10 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { clusterRecipes } from "../lab/clusters/recipes";
-import { whatIsMissing } from "../lab/embedded/embedded-cluster";
-import { whyNoKeyring } from "../lab/keyring";
-import { systemSshd } from "../lab/sshd";
-import { whyNoLab } from "../lab/why-no-lab";
+import { describeMissingPrerequisite } from "../lab/embedded/embedded-cluster";
+import { checkKeyringRequirements } from "../lab/keyring";
+import { getSshdPath } from "../lab/sshd";
+import { checkLabRequirements } from "../lab/why-no-lab";
 import { electronProgram } from "./electron-runtime.mjs";
 
 /** A category of tests that this machine cannot run, with the reason. */
@@ -17,36 +17,36 @@ export interface SkippedTests {
 type Requirement = readonly [tests: string, whyNot: string | null];
 
 /** Lists the tests that this machine will skip, for printing before a run. In CI these tests fail instead. */
-export function whatIsSkipped(isLabOnly: boolean): readonly SkippedTests[] {
+export function listSkippedTests(isLabOnly: boolean): readonly SkippedTests[] {
   const isRoot = process.getuid?.() === 0;
-  const whyNoHosts = whyNoLab();
+  const labProblem = checkLabRequirements();
   const lab: readonly Requirement[] =
-    whyNoHosts === null
-      ? clusterRecipes.map(({ name }) => [`lab scenarios on the cluster "${name}"`, whyNoLab(name)])
-      : [["lab scenarios, and every engine in the app", whyNoHosts]];
+    labProblem === null
+      ? clusterRecipes.map(({ name }) => [`lab scenarios on the cluster "${name}"`, checkLabRequirements(name)])
+      : [["lab scenarios, and every engine in the app", labProblem]];
   const others: readonly Requirement[] = [
-    ["the main job on a real PostgreSQL cluster", whatIsMissing()],
-    ["logins, keys, host keys and links on a real sshd", systemSshd() === null ? "no OpenSSH sshd" : null],
+    ["the main job on a real PostgreSQL cluster", describeMissingPrerequisite()],
+    ["logins, keys, host keys and links on a real sshd", getSshdPath() === null ? "no OpenSSH sshd" : null],
     ["logins by password, login shells, sudo, the installed package", isRoot ? null : "only root may make accounts"],
-    ["kept secrets on a desktop with a keyring", whyNoKeyring()],
-    ["calls to a real Redis", lacks("redis-server")],
-    ["inventories as Ansible reads them", lacks("ansible-inventory")],
-    ["logins by Kerberos", lacks("krb5kdc")],
+    ["kept secrets on a desktop with a keyring", checkKeyringRequirements()],
+    ["calls to a real Redis", checkProgramInstalled("redis-server")],
+    ["inventories as Ansible reads them", checkProgramInstalled("ansible-inventory")],
+    ["logins by Kerberos", checkProgramInstalled("krb5kdc")],
   ];
   return [...lab, ...(isLabOnly ? [] : others)].flatMap(([what, why]) => (why === null ? [] : [{ what, why }]));
 }
 
 /** Returns null if the app can open a window on a real or virtual display, or else the reason why it cannot. */
-export function whyNoWindow(): string | null {
+export function checkWindowRequirements(): string | null {
   if (process.platform !== "linux") return null;
   const electron = electronProgram();
-  if (process.env.DISPLAY === undefined && lacks("Xvfb") !== null) return "there is no display and no Xvfb";
+  if (process.env.DISPLAY === undefined && checkProgramInstalled("Xvfb") !== null) return "there is no display and no Xvfb";
   const { stdout } = spawnSync("ldd", [electron], { encoding: "utf8" });
   const missing = [...stdout.matchAll(/(\S+) => not found/g)].map(([, library]) => library);
   return missing.length === 0 ? null : `Electron needs ${missing.join(", ")}`;
 }
 
-function lacks(program: string): string | null {
+function checkProgramInstalled(program: string): string | null {
   const directories = [...(process.env.PATH ?? "").split(delimiter), "/usr/sbin"];
   return directories.some((directory) => existsSync(join(directory, program))) ? null : `no ${program}`;
 }

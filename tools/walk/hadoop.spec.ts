@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
 import { launchApp, picture, type Launched } from "../../test/app/launch";
-import { startLab, whyNoLab, type Lab } from "../lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../lab/start-lab";
 
-const why = whyNoLab("hadoop");
+const why = checkLabRequirements("hadoop");
 const name = "lab-hdfs";
 
 test.describe.configure({ mode: "serial" });

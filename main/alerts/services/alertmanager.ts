@@ -2,13 +2,13 @@
 // annotations.
 import type { AlertEvent } from "../state";
 import { postJson } from "./http";
-import type { Message, Service } from "./service";
+import type { OutgoingAlertMessage, AlertService } from "./service";
 
-const path = "/api/v2/alerts";
+const alertsApiPath = "/api/v2/alerts";
 /** Alertmanager resolves an alert that is not sent again within this time. */
 const lifetimeMs = 10 * 60_000;
 
-function describeEvent(event: AlertEvent, { channel, nowMs }: Message): object {
+function describeEvent(event: AlertEvent, { channel, nowMs }: OutgoingAlertMessage): object {
   const { type, cluster, engine, environment, code, subject, level, title, remedy } = event;
   const hasEnded = type === "resolved" || type === "withdrawn";
   const alertname = {
@@ -36,7 +36,7 @@ function describeEvent(event: AlertEvent, { channel, nowMs }: Message): object {
   };
 }
 
-export const alertmanager: Service = {
+export const alertmanagerService: AlertService = {
   minIntervalMs: 0,
   repeatEveryMs: 60_000,
   countBatch: (events) => Math.min(events.length, 200),
@@ -44,6 +44,6 @@ export const alertmanager: Service = {
     const { url, proxy } = message.secrets;
     const latest = new Map(message.events.map((event) => [event.key, event]));
     const body = JSON.stringify([...latest.values()].map((event) => describeEvent(event, message)));
-    return postJson({ url: url.endsWith(path) ? url : url.replace(/\/?$/, path), proxy, body });
+    return postJson({ url: url.endsWith(alertsApiPath) ? url : url.replace(/\/?$/, alertsApiPath), proxy, body });
   },
 };

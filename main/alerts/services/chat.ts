@@ -1,27 +1,27 @@
 // Chat bots for Slack, DingTalk, WeCom and Feishu. The last three report errors in the body of an HTTP 200 response.
 import { createHmac } from "node:crypto";
 import { z } from "zod";
-import { sentence } from "../../../contract/i18n/message";
-import { formatText, listAnnounced } from "../text";
+import { createMessage } from "../../../contract/i18n/message";
+import { formatAlertText, listNotifiableEvents } from "../text";
 import { postJson } from "./http";
-import { delivered, type Delivery, type Message, type Service } from "./service";
+import { deliveredResult, type DeliveryResult, type OutgoingAlertMessage, type AlertService } from "./service";
 
-interface Robot {
+interface ChatBot {
   readonly minIntervalMs: number;
   readonly maxTextBytes: number;
   escape(this: void, text: string): string;
-  createPost(text: string, message: Message): { readonly url: string; readonly body: object };
-  checkBody(this: void, body: string): Delivery;
+  createPost(text: string, message: OutgoingAlertMessage): { readonly url: string; readonly body: object };
+  checkBody(this: void, body: string): DeliveryResult;
 }
 
-function defineRobot(robot: Robot): Service {
+function defineChatBot(robot: ChatBot): AlertService {
   return {
     minIntervalMs: robot.minIntervalMs,
     countBatch: (events) => events.length,
     send: (message) => {
-      const events = listAnnounced(message.events);
-      if (events.length === 0) return Promise.resolve(delivered);
-      const text = formatText(events, message.wording, robot.maxTextBytes, robot.escape);
+      const events = listNotifiableEvents(message.events);
+      if (events.length === 0) return Promise.resolve(deliveredResult);
+      const text = formatAlertText(events, message.wording, robot.maxTextBytes, robot.escape);
       const { url, body } = robot.createPost(text, message);
       return postJson({ url, proxy: message.secrets.proxy, body: JSON.stringify(body) }, robot.checkBody);
     },
@@ -32,48 +32,48 @@ function defineRobot(robot: Robot): Service {
  * Replaces the characters of mention tags (`<@id>`, `<at>`) with their full-width forms, because these services have no
  * way to escape them.
  */
-function disarmMentions(text: string): string {
+function escapeMentions(text: string): string {
   return text.replaceAll("<", "＜").replaceAll(">", "＞").replaceAll("@", "＠");
 }
 
-const unreadable: Delivery = { outcome: "failed", reason: sentence("alerts/reply-unreadable") };
+const invalidReplyResult: DeliveryResult = { outcome: "failed", reason: createMessage("alerts/reply-unreadable") };
 const replySchema = z.object({ errcode: z.number().optional(), code: z.number().optional() });
 
 /**
  * Creates a check for the error code in a response body. `rejecting` lists the codes that reject a message permanently.
  * `throttling` maps rate-limit codes to a retry delay in milliseconds.
  */
-function checkCode(rejecting: readonly number[], throttling: Readonly<Record<number, number>>): Robot["checkBody"] {
+function createErrorCodeCheck(rejectionCodes: readonly number[], retryDelaysMs: Readonly<Record<number, number>>): ChatBot["checkBody"] {
   return (body) => {
     let json: unknown;
     try {
       json = JSON.parse(body);
     } catch {
-      return unreadable;
+      return invalidReplyResult;
     }
     const reply = replySchema.safeParse(json).data;
     const code = reply?.errcode ?? reply?.code;
-    if (code === undefined) return unreadable;
-    if (code === 0) return delivered;
-    const reason = sentence("alerts/service-error", { code: String(code) });
-    if (rejecting.includes(code)) return { outcome: "rejected", reason };
-    return { outcome: "failed", reason, retryAfterMs: throttling[code] ?? 0 };
+    if (code === undefined) return invalidReplyResult;
+    if (code === 0) return deliveredResult;
+    const reason = createMessage("alerts/service-error", { code: String(code) });
+    if (rejectionCodes.includes(code)) return { outcome: "rejected", reason };
+    return { outcome: "failed", reason, retryAfterMs: retryDelaysMs[code] ?? 0 };
   };
 }
 
-export const slack = defineRobot({
+export const slackService = defineChatBot({
   minIntervalMs: 1_000,
   maxTextBytes: 4_000,
   escape: (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;"),
   createPost: (text, { secrets }) => ({ url: secrets.url, body: { text, mrkdwn: false, unfurl_links: false } }),
-  checkBody: (body) => (body.trim() === "ok" ? delivered : unreadable),
+  checkBody: (body) => (body.trim() === "ok" ? deliveredResult : invalidReplyResult),
 });
 
 /** DingTalk blocks a bot for ten minutes once it exceeds 20 messages a minute. */
-export const dingtalk = defineRobot({
+export const dingtalkService = defineChatBot({
   minIntervalMs: 3_500,
   maxTextBytes: 18_000,
-  escape: disarmMentions,
+  escape: escapeMentions,
   createPost: (content, { secrets, nowMs }) => {
     const url = new URL(secrets.url);
     if (secrets.key !== "") {
@@ -85,30 +85,30 @@ export const dingtalk = defineRobot({
     }
     return { url: url.href, body: { msgtype: "text", text: { content } } };
   },
-  checkBody: checkCode([460101], { 410100: 610_000, 130101: 610_000 }),
+  checkBody: createErrorCodeCheck([460101], { 410100: 610_000, 130101: 610_000 }),
 });
 
-export const wecom = defineRobot({
+export const wecomService = defineChatBot({
   minIntervalMs: 3_500,
   maxTextBytes: 2_048,
-  escape: disarmMentions,
+  escape: escapeMentions,
   createPost: (content, { secrets }) => ({ url: secrets.url, body: { msgtype: "text", text: { content } } }),
-  checkBody: checkCode([40058], { 45009: 60_000 }),
+  checkBody: createErrorCodeCheck([40058], { 45009: 60_000 }),
 });
 
 /**
  * Feishu's signature differs from DingTalk's: the timestamp is in seconds, and the timestamp and secret form the HMAC
  * key instead of the signed data.
  */
-export const feishu = defineRobot({
+export const feishuService = defineChatBot({
   minIntervalMs: 1_000,
   maxTextBytes: 9_000,
-  escape: disarmMentions,
+  escape: escapeMentions,
   createPost: (text, { secrets, nowMs }) => {
     const timestamp = String(Math.floor(nowMs / 1_000));
     const sign = createHmac("sha256", `${timestamp}\n${secrets.key}`).digest("base64");
     const signature = secrets.key === "" ? {} : { timestamp, sign };
     return { url: secrets.url, body: { ...signature, msg_type: "text", content: { text } } };
   },
-  checkBody: checkCode([9499], { 11232: 60_000 }),
+  checkBody: createErrorCodeCheck([9499], { 11232: 60_000 }),
 });

@@ -1,14 +1,14 @@
-import { sentence } from "../../../contract/i18n/message";
-import { formatHeadline, listAnnounced, rankEvents, truncateBytes } from "../text";
+import { createMessage } from "../../../contract/i18n/message";
+import { formatHeadline, listNotifiableEvents, rankEvents, truncateBytes } from "../text";
 import { readErrorCode } from "./http";
-import { delivered, type Delivery, type Message, type Service } from "./service";
+import { deliveredResult, type DeliveryResult, type OutgoingAlertMessage, type AlertService } from "./service";
 
 const timeoutMs = 15_000;
 
-async function sendMail({ channel, secrets, events: all, wording }: Message): Promise<Delivery> {
-  const events = listAnnounced(all);
+async function sendMail({ channel, secrets, events: all, wording }: OutgoingAlertMessage): Promise<DeliveryResult> {
+  const events = listNotifiableEvents(all);
   const [worst] = rankEvents(events);
-  if (worst === undefined) return delivered;
+  if (worst === undefined) return deliveredResult;
   const url = new URL(secrets.url);
   const host = url.hostname.replace(/^\[|\]$/g, "");
   const isSecure = url.protocol === "smtps:";
@@ -43,19 +43,19 @@ async function sendMail({ channel, secrets, events: all, wording }: Message): Pr
     text: `${paragraphs.join("\n\n")}\n`,
   });
   // If only some recipients were rejected, the message is not sent again, because the others already have it.
-  if (rejected.length === 0) return delivered;
-  return { outcome: "delivered", warning: sentence("alerts/recipients-rejected", { count: rejected.length }) };
+  if (rejected.length === 0) return deliveredResult;
+  return { outcome: "delivered", warning: createMessage("alerts/recipients-rejected", { count: rejected.length }) };
 }
 
-export const email: Service = {
+export const email: AlertService = {
   minIntervalMs: 2_000,
   countBatch: (events) => Math.min(events.length, 500),
   send: (message) =>
-    sendMail(message).catch((error: unknown): Delivery => {
+    sendMail(message).catch((error: unknown): DeliveryResult => {
       const code = readErrorCode(error);
       const status = error instanceof Error && "responseCode" in error ? Number(error.responseCode) : 0;
-      if (!status) return { outcome: "failed", reason: sentence("alerts/connection-failed", { code }) };
-      const reason = sentence("alerts/smtp-status", { status: String(status), code });
+      if (!status) return { outcome: "failed", reason: createMessage("alerts/connection-failed", { code }) };
+      const reason = createMessage("alerts/smtp-status", { status: String(status), code });
       // Login and TLS errors are retried, because the settings can be corrected. A 5xx response to the envelope or the
       // message is permanent.
       return { outcome: status >= 500 && ["EENVELOPE", "EMESSAGE"].includes(code) ? "rejected" : "failed", reason };

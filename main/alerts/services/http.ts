@@ -2,8 +2,8 @@ import { request as requestHttp, type Agent } from "node:http";
 import { request as requestHttps } from "node:https";
 import { HttpProxyAgent } from "http-proxy-agent";
 import { HttpsProxyAgent } from "https-proxy-agent";
-import { sentence } from "../../../contract/i18n/message";
-import { delivered, type Delivery } from "./service";
+import { createMessage } from "../../../contract/i18n/message";
+import { deliveredResult, type DeliveryResult } from "./service";
 
 export interface JsonPost {
   readonly url: string;
@@ -27,17 +27,17 @@ const maxReplyBytes = 64 << 10;
  */
 export async function postJson(
   post: JsonPost,
-  checkBody: (body: string) => Delivery = () => delivered,
-): Promise<Delivery> {
+  checkBody: (body: string) => DeliveryResult = () => deliveredResult,
+): Promise<DeliveryResult> {
   let reply: Reply;
   try {
     reply = await send(post);
   } catch (error) {
-    return { outcome: "failed", reason: sentence("alerts/connection-failed", { code: readErrorCode(error) }) };
+    return { outcome: "failed", reason: createMessage("alerts/connection-failed", { code: readErrorCode(error) }) };
   }
   const { status, retryAfter, body } = reply;
   if (status >= 200 && status < 300) return checkBody(body);
-  const reason = sentence(status >= 500 || status === 429 ? "alerts/http-unavailable" : "alerts/http-status", {
+  const reason = createMessage(status >= 500 || status === 429 ? "alerts/http-unavailable" : "alerts/http-status", {
     status: String(status),
   });
   // Only these statuses are permanent. A wrong URL or token (401, 403, 404) can be corrected, and the queued alerts

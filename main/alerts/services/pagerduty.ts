@@ -3,25 +3,25 @@
 import type { AlertEvent } from "../state";
 import { formatHeadline, truncateBytes } from "../text";
 import { postJson } from "./http";
-import { delivered, type Service } from "./service";
+import { deliveredResult, type AlertService } from "./service";
 
 const defaultUrl = "https://events.pagerduty.com";
 const severities = { critical: "critical", degraded: "error", unknown: "warning", watch: "warning" } as const;
 
-function nameIncident({ clusterId, level }: Pick<AlertEvent, "clusterId" | "level">): string {
+function getIncidentKey({ clusterId, level }: Pick<AlertEvent, "clusterId" | "level">): string {
   return `evenkeel/${clusterId}/${level}`;
 }
 
-export const pagerduty: Service = {
+export const pagerduty: AlertService = {
   minIntervalMs: 600,
   countBatch: ([first, ...rest]) => {
     if (first?.type !== "firing") return 1;
-    const other = rest.findIndex((event) => event.type !== "firing" || nameIncident(event) !== nameIncident(first));
+    const other = rest.findIndex((event) => event.type !== "firing" || getIncidentKey(event) !== getIncidentKey(first));
     return 1 + Math.min(50, other < 0 ? rest.length : other);
   },
   send: ({ events, active, secrets: { url, key, proxy }, wording }) => {
     const [first] = events;
-    if (first === undefined) return Promise.resolve(delivered);
+    if (first === undefined) return Promise.resolve(deliveredResult);
     const base = (url || defaultUrl).replace(/(\/v2\/enqueue)?\/?$/, "");
     const post = (path: string, body: object): ReturnType<typeof postJson> =>
       postJson({ url: base + path, proxy, body: JSON.stringify({ routing_key: key, ...body }) });
@@ -31,7 +31,7 @@ export const pagerduty: Service = {
       timestamp: new Date(first.at).toISOString(),
       custom_details: { findings: events.map(({ title, remedy }) => ({ title, remedy })) },
     };
-    const incident = nameIncident(first);
+    const incident = getIncidentKey(first);
     const trigger = (dedupKey: string, severity: string): ReturnType<typeof postJson> =>
       post("/v2/enqueue", { event_action: "trigger", dedup_key: dedupKey, payload: { ...payload, severity } });
     switch (first.type) {
@@ -41,7 +41,7 @@ export const pagerduty: Service = {
         return trigger("evenkeel/test", "info");
       case "resolved":
       case "withdrawn":
-        if (active.some((alert) => nameIncident(alert) === incident)) return Promise.resolve(delivered);
+        if (active.some((alert) => getIncidentKey(alert) === incident)) return Promise.resolve(deliveredResult);
         return post("/v2/enqueue", { event_action: "resolve", dedup_key: incident });
       case "recovery":
         if (first.level === "critical") return trigger(`evenkeel/${first.clusterId}/recovery`, "critical");

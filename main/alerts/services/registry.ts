@@ -1,18 +1,18 @@
 import type { ChannelKind } from "../../../contract/model/alerts";
-import { alertmanager } from "./alertmanager";
-import { dingtalk, feishu, slack, wecom } from "./chat";
+import { alertmanagerService } from "./alertmanager";
+import { dingtalkService, feishuService, slackService, wecomService } from "./chat";
 import { email } from "./email";
 import { pagerduty } from "./pagerduty";
-import type { Service } from "./service";
+import type { AlertService } from "./service";
 import { webhook } from "./webhook";
 
-export const services: Readonly<Record<ChannelKind, Service>> = {
+export const alertServices: Readonly<Record<ChannelKind, AlertService>> = {
   webhook,
   email,
-  slack,
-  dingtalk,
-  wecom,
-  feishu,
+  slack: slackService,
+  dingtalk: dingtalkService,
+  wecom: wecomService,
+  feishu: feishuService,
   pagerduty,
-  alertmanager,
+  alertmanager: alertmanagerService,
 };

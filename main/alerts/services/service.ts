@@ -1,31 +1,31 @@
 import type { Channel, SecretField } from "../../../contract/model/alerts";
-import type { Sentence } from "../../../contract/i18n/message";
+import type { Message } from "../../../contract/i18n/message";
 import type { AlertEvent } from "../state";
-import type { Wording } from "../text";
+import type { AlertTranslator } from "../text";
 
-export type Delivery =
+export type DeliveryResult =
   /** `warning` is set if some recipients did not receive the message. */
-  | { readonly outcome: "delivered"; readonly warning?: Sentence }
+  | { readonly outcome: "delivered"; readonly warning?: Message }
   /** A temporary failure: the same message may succeed later. */
-  | { readonly outcome: "failed"; readonly reason: Sentence; readonly retryAfterMs?: number }
+  | { readonly outcome: "failed"; readonly reason: Message; readonly retryAfterMs?: number }
   /** A permanent failure: the service will never accept this message. */
-  | { readonly outcome: "rejected"; readonly reason: Sentence };
+  | { readonly outcome: "rejected"; readonly reason: Message };
 
-export const delivered: Delivery = { outcome: "delivered" };
+export const deliveredResult: DeliveryResult = { outcome: "delivered" };
 
-export interface Message {
+export interface OutgoingAlertMessage {
   readonly channel: Channel;
   /** Empty for a secret that is not set. */
   readonly secrets: Readonly<Record<SecretField, string>>;
   readonly events: readonly AlertEvent[];
   /** The alerts that are still firing on this channel. */
   readonly active: readonly Pick<AlertEvent, "clusterId" | "level">[];
-  readonly wording: Wording;
+  readonly wording: AlertTranslator;
   readonly nowMs: number;
 }
 
 /** Delivers alerts to one kind of receiver, such as Slack or e-mail. */
-export interface Service {
+export interface AlertService {
   /** The minimum time between messages, which keeps a channel within the service's rate limit. */
   readonly minIntervalMs: number;
   /** How often to resend firing alerts. Set only for services that expire an alert unless it is repeated. */
@@ -33,5 +33,5 @@ export interface Service {
   /** Returns how many events from the front of the queue go into one message. */
   countBatch(events: readonly AlertEvent[]): number;
   /** Sends one message. The promise never rejects, and failure reasons never contain a secret. */
-  send(message: Message): Promise<Delivery>;
+  send(message: OutgoingAlertMessage): Promise<DeliveryResult>;
 }

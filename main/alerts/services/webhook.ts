@@ -2,7 +2,7 @@
 import { createHash, createHmac } from "node:crypto";
 import type { AlertEvent } from "../state";
 import { postJson } from "./http";
-import type { Service } from "./service";
+import type { AlertService } from "./service";
 
 const maxBodyBytes = 19_000;
 const keyPrefix = "whsec_";
@@ -10,14 +10,14 @@ const keyPrefix = "whsec_";
 function describeEvent(event: AlertEvent): object {
   const { type, key, cluster, engine, environment, code, subject, level, title, remedy } = event;
   const times = { startedAt: new Date(event.startedAt).toISOString(), at: new Date(event.at).toISOString() };
-  return { type, alertId: digest(key), cluster, engine, environment, code, subject, level, title, remedy, ...times };
+  return { type, alertId: computeDigest(key), cluster, engine, environment, code, subject, level, title, remedy, ...times };
 }
 
-function digest(text: string): string {
+function computeDigest(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 32);
 }
 
-export const webhook: Service = {
+export const webhook: AlertService = {
   minIntervalMs: 0,
   countBatch: (events) => {
     let bytes = 0;
@@ -28,7 +28,7 @@ export const webhook: Service = {
   },
   send: ({ events, secrets: { url, key, proxy }, nowMs }) => {
     const body = JSON.stringify({ schema: "evenkeel-alerts/1", events: events.map(describeEvent) });
-    const id = `msg_${digest(events.map((event) => event.id).join("\n"))}`;
+    const id = `msg_${computeDigest(events.map((event) => event.id).join("\n"))}`;
     const timestamp = String(Math.floor(nowMs / 1_000));
     const secret = key.startsWith(keyPrefix) ? Buffer.from(key.slice(keyPrefix.length), "base64") : key;
     const signature = createHmac("sha256", secret).update(`${id}.${timestamp}.${body}`).digest("base64");

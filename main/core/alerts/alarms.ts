@@ -1,35 +1,35 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
-import { fearedAmong, isSeenOnce, saidOf, worstFirst } from "../../../contract/logic/findings";
+import { findPossibleOutage, isSeenOnce, getFindingMessage, listRootFindings } from "../../../contract/logic/findings";
 import type { Preferences } from "../../../contract/model/preferences";
-import { say, wordsOf } from "../../../contract/i18n/format-message";
-import { sentence, type Catalogue } from "../../../contract/i18n/message";
+import { formatMessage, getMessageTemplate } from "../../../contract/i18n/format-message";
+import { createMessage, type Catalogue } from "../../../contract/i18n/message";
 
 /** `feared` means that the cluster may be in a critical state, but Evenkeel cannot confirm it from this computer. */
-type Trouble = "critical" | "feared";
+type AlarmSeverity = "critical" | "feared";
 
 export interface Alarm {
-  readonly kind: Trouble | `${Trouble}-over`;
+  readonly kind: AlarmSeverity | `${AlarmSeverity}-over`;
   readonly assessment: Assessment;
   /** The codes of the critical findings that no earlier notification for this incident included. */
   readonly newCodes: readonly string[];
 }
 
 /** The number of consecutive improved polls needed to clear an alarm, because a partly recovered cluster flaps. */
-const looksForOver = 2;
+const pollsToClearAlarm = 2;
 /**
  * How long an unconfirmed critical finding must last to raise an alarm. An election or a slow host recovers sooner than
  * this.
  */
-const fearedAfterMs = 30_000;
+const unconfirmedAlarmDelayMs = 30_000;
 /**
  * A problem that returns after this long is a new incident, even if an unconfirmed finding prevented the previous alarm
  * from clearing.
  */
-const newAfterMs = 60_000;
+const newIncidentAfterMs = 60_000;
 
-interface Given {
-  readonly trouble: Trouble;
+interface AlarmState {
+  readonly trouble: AlarmSeverity;
   /**
    * The codes of the findings that last showed the problem. `reached` is the number of hosts that were reachable at
    * that time.
@@ -52,34 +52,34 @@ export function createAlarms(
   isQuiet: () => boolean,
   isMuted: (clusterId: string) => boolean,
 ): (assessment: Assessment) => Alarm | null {
-  const given = new Map<string, Given | null>();
+  const alarmStates = new Map<string, AlarmState | null>();
   return (assessment) => {
     const { clusterId, staleAfterMs, findings } = assessment;
     if (staleAfterMs <= 0 || findings.some(isSeenOnce)) return null;
     // Reset the alarm state, so that the user is notified again when the mute expires.
     if (isMuted(clusterId)) {
-      given.delete(clusterId);
+      alarmStates.delete(clusterId);
       return null;
     }
-    const { next, kind, newCodes = [] } = after(given.get(clusterId) ?? null, assessment);
-    const isHeld = kind !== null && isQuiet();
-    if (!isHeld || next === null) given.set(clusterId, next);
-    return kind === null || isHeld ? null : { kind, assessment, newCodes };
+    const { next, kind, newCodes = [] } = computeNextAlarmState(alarmStates.get(clusterId) ?? null, assessment);
+    const isSuppressed = kind !== null && isQuiet();
+    if (!isSuppressed || next === null) alarmStates.set(clusterId, next);
+    return kind === null || isSuppressed ? null : { kind, assessment, newCodes };
   };
 }
 
 /** Computes the next alarm state from a new assessment, and the notification to send, if any. */
-function after(
-  last: Given | null,
+function computeNextAlarmState(
+  last: AlarmState | null,
   assessment: Assessment,
-): { readonly next: Given | null; readonly kind: Alarm["kind"] | null; readonly newCodes?: readonly string[] } {
+): { readonly next: AlarmState | null; readonly kind: Alarm["kind"] | null; readonly newCodes?: readonly string[] } {
   const { level, findings, nodes, takenAt } = assessment;
   const reached = nodes.filter(({ reachability }) => reachability.state === "reachable").length;
-  const feared = fearedAmong(findings);
+  const feared = findPossibleOutage(findings);
   const codes = findings.filter((one) => one.level === "critical" || one === feared).map(({ code }) => code);
   const seen = { codes, reached, goneAt: null, betterLooks: 0 };
-  const trouble = troubleOf(assessment);
-  const isNew = last === null || takenAt - (last.goneAt ?? takenAt) > newAfterMs;
+  const trouble = getAlarmSeverity(assessment);
+  const isNew = last === null || takenAt - (last.goneAt ?? takenAt) > newIncidentAfterMs;
   const earlierCodes = isNew ? [] : last.notifiedCodes;
   // A second fault, such as two primaries after a failover, must not hide behind the notification for the first.
   const newCodes = findings
@@ -89,19 +89,19 @@ function after(
     return { next: { trouble, ...seen, notifiedCodes: [...earlierCodes, ...newCodes] }, kind: trouble, newCodes };
   if (last === null) return { next: null, kind: null };
   if (trouble !== null) return { next: { ...last, ...seen }, kind: null };
-  const isDoubted = findings.some((one) => one === feared || (one.mayBeCritical && last.codes.includes(one.code)));
-  if (isDoubted) return { next: { ...last, betterLooks: 0 }, kind: null };
+  const isUnconfirmed = findings.some((one) => one === feared || (one.mayBeCritical && last.codes.includes(one.code)));
+  if (isUnconfirmed) return { next: { ...last, betterLooks: 0 }, kind: null };
   // A problem does not count as resolved just because the host that reported it became unreachable.
   const isBetter = level !== "unknown" && reached >= last.reached;
   const betterLooks = isBetter ? last.betterLooks + 1 : 0;
-  if (betterLooks >= looksForOver) return { next: null, kind: `${last.trouble}-over` };
+  if (betterLooks >= pollsToClearAlarm) return { next: null, kind: `${last.trouble}-over` };
   return { next: { ...last, goneAt: last.goneAt ?? takenAt, betterLooks }, kind: null };
 }
 
-function troubleOf({ level, findings, takenAt }: Assessment): Trouble | null {
+function getAlarmSeverity({ level, findings, takenAt }: Assessment): AlarmSeverity | null {
   if (level === "critical") return "critical";
-  const feared = fearedAmong(findings);
-  return feared !== undefined && takenAt - feared.firstSeenAt >= fearedAfterMs ? "feared" : null;
+  const feared = findPossibleOutage(findings);
+  return feared !== undefined && takenAt - feared.firstSeenAt >= unconfirmedAlarmDelayMs ? "feared" : null;
 }
 
 /**
@@ -118,20 +118,20 @@ export function isQuietNow({ notifies, quietHours }: Preferences, minuteOfDay: n
 }
 
 /** Builds the translated title and body of an alarm notification. */
-export function alarmWords(
+export function buildAlarmNotification(
   { kind, assessment, newCodes }: Alarm,
   catalogue: Catalogue,
   language: Preferences["language"],
 ): EventPayload<"alarm:raised"> {
   const { clusterId, name, findings } = assessment;
-  const ranked = worstFirst(findings);
+  const ranked = listRootFindings(findings);
   const worst = ranked.find(({ code }) => newCodes.includes(code)) ?? ranked[0];
-  const has = (code: string): boolean => wordsOf(catalogue, code) !== undefined;
-  const title = sentence(`request/alarm-${kind}`, { name });
+  const has = (code: string): boolean => getMessageTemplate(catalogue, code) !== undefined;
+  const title = createMessage(`request/alarm-${kind}`, { name });
   return {
     clusterId,
     kind: kind === "critical" || kind === "feared" ? "critical" : "over",
-    title: say(catalogue, language, title),
-    body: worst === undefined ? "" : say(catalogue, language, saidOf(worst, has)),
+    title: formatMessage(catalogue, language, title),
+    body: worst === undefined ? "" : formatMessage(catalogue, language, getFindingMessage(worst, has)),
   };
 }

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import {
   channelSchema,
-  inKeyStorage,
+  keyStorageMarker,
   secretFields,
   type Channel,
   type ChannelStatus,
@@ -14,31 +14,31 @@ import {
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Cluster } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
-import { say, wordsOf } from "../../../contract/i18n/format-message";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { formatMessage, getMessageTemplate } from "../../../contract/i18n/format-message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import { checkChannel, isLiteralSecret } from "../../alerts/channel-check";
 import { createDispatcher } from "../../alerts/dispatcher";
 import { alertStateSchema, emptyAlertState } from "../../alerts/state";
-import type { Wording } from "../../alerts/text";
-import { openDocument, type DamageCare } from "../../store/durable-file";
-import { takeLock, type Lock } from "../../store/lock";
+import type { AlertTranslator } from "../../alerts/text";
+import { openDocument, type DocumentOptions } from "../../store/durable-file";
+import { tryAcquireLock, type LockResult } from "../../store/lock";
 import { isQuietNow } from "./alarms";
 import { RequestError } from "../ipc/dispatch";
 import { catalogues } from "../catalogue";
-import type { HandlerParts } from "../handlers/handler-parts";
-import { muteAt } from "../handlers/mutes";
+import type { HandlerDeps } from "../handlers/handler-parts";
+import { findActiveMute } from "../handlers/mutes";
 
 type AlertingDeps = Pick<
-  HandlerParts,
+  HandlerDeps,
   "core" | "clock" | "inventory" | "preferences" | "mutes" | "vault" | "announce"
 > & {
-  readonly care: Omit<DamageCare<never>, "standIn">;
+  readonly care: Omit<DocumentOptions<never>, "standIn">;
 };
 
 export interface Alerting {
-  readonly requests: HandlerParts["alerting"]["requests"];
+  readonly requests: HandlerDeps["alerting"]["requests"];
   notePoll(assessment: Assessment): void;
-  noteRecovery(cluster: Cluster, messages: readonly Sentence[], hasFailed: boolean): void;
+  noteRecovery(cluster: Cluster, messages: readonly Message[], hasFailed: boolean): void;
   close(): Promise<void>;
 }
 
@@ -48,13 +48,13 @@ export function startAlerting(deps: AlertingDeps): Alerting {
   const { core, clock, inventory, preferences, vault, care } = deps;
   const locate = (file: string): string => join(core.userDataDirectory, file);
   const channels = openDocument<Channel[]>(locate("alert-channels.json"), z.array(channelSchema), [], care);
-  let lock: Lock | null = null;
-  const readWording = (): Wording => {
+  let lock: LockResult | null = null;
+  const readWording = (): AlertTranslator => {
     const { language } = preferences.read();
     const catalogue = catalogues[language];
     return {
-      has: (code) => wordsOf(catalogue, code) !== undefined,
-      format: (message) => redact(say(catalogue, language, message)),
+      has: (code) => getMessageTemplate(catalogue, code) !== undefined,
+      format: (message) => redact(formatMessage(catalogue, language, message)),
     };
   };
   const listStatus = (): ChannelStatus[] => channels.read().map((channel) => dispatcher.readStatus(channel));
@@ -71,7 +71,7 @@ export function startAlerting(deps: AlertingDeps): Alerting {
     claimSending: () => {
       if (!core.watch) return false;
       try {
-        if (lock?.kind !== "held") lock = takeLock(locate("alert-queue.lock"), randomUUID());
+        if (lock?.kind !== "held") lock = tryAcquireLock(locate("alert-queue.lock"), randomUUID());
         return lock.kind === "held";
       } catch (error) {
         // A full disk must not silence alerts; the risk is a duplicate from a second process.
@@ -86,7 +86,7 @@ export function startAlerting(deps: AlertingDeps): Alerting {
 
   function findChannel(name: string): Channel {
     const found = channels.read().find((channel) => channel.name === name);
-    if (found === undefined) throw new RequestError("not-found", sentence("alerts/channel-unknown", { name }));
+    if (found === undefined) throw new RequestError("not-found", createMessage("alerts/channel-unknown", { name }));
     return found;
   }
 
@@ -94,15 +94,15 @@ export function startAlerting(deps: AlertingDeps): Alerting {
     const stored = { ...channel };
     for (const field of secretFields.filter((one) => isLiteralSecret(channel, one))) {
       if ((await vault.read()).storage.kind === "none")
-        throw new RequestError("refused", sentence("alerts/no-key-storage", { field }));
+        throw new RequestError("refused", createMessage("alerts/no-key-storage", { field }));
       await vault.keep({ kind: "alert-channel", channel: channel.name, field }, Buffer.from(channel[field]));
-      stored[field] = inKeyStorage;
+      stored[field] = keyStorageMarker;
     }
     return stored;
   }
 
   async function forgetSecrets(before: Channel, after: Channel | null): Promise<void> {
-    for (const field of secretFields.filter((one) => before[one] === inKeyStorage && after?.[one] !== inKeyStorage))
+    for (const field of secretFields.filter((one) => before[one] === keyStorageMarker && after?.[one] !== keyStorageMarker))
       await vault.forget({ kind: "alert-channel", channel: before.name, field });
   }
 
@@ -113,7 +113,7 @@ export function startAlerting(deps: AlertingDeps): Alerting {
         const before = channels.read().find(({ name }) => name === channel.name);
         const problem =
           before !== undefined && !replace
-            ? sentence("alerts/channel-exists", { name: channel.name })
+            ? createMessage("alerts/channel-exists", { name: channel.name })
             : checkChannel(channel);
         if (problem !== null) throw new RequestError("refused", problem);
         const stored = await moveSecretsToKeyStorage(channel);
@@ -143,7 +143,7 @@ export function startAlerting(deps: AlertingDeps): Alerting {
       const now = new Date(clock.nowMs());
       // The setting that turns off desktop notifications does not apply to alert channels.
       const isQuiet = isQuietNow({ ...preferences.read(), notifies: true }, now.getHours() * 60 + now.getMinutes());
-      const isMuted = muteAt(deps.mutes.read(), cluster.clusterId, now.getTime()) !== null;
+      const isMuted = findActiveMute(deps.mutes.read(), cluster.clusterId, now.getTime()) !== null;
       dispatcher.notePoll({ cluster, assessment, isQuiet, isMuted });
     },
     noteRecovery: (cluster, messages, hasFailed) => {

@@ -3,72 +3,72 @@ import type {
   CertificateRecord,
   KnownCertificate,
   ServiceCertificate,
-  ServicePlace,
+  ServiceEndpoint,
 } from "../../../contract/model/certificates";
 import type { Cluster } from "../../../contract/model/inventory";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 import type { KnownCertificates } from "../../probe/wire/tls";
 import type { AuditLog } from "../../store/audit-log";
-import { StoreError, type Document } from "../../store/durable-file";
+import { StoreError, type JsonDocument } from "../../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
 
-export interface CertificateDeskParts {
+export interface CertificateStoreDeps {
   readonly clock: Clock;
-  readonly document: Document<KnownCertificate[]>;
+  readonly document: JsonDocument<KnownCertificate[]>;
   readonly log: AuditLog<CertificateRecord>;
   readonly operator: string;
   /**
    * Returns the saved cluster that a service belongs to. Certificates of other services, such as those seen in an
    * abandoned discovery, are not enforced.
    */
-  readonly clusterAt: (place: ServicePlace) => Cluster | null;
+  readonly clusterAt: (place: ServiceEndpoint) => Cluster | null;
 }
 
 /** A service that is queried over TLS, with a function that fetches its current certificate. */
-export interface SecuredService extends ServicePlace {
+export interface TlsService extends ServiceEndpoint {
   readonly member: string;
   readonly present: () => Promise<Certificate>;
 }
 
-export interface Acceptance {
+export interface CertificateAcceptance {
   /** The cluster name that the user typed as confirmation. */
   readonly typed: string;
   readonly reason: string;
-  readonly accepted: readonly (ServicePlace & { readonly oldFingerprint: string; readonly newFingerprint: string })[];
+  readonly accepted: readonly (ServiceEndpoint & { readonly oldFingerprint: string; readonly newFingerprint: string })[];
 }
 
 /**
  * Pins the TLS certificates of services, as known_hosts does for SSH host keys. A pinned certificate can be replaced
  * only through this store.
  */
-export interface CertificateDesk extends KnownCertificates {
+export interface CertificateStore extends KnownCertificates {
   /** Returns the certificates that were first seen at or after `atMs`. */
   since(atMs: number): readonly KnownCertificate[];
   read(
-    services: readonly SecuredService[],
-    reasonOf: (error: unknown, node: string) => Sentence,
+    services: readonly TlsService[],
+    reasonOf: (error: unknown, node: string) => Message,
   ): Promise<ServiceCertificate[]>;
   /**
    * Replaces pinned certificates. Throws RequestError, and changes nothing, if any certificate differs from the one
    * shown to the user.
    */
-  accept(cluster: Cluster, services: readonly SecuredService[], acceptance: Acceptance): Promise<void>;
+  accept(cluster: Cluster, services: readonly TlsService[], acceptance: CertificateAcceptance): Promise<void>;
 }
 
-export function createCertificateDesk(parts: CertificateDeskParts): CertificateDesk {
-  const { clock, document, log, operator } = parts;
+export function createCertificateStore(deps: CertificateStoreDeps): CertificateStore {
+  const { clock, document, log, operator } = deps;
   /**
    * Certificates that could not be saved stay in memory until the app exits, so that a full disk does not stop
    * monitoring.
    */
-  const unwritten = new Map<string, KnownCertificate>();
-  const keyOf = ({ node, service, target }: ServicePlace): string => JSON.stringify([node, service, target]);
-  const knownAt = (place: ServicePlace): KnownCertificate | undefined =>
-    unwritten.get(keyOf(place)) ?? document.read().find((one) => keyOf(one) === keyOf(place));
+  const unsaved = new Map<string, KnownCertificate>();
+  const getServiceKey = ({ node, service, target }: ServiceEndpoint): string => JSON.stringify([node, service, target]);
+  const findPinned = (place: ServiceEndpoint): KnownCertificate | undefined =>
+    unsaved.get(getServiceKey(place)) ?? document.read().find((one) => getServiceKey(one) === getServiceKey(place));
 
-  async function remember(
-    { node, service, target }: ServicePlace,
+  async function pinCertificate(
+    { node, service, target }: ServiceEndpoint,
     certificate: Certificate,
     before: string | null,
     reason: string,
@@ -77,29 +77,29 @@ export function createCertificateDesk(parts: CertificateDeskParts): CertificateD
     const place = { node, service, target };
     log.append({ ...place, at, operator, oldFingerprint: before, newFingerprint: certificate.fingerprint, reason });
     await document.update((now) => [
-      ...now.filter((one) => keyOf(one) !== keyOf(place)),
+      ...now.filter((one) => getServiceKey(one) !== getServiceKey(place)),
       { ...place, certificate, knownSince: at },
     ]);
-    unwritten.delete(keyOf(place));
+    unsaved.delete(getServiceKey(place));
   }
 
   return {
     check: (place, shown) => {
-      const known = knownAt(place);
+      const known = findPinned(place);
       if (known?.certificate.fingerprint === shown.fingerprint) return null;
-      if (known !== undefined && parts.clusterAt(place) !== null) return known.certificate;
+      if (known !== undefined && deps.clusterAt(place) !== null) return known.certificate;
       // Pin the certificate in memory first, so that it is enforced while the write is pending and if the write fails.
-      unwritten.set(keyOf(place), { ...place, certificate: shown, knownSince: clock.nowMs() });
-      void remember(place, shown, known?.certificate.fingerprint ?? null, "first sight").catch((error: unknown) => {
+      unsaved.set(getServiceKey(place), { ...place, certificate: shown, knownSince: clock.nowMs() });
+      void pinCertificate(place, shown, known?.certificate.fingerprint ?? null, "first sight").catch((error: unknown) => {
         if (!(error instanceof StoreError)) throw error;
       });
       return null;
     },
-    since: (atMs) => [...document.read(), ...unwritten.values()].filter(({ knownSince }) => knownSince >= atMs),
+    since: (atMs) => [...document.read(), ...unsaved.values()].filter(({ knownSince }) => knownSince >= atMs),
     read: (services, reasonOf) =>
       Promise.all(
         services.map(async ({ member, node, service, target, present }) => {
-          const known = knownAt({ node, service, target })?.certificate ?? null;
+          const known = findPinned({ node, service, target })?.certificate ?? null;
           const place = { member, node, service, target, known };
           try {
             return { ...place, presented: await present(), problem: null };
@@ -110,23 +110,23 @@ export function createCertificateDesk(parts: CertificateDeskParts): CertificateD
       ),
     accept: async (cluster, services, { typed, reason, accepted }) => {
       if (typed !== cluster.name)
-        throw new RequestError("refused", sentence("request/certificate-name", { name: cluster.name, typed }));
+        throw new RequestError("refused", createMessage("request/certificate-name", { name: cluster.name, typed }));
       // Fetch every certificate again before writing anything, because the ones shown to the user may be out of date.
       const checked = await Promise.all(
         accepted.map(async (one) => {
-          const service = services.find((other) => keyOf(other) === keyOf(one));
+          const service = services.find((other) => getServiceKey(other) === getServiceKey(one));
           const shown = await service?.present();
           const isAsShown =
-            shown?.fingerprint === one.newFingerprint && knownAt(one)?.certificate.fingerprint === one.oldFingerprint;
+            shown?.fingerprint === one.newFingerprint && findPinned(one)?.certificate.fingerprint === one.oldFingerprint;
           if (shown === undefined || !isAsShown)
             throw new RequestError(
               "refused",
-              sentence("request/certificate-moved", { node: one.node, service: one.service }),
+              createMessage("request/certificate-moved", { node: one.node, service: one.service }),
             );
           return { one, shown };
         }),
       );
-      for (const { one, shown } of checked) await remember(one, shown, one.oldFingerprint, reason);
+      for (const { one, shown } of checked) await pinCertificate(one, shown, one.oldFingerprint, reason);
     },
   };
 }

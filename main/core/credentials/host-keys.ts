@@ -1,18 +1,18 @@
 import type { HostKeyRecord, HostKeys } from "../../../contract/model/host-keys";
 import type { Login } from "../../../contract/model/inventory";
-import { sentence, type Code } from "../../../contract/i18n/message";
+import { createMessage, type MessageCode } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 import type { Prompter } from "../../ssh/prompter";
-import { hostKeyNameOf, isRevoked, knownKeysOf } from "../../ssh/host-keys/host-keys";
+import { getHostKeyName, isHostKeyRevoked, readKnownKeys } from "../../ssh/host-keys/host-keys";
 import { addKnownHost, removeKnownHost, type KnownHostLine } from "../../ssh/host-keys/known-hosts";
 import { readPresentedKeys } from "../../ssh/host-keys/presented-keys";
-import { fingerprintOf, keyTypeOf } from "../../ssh/keys/public-key";
+import { computeKeyFingerprint, getKeyType } from "../../ssh/keys/public-key";
 import type { ResolvedLogin } from "../../ssh/config/resolved-login";
 import type { SessionSecrets } from "../../ssh/session-secrets";
 import type { AuditLog } from "../../store/audit-log";
 import { RequestError } from "../ipc/dispatch";
 
-export interface HostKeyDeskParts {
+export interface HostKeyServiceDeps {
   readonly clock: Clock;
   readonly prompter: Prompter;
   readonly secrets: SessionSecrets;
@@ -21,7 +21,7 @@ export interface HostKeyDeskParts {
   readonly operator: string;
 }
 
-export interface Replacement {
+export interface HostKeyReplacement {
   readonly login: Login;
   /**
    * The host name that the user typed as confirmation. It must match the name that the keys are stored under in
@@ -37,46 +37,46 @@ export interface Replacement {
  * The only way to replace a known host key. Replacement is separate from connecting, requires the host name as
  * confirmation, and is written to the audit log.
  */
-export interface HostKeyDesk {
+export interface HostKeyService {
   read(login: Login): Promise<HostKeys>;
-  replace(replacement: Replacement): Promise<HostKeys>;
+  replace(replacement: HostKeyReplacement): Promise<HostKeys>;
 }
 
-export function createHostKeyDesk(parts: HostKeyDeskParts): HostKeyDesk {
+export function createHostKeyService(deps: HostKeyServiceDeps): HostKeyService {
   async function read(login: Login): Promise<HostKeys> {
-    const resolved = await parts.resolve(login);
-    const presented = await readPresentedKeys(resolved, parts);
+    const resolved = await deps.resolve(login);
+    const presented = await readPresentedKeys(resolved, deps);
     return {
-      name: hostKeyNameOf(resolved),
-      known: (await knownKeysOf(resolved)).map((line) => ({
+      name: getHostKeyName(resolved),
+      known: (await readKnownKeys(resolved)).map((line) => ({
         keyType: line.keyType,
-        fingerprint: fingerprintOfLine(line),
+        fingerprint: getLineFingerprint(line),
         where: `${line.file}:${line.line}`,
       })),
-      presented: presented.map((key) => ({ keyType: keyTypeOf(key), fingerprint: fingerprintOf(key) })),
+      presented: presented.map((key) => ({ keyType: getKeyType(key), fingerprint: computeKeyFingerprint(key) })),
     };
   }
 
   return {
     read,
     replace: async (replacement) => {
-      const resolved = await parts.resolve(replacement.login);
-      const { file, key } = await checked(parts, resolved, replacement);
+      const resolved = await deps.resolve(replacement.login);
+      const { file, key } = await validateReplacement(deps, resolved, replacement);
       const { oldFingerprint, newFingerprint, reason } = replacement;
-      const name = hostKeyNameOf(resolved);
+      const name = getHostKeyName(resolved);
       const record = (state: HostKeyRecord["state"]): void =>
-        parts.log.append({
-          ...{ state, at: parts.clock.nowMs(), operator: parts.operator, name, file },
+        deps.log.append({
+          ...{ state, at: deps.clock.nowMs(), operator: deps.operator, name, file },
           ...{ oldFingerprint, newFingerprint, reason },
         });
       record("begun");
       try {
         await removeKnownHost(file, name);
-        await addKnownHost(file, name, keyTypeOf(key), key.toString("base64"), resolved.hashKnownHosts);
+        await addKnownHost(file, name, getKeyType(key), key.toString("base64"), resolved.hashKnownHosts);
       } catch (error) {
         record("failed");
         const problem = (error as Error).message;
-        throw new RequestError("unavailable", sentence("request/host-key-unwritten", { file, problem }));
+        throw new RequestError("unavailable", createMessage("request/host-key-unwritten", { file, problem }));
       }
       record("done");
       return read(replacement.login);
@@ -88,28 +88,28 @@ export function createHostKeyDesk(parts: HostKeyDeskParts): HostKeyDesk {
  * Validates a key replacement before anything is written. The keys are read again, because the ones shown to the user
  * may be out of date.
  */
-async function checked(
-  parts: HostKeyDeskParts,
+async function validateReplacement(
+  deps: HostKeyServiceDeps,
   login: ResolvedLogin,
-  { typed, oldFingerprint, newFingerprint }: Replacement,
+  { typed, oldFingerprint, newFingerprint }: HostKeyReplacement,
 ): Promise<{ readonly file: string; readonly key: Buffer }> {
-  const name = hostKeyNameOf(login);
-  const refuse = (code: Code, facts: Readonly<Record<string, string>>): RequestError =>
-    new RequestError("refused", sentence(code, { name, ...facts }));
+  const name = getHostKeyName(login);
+  const refuse = (code: MessageCode, facts: Readonly<Record<string, string>>): RequestError =>
+    new RequestError("refused", createMessage(code, { name, ...facts }));
   if (typed !== name) throw refuse("request/host-key-name", { typed });
-  const known = await knownKeysOf(login);
-  if (!known.some((line) => fingerprintOfLine(line) === oldFingerprint))
+  const known = await readKnownKeys(login);
+  if (!known.some((line) => getLineFingerprint(line) === oldFingerprint))
     throw refuse("request/host-key-not-known", { fingerprint: oldFingerprint });
   const file = login.userKnownHostsFiles[0];
   const elsewhere = known.find((line) => line.file !== file);
   if (file === undefined || elsewhere !== undefined)
     throw refuse("request/host-key-elsewhere", { where: elsewhere === undefined ? "" : elsewhere.file });
-  const key = (await readPresentedKeys(login, parts)).find((one) => fingerprintOf(one) === newFingerprint);
+  const key = (await readPresentedKeys(login, deps)).find((one) => computeKeyFingerprint(one) === newFingerprint);
   if (key === undefined) throw refuse("request/host-key-not-shown", { fingerprint: newFingerprint });
-  if (await isRevoked(login, key)) throw refuse("request/host-key-revoked", { fingerprint: newFingerprint });
+  if (await isHostKeyRevoked(login, key)) throw refuse("request/host-key-revoked", { fingerprint: newFingerprint });
   return { file, key };
 }
 
-function fingerprintOfLine(line: KnownHostLine): string {
-  return fingerprintOf(Buffer.from(line.key, "base64"));
+function getLineFingerprint(line: KnownHostLine): string {
+  return computeKeyFingerprint(Buffer.from(line.key, "base64"));
 }

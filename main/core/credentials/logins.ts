@@ -1,14 +1,14 @@
 import type { Cluster, Login, LoginChange } from "../../../contract/model/inventory";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { ClusterChange } from "../../../contract/model/settings";
-import type { Document } from "../../store/durable-file";
+import type { JsonDocument } from "../../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
 
 /**
  * Returns the login of every saved host. Each host name has a single connection, so if several clusters share a host,
  * the login from the earliest cluster is used.
  */
-export function keptLogins(clusters: readonly Cluster[]): ReadonlyMap<string, Login> {
+export function getSavedLogins(clusters: readonly Cluster[]): ReadonlyMap<string, Login> {
   return new Map(
     [...clusters].reverse().flatMap(({ nodes }) => nodes.map(({ node, login }) => [node, login] as const)),
   );
@@ -18,12 +18,12 @@ export function keptLogins(clusters: readonly Cluster[]): ReadonlyMap<string, Lo
  * Throws RequestError if the user enters a different login for a saved host, because a recovery may be using the
  * existing connection.
  */
-export function refuseOtherLogin(kept: Login | undefined, typed: Login): void {
+export function rejectConflictingLogin(saved: Login | undefined, typed: Login): void {
   const differs = (["user", "port", "transport"] as const).some(
-    (key) => typed[key] !== undefined && typed[key] !== kept?.[key],
+    (key) => typed[key] !== undefined && typed[key] !== saved?.[key],
   );
-  if (kept !== undefined && differs)
-    throw new RequestError("refused", sentence("request/login-kept", { node: typed.host }));
+  if (saved !== undefined && differs)
+    throw new RequestError("refused", createMessage("request/login-kept", { node: typed.host }));
 }
 
 /**
@@ -32,13 +32,13 @@ export function refuseOtherLogin(kept: Login | undefined, typed: Login): void {
  * recovery is in progress.
  */
 export async function changeLogins(
-  inventory: Document<Cluster[]>,
+  inventory: JsonDocument<Cluster[]>,
   cluster: Cluster,
   { nodes, change }: { readonly nodes: readonly string[]; readonly change: LoginChange },
   refuseWhileRecovering: () => void,
 ): Promise<readonly Cluster[]> {
   const unknown = nodes.find((name) => !cluster.nodes.some(({ node }) => node === name));
-  if (unknown !== undefined) throw new RequestError("not-found", sentence("request/node-unknown", { node: unknown }));
+  if (unknown !== undefined) throw new RequestError("not-found", createMessage("request/node-unknown", { node: unknown }));
   const now = await inventory.update((clusters) => {
     // Check while holding the inventory lock, because a recovery may have started during the wait for the lock.
     refuseWhileRecovering();
@@ -47,7 +47,7 @@ export async function changeLogins(
       nodes: one.nodes.map(({ node, login, ...rest }) => ({
         ...rest,
         node,
-        login: nodes.includes(node) ? changedLogin(login, change) : login,
+        login: nodes.includes(node) ? applyLoginChange(login, change) : login,
       })),
     }));
   });
@@ -55,21 +55,21 @@ export async function changeLogins(
 }
 
 /** Lists the fields that a login change modifies, in the format of the audit log. */
-export function loginChanges(login: Login, change: LoginChange): ClusterChange["changes"] {
-  const next = changedLogin(login, change);
+export function listLoginChanges(login: Login, change: LoginChange): ClusterChange["changes"] {
+  const next = applyLoginChange(login, change);
   return (["user", "port", "transport"] as const)
     .filter((name) => login[name] !== next[name])
-    .map((name) => ({ name, before: textOf(login[name]), after: textOf(next[name]) }));
+    .map((name) => ({ name, before: toNullableString(login[name]), after: toNullableString(next[name]) }));
 }
 
-function textOf(value: string | number | undefined): string | null {
+function toNullableString(value: string | number | undefined): string | null {
   return value === undefined ? null : String(value);
 }
 
 /**
  * Applies a change to a login. A null field reverts to the ssh_config value or default; an omitted field is unchanged.
  */
-function changedLogin(login: Login, { user, port, transport }: LoginChange): Login {
+function applyLoginChange(login: Login, { user, port, transport }: LoginChange): Login {
   const next = { ...login };
   if (user === null) delete next.user;
   else if (user !== undefined) next.user = user;

@@ -2,10 +2,10 @@
 // systemd.
 import { join } from "node:path";
 import type { Cluster } from "../../../contract/model/inventory";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { readPlainFile } from "../../files/plain-file";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { readRegularFile } from "../../files/plain-file";
 import type { Prompter } from "../../ssh/prompter";
-import { clusterAt } from "../handlers/cluster";
+import { findClusterByAddress } from "../handlers/cluster";
 
 export interface PasswordEntry {
   readonly cluster: string;
@@ -14,7 +14,7 @@ export interface PasswordEntry {
   readonly password: string;
 }
 
-type PasswordFile = { readonly entries: readonly PasswordEntry[] } | { readonly problem: Sentence };
+type PasswordFile = { readonly entries: readonly PasswordEntry[] } | { readonly problem: Message };
 type Environment = Readonly<Record<string, string | undefined>>;
 
 const credentialName = "evenkeel-passwords";
@@ -30,7 +30,7 @@ export function parsePasswordFile(path: string, text: string): PasswordFile {
     .entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
     const [, cluster = "", service = "", user = "", password] = linePattern.exec(line) ?? [];
-    if (password === undefined) return { problem: sentence("alerts/password-line-invalid", { path, line: index + 1 }) };
+    if (password === undefined) return { problem: createMessage("alerts/password-line-invalid", { path, line: index + 1 }) };
     entries.push({ cluster: unescape(cluster), service: service.toLowerCase(), user: unescape(user), password });
   }
   return { entries };
@@ -43,17 +43,17 @@ export async function readPasswordFile(environment: Environment): Promise<Passwo
   const path = named ?? (credentials === undefined ? undefined : join(credentials, credentialName));
   if (path === undefined) return { entries: [] };
   try {
-    const file = await readPlainFile(path, 1 << 20);
+    const file = await readRegularFile(path, 1 << 20);
     if (file.kind !== "read")
-      return { problem: sentence("alerts/password-file-unreadable", { path, code: file.kind }) };
+      return { problem: createMessage("alerts/password-file-unreadable", { path, code: file.kind }) };
     // systemd protects credentials with an ACL, which shows in the group bits. Windows has no such bits.
     const isExposed = named !== undefined && process.platform !== "win32" && (file.about.mode & 0o077) !== 0;
-    if (isExposed) return { problem: sentence("alerts/password-file-exposed", { path }) };
+    if (isExposed) return { problem: createMessage("alerts/password-file-exposed", { path }) };
     return parsePasswordFile(path, file.bytes.toString("utf8"));
   } catch (error) {
     const code = error instanceof Error && "code" in error ? String(error.code) : "unknown";
     if (code === "ENOENT" && named === undefined) return { entries: [] };
-    return { problem: sentence("alerts/password-file-unreadable", { path, code }) };
+    return { problem: createMessage("alerts/password-file-unreadable", { path, code }) };
   }
 }
 
@@ -62,7 +62,7 @@ export async function readPasswordFile(environment: Environment): Promise<Passwo
  * clusters on the host.
  */
 export function listClusterNames(clusters: readonly Cluster[], node: string, target: string | null): readonly string[] {
-  const owner = target === null ? null : clusterAt(clusters, { node, target });
+  const owner = target === null ? null : findClusterByAddress(clusters, { node, target });
   const onHost = clusters.filter(({ nodes }) => nodes.some((one) => one.node === node));
   return onHost.filter((cluster) => target === null || cluster === owner).map(({ name }) => name);
 }
@@ -71,11 +71,11 @@ export function listClusterNames(clusters: readonly Cluster[], node: string, tar
  * Wraps a prompter so that the first attempt at a service or sudo password comes from the password file. All other
  * prompts go to `next`.
  */
-export function answerFromPasswordFile(
+export function createPasswordFilePrompter(
   next: Prompter,
   environment: Environment,
   findClusters: (node: string, target: string | null) => readonly string[],
-  reportProblem: (problem: Sentence) => void,
+  reportProblem: (problem: Message) => void,
 ): Prompter {
   return {
     ask: async (question, signal) => {

@@ -1,19 +1,19 @@
-import { targetName, type PasswordSource, type PasswordTry, type ServiceLogin } from "../../probe/wire/service-login";
-import type { Judged, Prompter } from "../../ssh/prompter";
+import { formatDialTarget, type PasswordSource, type PasswordAttempt, type ServiceLogin } from "../../probe/wire/service-login";
+import type { SecretResultCallback, Prompter } from "../../ssh/prompter";
 
 /**
  * Two wrong passwords can lock an account. After that many, no more prompts are shown until the user re-enables them.
  */
-const mostRefusals = 2;
+const maxRejections = 2;
 
-export interface Passwords extends PasswordSource {
+export interface PasswordCache extends PasswordSource {
   /** Re-enables all password prompts. Called only at the user's request. */
   askAgain(): void;
 }
 
-interface Secret {
+interface CachedPassword {
   readonly text: string;
-  readonly judged: Judged | undefined;
+  readonly judged: SecretResultCallback | undefined;
   /**
    * The servers that accepted this password. `wrongAt` lists the servers that rejected it although others accept it.
    */
@@ -22,9 +22,9 @@ interface Secret {
 }
 
 /** A user account of one service in one cluster. */
-interface Account {
+interface ServiceAccount {
   /** The account's passwords, newest first. There is more than one only if the servers use different passwords. */
-  secrets: readonly Secret[];
+  secrets: readonly CachedPassword[];
   refusals: number;
   isDeclined: boolean;
   /** Resolves when the current attempt with an unverified password has finished. */
@@ -36,19 +36,19 @@ interface Account {
  * app exits. An unverified password is tried on one server while the others wait, so a wrong password causes one failed
  * login instead of one per server.
  */
-export function createPasswords(
+export function createPasswordCache(
   prompter: Prompter,
   /** Returns a key that identifies the group of servers that share passwords, normally their cluster. */
-  realmOf: (node: string, target: string) => string,
-): Passwords {
-  const accounts = new Map<string, Account>();
+  getRealm: (node: string, target: string) => string,
+): PasswordCache {
+  const accounts = new Map<string, ServiceAccount>();
   const waitEndedAt = new Map<string, number>();
 
-  function accountOf(node: string, { service, user, target }: ServiceLogin): Account {
-    const key = JSON.stringify([service, user, realmOf(node, targetName(target))]);
+  function getAccount(node: string, { service, user, target }: ServiceLogin): ServiceAccount {
+    const key = JSON.stringify([service, user, getRealm(node, formatDialTarget(target))]);
     const known = accounts.get(key);
     if (known !== undefined) return known;
-    const made: Account = { secrets: [], refusals: 0, isDeclined: false, last: Promise.resolve() };
+    const made: ServiceAccount = { secrets: [], refusals: 0, isDeclined: false, last: Promise.resolve() };
     accounts.set(key, made);
     return made;
   }
@@ -57,20 +57,20 @@ export function createPasswords(
    * Finds the password to try on a server. A password that the server accepted during discovery is still used after the
    * cluster is saved.
    */
-  function knownAt(account: Account, place: string): Secret | null {
+  function findPassword(account: ServiceAccount, serverKey: string): CachedPassword | null {
     const own = [account, ...accounts.values()]
       .flatMap(({ secrets }) => secrets)
-      .find(({ rightAt }) => rightAt.has(place));
+      .find(({ rightAt }) => rightAt.has(serverKey));
     if (own !== undefined && !account.secrets.includes(own)) account.secrets = [own, ...account.secrets];
-    return own ?? account.secrets.find(({ wrongAt }) => !wrongAt.has(place)) ?? null;
+    return own ?? account.secrets.find(({ wrongAt }) => !wrongAt.has(serverKey)) ?? null;
   }
 
-  async function ask(account: Account, place: string, node: string, login: ServiceLogin): Promise<Secret | null> {
+  async function promptForPassword(account: ServiceAccount, serverKey: string, node: string, login: ServiceLogin): Promise<CachedPassword | null> {
     const isRefused = (text: string): boolean =>
-      account.secrets.some((one) => one.text === text && one.wrongAt.has(place));
+      account.secrets.some((one) => one.text === text && one.wrongAt.has(serverKey));
     const { service: engine, user } = login;
-    const target = targetName(login.target);
-    for (let attempt = account.refusals + 1; attempt <= mostRefusals; attempt += 1) {
+    const target = formatDialTarget(login.target);
+    for (let attempt = account.refusals + 1; attempt <= maxRejections; attempt += 1) {
       const answer = await prompter.ask({ kind: "engine-password", node, engine, user, target, attempt });
       if (answer.kind !== "secret") break;
       // This server has already rejected the password that is saved for the other servers.
@@ -88,26 +88,26 @@ export function createPasswords(
     return null;
   }
 
-  function settled(account: Account, place: string, secret: Secret, isRight: boolean): void {
+  function recordAttempt(account: ServiceAccount, serverKey: string, secret: CachedPassword, isRight: boolean): void {
     if (isRight) {
-      secret.rightAt.add(place);
-      secret.wrongAt.delete(place);
+      secret.rightAt.add(serverKey);
+      secret.wrongAt.delete(serverKey);
       account.refusals = 0;
       secret.judged?.(true);
       return;
     }
     // Other servers accept this password and this server never has, so this server must use a different one.
-    if (secret.rightAt.size > 0 && !secret.rightAt.has(place)) return void secret.wrongAt.add(place);
+    if (secret.rightAt.size > 0 && !secret.rightAt.has(serverKey)) return void secret.wrongAt.add(serverKey);
     if (secret.rightAt.size === 0) account.refusals += 1;
     for (const one of accounts.values()) one.secrets = one.secrets.filter((other) => other !== secret);
     secret.judged?.(false);
   }
 
-  function tryOf(account: Account, place: string, secret: Secret | null, done: () => void): PasswordTry {
+  function createAttempt(account: ServiceAccount, serverKey: string, secret: CachedPassword | null, done: () => void): PasswordAttempt {
     return {
       secret: secret?.text ?? null,
       settle: (isRight) => {
-        if (secret !== null && isRight !== null) settled(account, place, secret, isRight);
+        if (secret !== null && isRight !== null) recordAttempt(account, serverKey, secret, isRight);
         done();
       },
     };
@@ -115,22 +115,22 @@ export function createPasswords(
 
   return {
     take: async (node, login) => {
-      const account = accountOf(node, login);
-      const place = JSON.stringify([node, login.service, login.user, targetName(login.target)]);
-      const isProven = (secret: Secret | null): secret is Secret => secret !== null && secret.rightAt.size > 0;
-      const known = knownAt(account, place);
-      if (isProven(known)) return tryOf(account, place, known, () => undefined);
+      const account = getAccount(node, login);
+      const serverKey = JSON.stringify([node, login.service, login.user, formatDialTarget(login.target)]);
+      const isVerified = (secret: CachedPassword | null): secret is CachedPassword => secret !== null && secret.rightAt.size > 0;
+      const known = findPassword(account, serverKey);
+      if (isVerified(known)) return createAttempt(account, serverKey, known, () => undefined);
       const before = account.last;
       let done: () => void = () => undefined;
       account.last = new Promise((resolve) => (done = resolve));
       await before;
       waitEndedAt.set(node, performance.now());
-      const now = knownAt(account, place);
-      if (isProven(now)) done();
-      if (now !== null) return tryOf(account, place, now, done);
-      const mayAsk = !account.isDeclined && account.refusals < mostRefusals;
+      const now = findPassword(account, serverKey);
+      if (isVerified(now)) done();
+      if (now !== null) return createAttempt(account, serverKey, now, done);
+      const canPrompt = !account.isDeclined && account.refusals < maxRejections;
       try {
-        return tryOf(account, place, mayAsk ? await ask(account, place, node, login) : null, done);
+        return createAttempt(account, serverKey, canPrompt ? await promptForPassword(account, serverKey, node, login) : null, done);
       } catch (error) {
         done();
         throw error;

@@ -1,14 +1,14 @@
-import type { Answer, Question } from "../../../contract/model/inventory";
+import type { PromptResponse, UserPrompt } from "../../../contract/model/inventory";
 import type { Prompter } from "../../ssh/prompter";
 
-export interface Questions extends Prompter {
+export interface PromptQueue extends Prompter {
   /** Returns the prompts that are waiting for a response, oldest first. */
-  open(): readonly Question[];
+  open(): readonly UserPrompt[];
   /**
    * Delivers the response to a prompt. Returns false if the prompt is not pending, because each prompt accepts only one
    * response.
    */
-  answer(questionId: string, answer: Answer): boolean;
+  answer(questionId: string, answer: PromptResponse): boolean;
   /**
    * Stops prompts for this host from expiring until the returned function is called. Used when the operator started the
    * operation and is present to respond.
@@ -18,41 +18,41 @@ export interface Questions extends Prompter {
   close(): void;
 }
 
-interface Waiting {
-  readonly question: Question;
-  readonly settle: (answer: Answer) => void;
+interface PendingPrompt {
+  readonly question: UserPrompt;
+  readonly settle: (answer: PromptResponse) => void;
 }
 
 /** Sends the core's prompts to the UI and returns the responses. A prompt that gets no response in time is declined. */
-export function createQuestions(parts: {
+export function createPromptQueue(deps: {
   readonly newId: () => string;
-  readonly raised: (question: Question) => void;
+  readonly raised: (question: UserPrompt) => void;
   readonly settled: (questionId: string) => void;
   readonly waitMs: number;
-}): Questions {
-  const waiting = new Map<string, Waiting>();
+}): PromptQueue {
+  const waiting = new Map<string, PendingPrompt>();
   const holds = new Set<{ readonly node: string }>();
 
-  function settle(questionId: string, answer: Answer): boolean {
+  function resolvePrompt(questionId: string, answer: PromptResponse): boolean {
     const entry = waiting.get(questionId);
     if (entry === undefined) return false;
     waiting.delete(questionId);
-    parts.settled(questionId);
+    deps.settled(questionId);
     entry.settle(answer);
     return true;
   }
 
   return {
-    ask: (asked, signal) =>
-      new Promise<Answer>((resolve) => {
-        const question = { ...asked, questionId: parts.newId() };
+    ask: (request, signal) =>
+      new Promise<PromptResponse>((resolve) => {
+        const question = { ...request, questionId: deps.newId() };
         const expire = (): void => {
-          if (parts.waitMs > 0 && [...holds].some(({ node }) => node === question.node))
-            timer = setTimeout(expire, parts.waitMs);
-          else settle(question.questionId, { kind: "refuse" });
+          if (deps.waitMs > 0 && [...holds].some(({ node }) => node === question.node))
+            timer = setTimeout(expire, deps.waitMs);
+          else resolvePrompt(question.questionId, { kind: "refuse" });
         };
-        let timer = setTimeout(expire, parts.waitMs);
-        const withdraw = (): void => void settle(question.questionId, { kind: "refuse" });
+        let timer = setTimeout(expire, deps.waitMs);
+        const withdraw = (): void => void resolvePrompt(question.questionId, { kind: "refuse" });
         signal?.addEventListener("abort", withdraw, { once: true });
         waiting.set(question.questionId, {
           question,
@@ -62,16 +62,16 @@ export function createQuestions(parts: {
             resolve(answer);
           },
         });
-        parts.raised(question);
+        deps.raised(question);
         if (signal?.aborted === true) withdraw();
       }),
     open: () => [...waiting.values()].map((entry) => entry.question),
-    answer: settle,
+    answer: resolvePrompt,
     hold: (node) => {
       const hold = { node };
       holds.add(hold);
       return () => void holds.delete(hold);
     },
-    close: () => [...waiting.keys()].forEach((questionId) => settle(questionId, { kind: "refuse" })),
+    close: () => [...waiting.keys()].forEach((questionId) => resolvePrompt(questionId, { kind: "refuse" })),
   };
 }

@@ -1,38 +1,38 @@
-import type { ServicePlace } from "../../../contract/model/certificates";
+import type { ServiceEndpoint } from "../../../contract/model/certificates";
 import type { Cluster, Member } from "../../../contract/model/inventory";
-import { sentence, type Code } from "../../../contract/i18n/message";
+import { createMessage, type MessageCode } from "../../../contract/i18n/message";
 import type { ClusterChange } from "../../../contract/model/settings";
 import type { AnyEngine } from "../../engine/engine";
-import { siteOf } from "../../monitor/gather";
-import { certificateCalls, parseCertificate } from "../../probe/certificates";
-import { reasonOf } from "../../probe/run-probes";
-import { addressOf, targetName } from "../../probe/wire/service-login";
-import type { Wire } from "../../probe/wire/wire";
-import type { Access } from "../../ssh/access";
-import type { Document } from "../../store/durable-file";
+import { buildMemberConfig } from "../../monitor/gather";
+import { buildCertificateCalls, parseCertificate } from "../../probe/certificates";
+import { describeProbeError } from "../../probe/run-probes";
+import { getServiceAddress, formatDialTarget } from "../../probe/wire/service-login";
+import type { ServiceClient } from "../../probe/wire/wire";
+import type { SshAccess } from "../../ssh/access";
+import type { JsonDocument } from "../../store/durable-file";
 import { RequestError, type Handlers } from "../ipc/dispatch";
-import type { ByItself } from "../automatic/scheduler";
-import type { CertificateDesk, SecuredService } from "../credentials/certificates";
-import { settingsOf, withSettings } from "./member-settings";
+import type { AutoRecoveryScheduler } from "../automatic/scheduler";
+import type { CertificateStore, TlsService } from "../credentials/certificates";
+import { listMemberSettings, applySettingsChange } from "./member-settings";
 
-export interface ClusterDeskParts {
-  readonly inventory: Document<Cluster[]>;
+export interface ClusterHandlerDeps {
+  readonly inventory: JsonDocument<Cluster[]>;
   /** Writes a change to the audit log before it is applied. Throws if the write fails. */
   readonly note: (cluster: string, subject: string, changes: ClusterChange["changes"]) => void;
-  readonly certificates: CertificateDesk;
-  readonly byItself: ByItself;
-  readonly access: Access;
-  readonly wire: Wire;
+  readonly certificates: CertificateStore;
+  readonly byItself: AutoRecoveryScheduler;
+  readonly access: SshAccess;
+  readonly wire: ServiceClient;
   readonly engineOf: (cluster: Cluster) => AnyEngine;
   /** Throws RequestError if the cluster is not in the inventory. */
   readonly clusterOf: (clusterId: string) => Cluster;
   /** Throws RequestError if the cluster has a recovery that is running or unresolved. */
-  readonly refuseWhileOpen: (cluster: Cluster, code: Code) => void;
+  readonly refuseWhileOpen: (cluster: Cluster, code: MessageCode) => void;
   /** Restarts polling of the cluster with its new configuration. */
   readonly changed: (cluster: Cluster) => void;
 }
 
-type Requests =
+type ClusterRequestName =
   | "settings:read"
   | "settings:change"
   | "cluster:rename"
@@ -43,84 +43,84 @@ type Requests =
   | "automatic:allow"
   | "automatic:stop";
 
-const presentMs = 10_000;
+const certificateTimeoutMs = 10_000;
 
 /**
  * Creates the request handlers that edit a saved cluster: member settings, name, automatic recovery and pinned
  * certificates.
  */
-export function createClusterDesk(parts: ClusterDeskParts): Pick<Handlers, Requests> {
-  const securedServices = (cluster: Cluster): readonly SecuredService[] =>
-    parts.engineOf(cluster).open((engine) =>
+export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<Handlers, ClusterRequestName> {
+  const listTlsServices = (cluster: Cluster): readonly TlsService[] =>
+    deps.engineOf(cluster).open((engine) =>
       cluster.members.flatMap((member) =>
-        certificateCalls(engine.probes(siteOf(engine, member))).map((call): SecuredService => {
-          const { service, target } = addressOf(call.of);
-          const present = async (): ReturnType<SecuredService["present"]> =>
-            parseCertificate(await parts.wire.call(parts.access.node(member.node), call, presentMs));
-          return { member: member.member, node: member.node, service, target: targetName(target), present };
+        buildCertificateCalls(engine.probes(buildMemberConfig(engine, member))).map((call): TlsService => {
+          const { service, target } = getServiceAddress(call.of);
+          const present = async (): ReturnType<TlsService["present"]> =>
+            parseCertificate(await deps.wire.call(deps.access.node(member.node), call, certificateTimeoutMs));
+          return { member: member.member, node: member.node, service, target: formatDialTarget(target), present };
         }),
       ),
     );
 
   return {
     "settings:read": ({ clusterId }) => {
-      const cluster = parts.clusterOf(clusterId);
-      return Promise.resolve(settingsOf(parts.engineOf(cluster).settings, cluster));
+      const cluster = deps.clusterOf(clusterId);
+      return Promise.resolve(listMemberSettings(deps.engineOf(cluster).settings, cluster));
     },
     "settings:change": async ({ clusterId, members, change }) => {
-      const { settings: fields } = parts.engineOf(parts.clusterOf(clusterId));
-      const now = await parts.inventory.update((clusters) => {
+      const { settings: fields } = deps.engineOf(deps.clusterOf(clusterId));
+      const now = await deps.inventory.update((clusters) => {
         // Check while holding the inventory lock, because a recovery may have started during the wait for the lock.
-        parts.refuseWhileOpen(parts.clusterOf(clusterId), "request/settings-recovering");
+        deps.refuseWhileOpen(deps.clusterOf(clusterId), "request/settings-recovering");
         return clusters.map((one) => {
           if (one.clusterId !== clusterId) return one;
-          const { cluster, changes } = withSettings(fields, one, members, change);
-          for (const { subject, changes: of } of changes) parts.note(one.name, subject, of);
+          const { cluster, changes } = applySettingsChange(fields, one, members, change);
+          for (const { subject, changes: of } of changes) deps.note(one.name, subject, of);
           return cluster;
         });
       });
-      const cluster = now.find((one) => one.clusterId === clusterId) ?? parts.clusterOf(clusterId);
-      parts.changed(cluster);
-      return settingsOf(fields, cluster);
+      const cluster = now.find((one) => one.clusterId === clusterId) ?? deps.clusterOf(clusterId);
+      deps.changed(cluster);
+      return listMemberSettings(fields, cluster);
     },
     "cluster:rename": async ({ clusterId, name }) => {
-      const { name: before } = parts.clusterOf(clusterId);
+      const { name: before } = deps.clusterOf(clusterId);
       if (before === name) return;
-      await parts.inventory.update((clusters) => {
+      await deps.inventory.update((clusters) => {
         // A cluster cannot be renamed during a recovery, because the journal and the typed approval both use its name.
-        parts.refuseWhileOpen(parts.clusterOf(clusterId), "request/settings-recovering");
+        deps.refuseWhileOpen(deps.clusterOf(clusterId), "request/settings-recovering");
         if (clusters.some((one) => one.name === name))
-          throw new RequestError("refused", sentence("request/cluster-name-taken", { name }));
-        parts.note(before, before, [{ name: "name", before, after: name }]);
+          throw new RequestError("refused", createMessage("request/cluster-name-taken", { name }));
+        deps.note(before, before, [{ name: "name", before, after: name }]);
         return clusters.map((one) => (one.clusterId === clusterId ? { ...one, name } : one));
       });
-      parts.changed(parts.clusterOf(clusterId));
+      deps.changed(deps.clusterOf(clusterId));
     },
-    "automatic:read": ({ clusterId }) => Promise.resolve(parts.byItself.read(parts.clusterOf(clusterId))),
-    "automatic:upcoming": () => Promise.resolve({ ...parts.byItself.upcoming() }),
+    "automatic:read": ({ clusterId }) => Promise.resolve(deps.byItself.read(deps.clusterOf(clusterId))),
+    "automatic:upcoming": () => Promise.resolve({ ...deps.byItself.upcoming() }),
     "automatic:allow": async ({ clusterId, kind, mode }) => {
-      const before = parts.clusterOf(clusterId);
+      const before = deps.clusterOf(clusterId);
       if ((before.automatic?.[kind] ?? null) !== mode)
-        await parts.inventory.update((clusters) => {
-          const { name, automatic = {} } = parts.clusterOf(clusterId);
-          parts.note(name, name, [{ name: `automatic ${kind}`, before: automatic[kind] ?? null, after: mode }]);
+        await deps.inventory.update((clusters) => {
+          const { name, automatic = {} } = deps.clusterOf(clusterId);
+          deps.note(name, name, [{ name: `automatic ${kind}`, before: automatic[kind] ?? null, after: mode }]);
           const { [kind]: _before, ...others } = automatic;
           const allowed = mode === null ? others : { ...others, [kind]: mode };
           return clusters.map((one) => (one.clusterId === clusterId ? { ...one, automatic: allowed } : one));
         });
-      return parts.byItself.read(parts.clusterOf(clusterId));
+      return deps.byItself.read(deps.clusterOf(clusterId));
     },
     "automatic:stop": ({ clusterId }) => {
-      parts.byItself.stop(clusterId);
-      return Promise.resolve(parts.byItself.read(parts.clusterOf(clusterId)));
+      deps.byItself.stop(clusterId);
+      return Promise.resolve(deps.byItself.read(deps.clusterOf(clusterId)));
     },
     "certificates:read": ({ clusterId }) =>
-      parts.certificates.read(securedServices(parts.clusterOf(clusterId)), reasonOf),
+      deps.certificates.read(listTlsServices(deps.clusterOf(clusterId)), describeProbeError),
     "certificates:accept": async ({ clusterId, ...acceptance }) => {
-      const cluster = parts.clusterOf(clusterId);
-      await parts.certificates.accept(cluster, securedServices(cluster), acceptance);
-      parts.changed(cluster);
-      return parts.certificates.read(securedServices(cluster), reasonOf);
+      const cluster = deps.clusterOf(clusterId);
+      await deps.certificates.accept(cluster, listTlsServices(cluster), acceptance);
+      deps.changed(cluster);
+      return deps.certificates.read(listTlsServices(cluster), describeProbeError);
     },
   };
 }
@@ -130,11 +130,11 @@ export function createClusterDesk(parts: ClusterDeskParts): Pick<Handlers, Reque
  * port. The port is taken from the end of the address or socket name and compared with every member setting, because
  * each engine names that setting differently.
  */
-export function clusterAt(
+export function findClusterByAddress(
   clusters: readonly Cluster[],
-  { node, target }: Omit<ServicePlace, "service">,
+  { node, target }: Omit<ServiceEndpoint, "service">,
 ): Cluster | null {
   const port = Number(/(\d+)$/.exec(target)?.[1] ?? Number.NaN);
-  const isThere = (member: Member): boolean => member.node === node && Object.values(member.settings).includes(port);
-  return clusters.find(({ members }) => members.some(isThere)) ?? null;
+  const listensOnPort = (member: Member): boolean => member.node === node && Object.values(member.settings).includes(port);
+  return clusters.find(({ members }) => members.some(listensOnPort)) ?? null;
 }

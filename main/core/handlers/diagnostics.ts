@@ -6,17 +6,17 @@ import type { Preferences } from "../../../contract/model/preferences";
 import type { Clock } from "../../clock";
 import type { Monitor } from "../../monitor/monitor";
 import type { Runner } from "../../recovery/runner";
-import type { DamageLog } from "../../store/damage-log";
+import type { CorruptionLog } from "../../store/damage-log";
 import type { DebugLog } from "../../store/debug-log";
-import type { Document } from "../../store/durable-file";
-import type { CoreParts } from "../ipc/port";
+import type { JsonDocument } from "../../store/durable-file";
+import type { CoreDeps } from "../ipc/port";
 
-interface DiagnosticsParts {
-  readonly core: CoreParts;
+interface DiagnosticsDeps {
+  readonly core: CoreDeps;
   readonly clock: Clock;
-  readonly preferences: Document<Preferences>;
-  readonly damage: DamageLog;
-  readonly inventory: Document<Cluster[]>;
+  readonly preferences: JsonDocument<Preferences>;
+  readonly damage: CorruptionLog;
+  readonly inventory: JsonDocument<Cluster[]>;
   readonly monitor: Monitor;
   readonly runner: Runner;
   readonly debugLog: DebugLog;
@@ -26,9 +26,9 @@ interface DiagnosticsParts {
  * Returns JSON diagnostics for debugging Evenkeel itself. The output includes host names, but no command output from
  * hosts and no secrets.
  */
-export function diagnostics(parts: DiagnosticsParts): string {
-  const { core, clock, preferences, damage, inventory, monitor, runner, debugLog } = parts;
-  const told = {
+export function buildDiagnostics(deps: DiagnosticsDeps): string {
+  const { core, clock, preferences, damage, inventory, monitor, runner, debugLog } = deps;
+  const report = {
     savedAt: new Date(clock.nowMs()).toISOString(),
     evenkeel: core.version,
     electron: core.electron,
@@ -37,13 +37,13 @@ export function diagnostics(parts: DiagnosticsParts): string {
     preferences: preferences.read(),
     damage: damage.unseen(),
     journal: { barred: runner.barred(), problem: runner.journalProblem() },
-    clusters: inventory.read().map((cluster) => clusterFacts(cluster, monitor.latest(cluster.clusterId))),
+    clusters: inventory.read().map((cluster) => summarizeCluster(cluster, monitor.latest(cluster.clusterId))),
     debugLog: debugLog.read(),
   };
-  return `${JSON.stringify(redactAll(told), null, 2)}\n`;
+  return `${JSON.stringify(redactAll(report), null, 2)}\n`;
 }
 
-function clusterFacts({ name, engine, members }: Cluster, latest: Assessment | null): object {
+function summarizeCluster({ name, engine, members }: Cluster, latest: Assessment | null): object {
   const shown = latest && {
     takenAt: latest.takenAt,
     tookMs: latest.tookMs,

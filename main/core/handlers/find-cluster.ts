@@ -1,18 +1,18 @@
 import type { KnownCertificate } from "../../../contract/model/certificates";
-import type { Gives, Takes } from "../../../contract/ipc/channels";
+import type { RequestOutput, RequestInput } from "../../../contract/ipc/channels";
 import type { AddressHosts, Discovery, KnownHost, Login, Node, ServiceAccess } from "../../../contract/model/inventory";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { discover } from "../../discover/discover";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { discoverClusters } from "../../discover/discover";
 import { inspectProcesses } from "../../discover/processes";
 import { surveyHost } from "../../discover/survey";
 import type { AnyEngine } from "../../engine/engine";
 import { engines } from "../../engine/registry";
-import { reasonOf } from "../../probe/run-probes";
-import { knownHost, listHosts, resolveLogin } from "../../ssh/config/resolve-login";
+import { describeProbeError } from "../../probe/run-probes";
+import { resolveKnownHost, listHosts, resolveLogin } from "../../ssh/config/resolve-login";
 import type { SshConfig } from "../../ssh/config/ssh-config";
-import { withImported } from "./imports";
-import { keptLogins, refuseOtherLogin } from "../credentials/logins";
-import type { HandlerParts } from "./handler-parts";
+import { applyImportedLogin } from "./imports";
+import { getSavedLogins, rejectConflictingLogin } from "../credentials/logins";
+import type { HandlerDeps } from "./handler-parts";
 
 const discoveryCallMs = 10_000;
 /** The process names that discovery searches for on a host, combined from all engines. */
@@ -22,8 +22,8 @@ const processNames = [...new Set(engines.flatMap((engine) => engine.discovery?.p
  * Lists imported hosts and ssh_config aliases. An imported host takes precedence over an alias of the same name, as it
  * does when a login is resolved.
  */
-export function knownHosts(parts: HandlerParts, config: SshConfig): readonly KnownHost[] {
-  const imported = parts.hosts.read().map(({ name, login }) => knownHost(config, name, login));
+export function listKnownHosts(deps: HandlerDeps, config: SshConfig): readonly KnownHost[] {
+  const imported = deps.hosts.read().map(({ name, login }) => resolveKnownHost(config, name, login));
   const names = new Set(imported.map(({ alias }) => alias));
   return [...imported, ...listHosts(config).filter(({ alias }) => !names.has(alias))];
 }
@@ -41,36 +41,36 @@ interface DiscoveryRequest {
 
 /** Discovers clusters, starting from one host. */
 export async function findCluster(
-  parts: HandlerParts,
-  { service = { user: "", certFile: "", keyFile: "" }, addressHosts = {}, ...given }: Takes<"discovery:start">,
-): Promise<Gives<"discovery:start">> {
-  refuseOtherLogin(keptLogins(parts.inventory.read()).get(given.login.host), given.login);
+  deps: HandlerDeps,
+  { service = { user: "", certFile: "", keyFile: "" }, addressHosts = {}, ...given }: RequestInput<"discovery:start">,
+): Promise<RequestOutput<"discovery:start">> {
+  rejectConflictingLogin(getSavedLogins(deps.inventory.read()).get(given.login.host), given.login);
   const request = { ...given, service, addressHosts, engines, saved: [], added: [] };
-  const { added: _added, ...found } = await runDiscovery(parts, request);
+  const { added: _added, ...found } = await runDiscovery(deps, request);
   const first = found.tried.find(({ isReached }) => isReached);
   if (found.clusters.length > 0 || first === undefined) return found;
   const titles = engines.map(({ id, messages }) => messages.en[`${id}/title`] ?? id);
-  const lookedFor = sentence("discover/looked-for", { engines: titles.join(", "), processes: processNames.join(", ") });
-  const seen = await surveyHost(parts.access.node(first.node)).catch((error: unknown) => reasonOf(error, first.node));
+  const lookedFor = createMessage("discover/looked-for", { engines: titles.join(", "), processes: processNames.join(", ") });
+  const seen = await surveyHost(deps.access.node(first.node)).catch((error: unknown) => describeProbeError(error, first.node));
   return { ...found, survey: [lookedFor, seen] };
 }
 
 /** Runs a discovery. In the result, `added` holds the node names of the logins that the request added. */
 export async function runDiscovery(
-  parts: HandlerParts,
+  deps: HandlerDeps,
   { discoveryId, login: seed, saved, service, addressHosts, ...request }: DiscoveryRequest,
 ): Promise<Discovery & { readonly added: readonly string[] }> {
-  const startedAt = parts.clock.nowMs();
-  const config = await parts.config();
+  const startedAt = deps.clock.nowMs();
+  const config = await deps.config();
   // Read the inventory again for each host, so that a login changed during discovery is not reverted.
-  const kept = (node: string): Login | undefined => keptLogins(parts.inventory.read()).get(node);
+  const findSavedLogin = (node: string): Login | undefined => getSavedLogins(deps.inventory.read()).get(node);
   const resolve = (node: string, login: Login): KnownHost =>
-    knownHost(config, node, withImported(parts.hosts.read(), login));
+    resolveKnownHost(config, node, applyImportedLogin(deps.hosts.read(), login));
   // The cluster's own names come first, so that a saved host is not found again under another alias.
   const hosts = [
     ...saved.map(({ node, login }) => resolve(node, login)),
-    ...knownHosts(parts, config),
-    ...[...keptLogins(parts.inventory.read())].map(([node, login]) => resolve(node, login)),
+    ...listKnownHosts(deps, config),
+    ...[...getSavedLogins(deps.inventory.read())].map(([node, login]) => resolve(node, login)),
   ].filter((host, at, all) => all.findIndex(({ alias }) => alias === host.alias) === at);
   const aliasOf = (name: string): string | null =>
     (hosts.find(({ alias }) => alias === name) ?? hosts.find(({ hostName }) => hostName === name))?.alias ?? null;
@@ -82,20 +82,20 @@ export async function runDiscovery(
     const inherited = alias === null ? seed : { ...(user && { user }), ...(transport && { transport }) };
     return { node: alias ?? login.host, login: { ...inherited, ...login, host: alias ?? login.host } };
   });
-  const rightsProblems = new Map<string, readonly Sentence[]>();
+  const rightsProblems = new Map<string, readonly Message[]>();
   const releases: (() => void)[] = [];
-  const found = await discover(
+  const found = await discoverClusters(
     {
       engines: request.engines,
       reach: async (node) => {
-        const login = withImported(parts.hosts.read(), kept(node.node) ?? node.login);
-        releases.push(parts.questions.hold(node.node));
-        parts.walks.set(node.node, discoveryId);
-        parts.access.know(node.node, login);
+        const login = applyImportedLogin(deps.hosts.read(), findSavedLogin(node.node) ?? node.login);
+        releases.push(deps.questions.hold(node.node));
+        deps.walks.set(node.node, discoveryId);
+        deps.access.know(node.node, login);
         // The operator may have fixed what made the last attempt fail.
-        parts.access.retryNow([node.node]);
+        deps.access.retryNow([node.node]);
         return Promise.resolve({
-          access: parts.access.node(node.node),
+          access: deps.access.node(node.node),
           address: resolveLogin(config, login).hostName,
         });
       },
@@ -106,16 +106,16 @@ export async function runDiscovery(
         address,
         addresses,
         given: service,
-        processes: oncePer(async () => {
+        processes: memoizeAsync(async () => {
           const { processes, problems } = await inspectProcesses(access, processNames);
           rightsProblems.set(access.node, problems);
           return processes;
         }),
-        call: (call) => parts.wire.call(access, call, discoveryCallMs),
-        reasonOf: (error) => reasonOf(error, access.node),
+        call: (call) => deps.wire.call(access, call, discoveryCallMs),
+        reasonOf: (error) => describeProbeError(error, access.node),
       }),
-      reasonOf,
-      progress: (line) => parts.announce("discovery:progress", { discoveryId, line }),
+      reasonOf: describeProbeError,
+      progress: (line) => deps.announce("discovery:progress", { discoveryId, line }),
     },
     discoveryId,
     seed,
@@ -124,24 +124,24 @@ export async function runDiscovery(
   const withMembers = new Set(found.clusters.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
   // Close the connections to hosts that run no cluster member or were only checked for an address. The first host stays
   // connected, because it may still be surveyed.
-  const unused = found.tried.slice(1).filter(({ node }) => !withMembers.has(node) && kept(node) === undefined);
-  for (const { node } of unused) if (parts.walks.get(node) === discoveryId) await parts.access.forget(node);
-  const listRights = (hasMembers: boolean): readonly Sentence[] =>
+  const unused = found.tried.slice(1).filter(({ node }) => !withMembers.has(node) && findSavedLogin(node) === undefined);
+  for (const { node } of unused) if (deps.walks.get(node) === discoveryId) await deps.access.forget(node);
+  const listRights = (hasMembers: boolean): readonly Message[] =>
     [...rightsProblems].flatMap(([node, problems]) => (withMembers.has(node) === hasMembers ? problems : []));
   // Missing privileges are a problem on a host where nothing was found, because they may be the cause. On other hosts
   // they are only a note.
   const problems = [...listRights(false), ...found.problems];
-  const notes = [...listRights(true), ...parts.certificates.since(startedAt).map(firstSeen)];
+  const notes = [...listRights(true), ...deps.certificates.since(startedAt).map(describeNewCertificate)];
   return { ...found, problems, notes, survey: [], added: added.map(({ node }) => node) };
 }
 
-function firstSeen({ node, service, certificate }: KnownCertificate): Sentence {
+function describeNewCertificate({ node, service, certificate }: KnownCertificate): Message {
   const { fingerprint, subject, validUntil } = certificate;
-  return sentence("discover/certificate", { node, service, fingerprint, subject, until: validUntil });
+  return createMessage("discover/certificate", { node, service, fingerprint, subject, until: validUntil });
 }
 
 /** Wraps `work` so that it runs on the first call only. Later calls return the same promise. */
-function oncePer<T>(work: () => Promise<T>): () => Promise<T> {
-  let answer: Promise<T> | null = null;
-  return () => (answer ??= work());
+function memoizeAsync<T>(work: () => Promise<T>): () => Promise<T> {
+  let cached: Promise<T> | null = null;
+  return () => (cached ??= work());
 }

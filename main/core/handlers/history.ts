@@ -1,38 +1,38 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import type { Gives } from "../../../contract/ipc/channels";
+import type { RequestOutput } from "../../../contract/ipc/channels";
 import type { Cluster } from "../../../contract/model/inventory";
-import { momentOf } from "../../../contract/logic/moment";
+import { getHistoricalState } from "../../../contract/logic/moment";
 import type { Mute } from "../../../contract/model/mutes";
-import type { Document } from "../../store/durable-file";
-import type { KnownThen } from "../../store/known-then";
-import type { PastStore } from "../../store/past";
-import { muteAt } from "./mutes";
-import { summaryOf } from "../summary";
+import type { JsonDocument } from "../../store/durable-file";
+import type { AssessmentHistoryStore } from "../../store/known-then";
+import type { EventHistoryStore } from "../../store/past";
+import { findActiveMute } from "./mutes";
+import { buildClusterSummary } from "../summary";
 
-interface KnownAtParts {
-  readonly inventory: Pick<Document<Cluster[]>, "read">;
-  readonly mutes: Pick<Document<Mute[]>, "read">;
-  readonly past: Pick<PastStore, "read">;
-  readonly knownThen: Pick<KnownThen, "read">;
+interface HistoricalStateDeps {
+  readonly inventory: Pick<JsonDocument<Cluster[]>, "read">;
+  readonly mutes: Pick<JsonDocument<Mute[]>, "read">;
+  readonly past: Pick<EventHistoryStore, "read">;
+  readonly knownThen: Pick<AssessmentHistoryStore, "read">;
 }
 
 /**
  * The maximum age of the metrics in a stored assessment. While no finding or role changes, an assessment is stored only
  * this often.
  */
-const oldestMs = 15 * 60_000;
+const maxMetricAgeMs = 15 * 60_000;
 
 /**
  * Returns a cluster's assessment as of a past time. If the cluster was not being monitored then, the assessment is
  * null, because an earlier one may no longer have been accurate.
  */
-export async function knownAt(
-  { past, knownThen }: KnownAtParts,
+export async function readHistoricalAssessment(
+  { past, knownThen }: HistoricalStateDeps,
   clusterId: string,
   atMs: number,
-): Promise<Gives<"cluster:then">> {
+): Promise<RequestOutput<"cluster:then">> {
   const was = await past.read(clusterId, atMs, atMs);
-  if (momentOf(was, atMs).level === null) return { assessment: null, problem: was.problem };
+  if (getHistoricalState(was, atMs).level === null) return { assessment: null, problem: was.problem };
   const { assessment, problem } = await knownThen.read(clusterId, atMs);
   if (assessment === null) return { assessment, problem: problem ?? was.problem };
   const { takenAt, staleAfterMs } = assessment;
@@ -42,19 +42,19 @@ export async function knownAt(
     assessment: {
       ...assessment,
       takenAt: Math.min(takenAt, atMs),
-      staleAfterMs: Math.max(oldestMs, staleAfterMs),
+      staleAfterMs: Math.max(maxMetricAgeMs, staleAfterMs),
     },
     problem: problem ?? was.problem,
   };
 }
 
 /** Returns the fleet summary as of a past time, without open runs. Clusters that were added later are left out. */
-export async function fleetAt(parts: KnownAtParts, atMs: number): Promise<ClusterSummary[]> {
-  const clusters = parts.inventory.read().filter(({ addedAt }) => addedAt <= atMs);
+export async function readHistoricalFleet(deps: HistoricalStateDeps, atMs: number): Promise<ClusterSummary[]> {
+  const clusters = deps.inventory.read().filter(({ addedAt }) => addedAt <= atMs);
   const rows: ClusterSummary[] = [];
   for (const cluster of clusters) {
-    const { assessment } = await knownAt(parts, cluster.clusterId, atMs);
-    rows.push(summaryOf(cluster, assessment, null, muteAt(parts.mutes.read(), cluster.clusterId, atMs)));
+    const { assessment } = await readHistoricalAssessment(deps, cluster.clusterId, atMs);
+    rows.push(buildClusterSummary(cluster, assessment, null, findActiveMute(deps.mutes.read(), cluster.clusterId, atMs)));
   }
   return rows;
 }

@@ -1,4 +1,4 @@
-import type { Takes } from "../../../contract/ipc/channels";
+import type { RequestInput } from "../../../contract/ipc/channels";
 import type {
   ColumnChoice,
   ImportedHost,
@@ -7,19 +7,19 @@ import type {
   ImportPreview,
 } from "../../../contract/model/hosts";
 import type { Cluster, Login } from "../../../contract/model/inventory";
-import { sentence } from "../../../contract/i18n/message";
-import { acceptHosts, compareHosts, type HostDifference } from "../../import/compare-hosts";
-import type { FoundHosts } from "../../import/found";
-import type { ReadFile } from "../../import/read-hosts";
-import type { Document } from "../../store/durable-file";
+import { createMessage } from "../../../contract/i18n/message";
+import { applyHostDifference, compareHosts, type HostDifference } from "../../import/compare-hosts";
+import type { ParsedHosts } from "../../import/found";
+import type { HostFileResult } from "../../import/read-hosts";
+import type { JsonDocument } from "../../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
 
-export interface ImportDesk {
+export interface HostImportService {
   /**
    * Prompts the user for a file and returns the changes that importing it would make. Returns null if no file was
    * chosen.
    */
-  preview(request: Takes<"hosts:preview-import">): Promise<ImportPreview | null>;
+  preview(request: RequestInput<"hosts:preview-import">): Promise<ImportPreview | null>;
   /**
    * Applies exactly the changes shown in the preview with this ID. Throws RequestError if a recovery is in progress or
    * the saved hosts have changed since the preview.
@@ -27,11 +27,11 @@ export interface ImportDesk {
   accept(importId: string): Promise<ImportOutcome>;
 }
 
-export interface ImportParts {
-  readonly hosts: Document<ImportedHost[]>;
+export interface HostImportDeps {
+  readonly hosts: JsonDocument<ImportedHost[]>;
   readonly clusters: () => readonly Cluster[];
   readonly choosePath: () => Promise<string | null>;
-  readonly read: (path: string, format: ImportFormat | null, columns: readonly ColumnChoice[]) => Promise<ReadFile>;
+  readonly read: (path: string, format: ImportFormat | null, columns: readonly ColumnChoice[]) => Promise<HostFileResult>;
   readonly newId: () => string;
   /** Throws RequestError if any cluster has a recovery that is running or unresolved. */
   readonly refuseWhileRecovering: () => void;
@@ -39,28 +39,28 @@ export interface ImportParts {
   readonly changed: () => void;
 }
 
-export function createImportDesk(parts: ImportParts): ImportDesk {
-  let shown: { readonly preview: ImportPreview; readonly found: FoundHosts } | null = null;
-  const clustersOf = (name: string): readonly string[] =>
-    parts
+export function createHostImportService(deps: HostImportDeps): HostImportService {
+  let shown: { readonly preview: ImportPreview; readonly found: ParsedHosts } | null = null;
+  const listClustersUsingHost = (name: string): readonly string[] =>
+    deps
       .clusters()
       .filter(({ nodes }) => nodes.some(({ login }) => login.host === name))
       .map((cluster) => cluster.name);
-  const differenceOf = (now: readonly ImportedHost[], found: FoundHosts, path: string): HostDifference =>
-    compareHosts(now, found, path, clustersOf);
+  const diffHosts = (now: readonly ImportedHost[], found: ParsedHosts, path: string): HostDifference =>
+    compareHosts(now, found, path, listClustersUsingHost);
 
   return {
-    preview: async ({ format: asked, columns = [], isSameFile }) => {
-      const path = isSameFile === true && shown !== null ? shown.preview.path : await parts.choosePath();
+    preview: async ({ format: requestedFormat, columns = [], isSameFile }) => {
+      const path = isSameFile === true && shown !== null ? shown.preview.path : await deps.choosePath();
       if (path === null) return null;
-      const { format, encoding = null, found } = await parts.read(path, asked, columns);
+      const { format, encoding = null, found } = await deps.read(path, requestedFormat, columns);
       const preview: ImportPreview = {
-        importId: parts.newId(),
+        importId: deps.newId(),
         path,
         format,
         encoding,
         columns: [...(found.columns ?? [])],
-        ...differenceOf(parts.hosts.read(), found, path),
+        ...diffHosts(deps.hosts.read(), found, path),
         unreadable: [...found.unreadable],
         notTaken: [...found.notTaken],
       };
@@ -68,19 +68,19 @@ export function createImportDesk(parts: ImportParts): ImportDesk {
       return preview;
     },
     accept: async (importId) => {
-      if (shown?.preview.importId !== importId) throw new RequestError("not-found", sentence("request/import-gone"));
+      if (shown?.preview.importId !== importId) throw new RequestError("not-found", createMessage("request/import-gone"));
       const { preview, found } = shown;
       const { added, changed, gone, unchangedCount } = preview;
-      await parts.hosts.update((now) => {
+      await deps.hosts.update((now) => {
         // Check while holding the file lock, because a recovery may have started during the wait for the lock.
-        parts.refuseWhileRecovering();
-        const difference = differenceOf(now, found, preview.path);
+        deps.refuseWhileRecovering();
+        const difference = diffHosts(now, found, preview.path);
         if (JSON.stringify(difference) !== JSON.stringify({ added, changed, gone, unchangedCount }))
-          throw new RequestError("refused", sentence("request/import-overtaken"));
-        return acceptHosts(now, difference);
+          throw new RequestError("refused", createMessage("request/import-overtaken"));
+        return applyHostDifference(now, difference);
       });
       shown = null;
-      parts.changed();
+      deps.changed();
       const removed = gone.filter(({ kept }) => kept === null).length;
       return { added: added.length, changed: changed.length, removed };
     },
@@ -90,7 +90,7 @@ export function createImportDesk(parts: ImportParts): ImportDesk {
 /**
  * Expands the name of an imported host into its login, like an ssh_config alias. Fields set on `login` take precedence.
  */
-export function withImported(hosts: readonly ImportedHost[], login: Login): Login {
+export function applyImportedLogin(hosts: readonly ImportedHost[], login: Login): Login {
   const host = hosts.find(({ name }) => name === login.host);
   return host === undefined ? login : { ...host.login, ...login, host: host.login.host };
 }

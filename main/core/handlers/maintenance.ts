@@ -2,15 +2,15 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { HostPlan, Maintenance } from "../../../contract/model/maintenance";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { ClusterChange } from "../../../contract/model/settings";
-import type { Document } from "../../store/durable-file";
+import type { JsonDocument } from "../../store/durable-file";
 import { RequestError, type Handlers } from "../ipc/dispatch";
-import { actsAway, actsBack, neededBy, planAll, runAll, whyStillNeeded, type HostPlanParts } from "./host-plan";
+import { listDrainActions, listRestoreActions, listDrainBlockers, planHostActions, runHostPlan, waitForHostDrained, type HostPlanDeps } from "./host-plan";
 
-export interface MaintenanceParts extends HostPlanParts {
+export interface MaintenanceDeps extends HostPlanDeps {
   readonly operator: string;
-  readonly document: Document<Maintenance[]>;
+  readonly document: JsonDocument<Maintenance[]>;
   readonly clusters: () => readonly Cluster[];
   readonly latest: (clusterId: string) => Assessment | null;
   /** Writes a change to the audit log before it is applied. Throws if the write fails. */
@@ -20,28 +20,28 @@ export interface MaintenanceParts extends HostPlanParts {
   readonly announce: (all: EventPayload<"maintenance:changed">) => void;
 }
 
-type Requests = `maintenance:${"list" | "begin" | "end" | "plan" | "approve"}`;
+type MaintenanceRequestName = `maintenance:${"list" | "begin" | "end" | "plan" | "approve"}`;
 
-const rolesKeptMs = 3_600_000;
+const rolesRetentionMs = 3_600_000;
 
 /** Creates the request handlers for host maintenance windows, each of which has an end time and a reason. */
-export function createMaintenanceDesk(parts: MaintenanceParts): Pick<Handlers, Requests> {
-  const { document, clock } = parts;
-  const concerned = (node: string): readonly Cluster[] =>
-    parts.clusters().filter(({ nodes }) => nodes.some((one) => one.node === node));
-  const textOf = (one: Maintenance | undefined): string | null =>
+export function createMaintenanceHandlers(deps: MaintenanceDeps): Pick<Handlers, MaintenanceRequestName> {
+  const { document, clock } = deps;
+  const listAffectedClusters = (node: string): readonly Cluster[] =>
+    deps.clusters().filter(({ nodes }) => nodes.some((one) => one.node === node));
+  const describeMaintenance = (one: Maintenance | undefined): string | null =>
     one === undefined ? null : `until ${new Date(one.untilMs).toISOString()}: ${one.reason}`;
 
   async function change(node: string, to: Maintenance | null): Promise<Maintenance[]> {
-    const clusters = concerned(node);
+    const clusters = listAffectedClusters(node);
     const all = await document.update((now) => {
       const before = now.find((one) => one.node === node);
       for (const { name } of clusters)
-        parts.note(name, node, [{ name: "maintenance", before: textOf(before), after: textOf(to ?? undefined) }]);
+        deps.note(name, node, [{ name: "maintenance", before: describeMaintenance(before), after: describeMaintenance(to ?? undefined) }]);
       return [...now.filter((one) => one.node !== node), ...(to === null ? [] : [to])];
     });
-    parts.changed(clusters);
-    parts.announce(all);
+    deps.changed(clusters);
+    deps.announce(all);
     return all;
   }
 
@@ -49,21 +49,21 @@ export function createMaintenanceDesk(parts: MaintenanceParts): Pick<Handlers, R
    * The roles that each host's servers had before the host was drained. They are recorded even if the drain did not
    * finish.
    */
-  const handedOver = new Map<string, Pick<Maintenance, "sinceMs" | "roles">>();
+  const rolesBeforeDrain = new Map<string, Pick<Maintenance, "sinceMs" | "roles">>();
 
-  function rolesBefore(node: string): Pick<Maintenance, "sinceMs" | "roles"> {
-    const [clusters, nowMs, kept] = [concerned(node), clock.nowMs(), handedOver.get(node)];
-    if (clusters.length === 0) throw new RequestError("not-found", sentence("request/node-unknown", { node }));
+  function getOriginalRoles(node: string): Pick<Maintenance, "sinceMs" | "roles"> {
+    const [clusters, nowMs, cached] = [listAffectedClusters(node), clock.nowMs(), rolesBeforeDrain.get(node)];
+    if (clusters.length === 0) throw new RequestError("not-found", createMessage("request/node-unknown", { node }));
     // Extending a maintenance window preserves its original start time and recorded roles.
-    const going = document.read().find((one) => one.node === node && one.untilMs > nowMs);
-    const lately = kept !== undefined && nowMs - kept.sinceMs < rolesKeptMs ? kept : undefined;
-    return going ?? lately ?? { sinceMs: nowMs, roles: rolesOn(node, clusters, parts.latest) };
+    const activeWindow = document.read().find((one) => one.node === node && one.untilMs > nowMs);
+    const recent = cached !== undefined && nowMs - cached.sinceMs < rolesRetentionMs ? cached : undefined;
+    return activeWindow ?? recent ?? { sinceMs: nowMs, roles: listHostRoles(node, clusters, deps.latest) };
   }
 
   const begin: Handlers["maintenance:begin"] = ({ node, forMs, reason }) => {
-    const { sinceMs, roles } = rolesBefore(node);
-    handedOver.delete(node);
-    return change(node, { node, sinceMs, untilMs: clock.nowMs() + forMs, reason, operator: parts.operator, roles });
+    const { sinceMs, roles } = getOriginalRoles(node);
+    rolesBeforeDrain.delete(node);
+    return change(node, { node, sinceMs, untilMs: clock.nowMs() + forMs, reason, operator: deps.operator, roles });
   };
 
   const planned = new Map<string, { readonly plan: HostPlan; readonly isAway: boolean }>();
@@ -73,31 +73,31 @@ export function createMaintenanceDesk(parts: MaintenanceParts): Pick<Handlers, R
     "maintenance:begin": begin,
     "maintenance:end": ({ node }) => change(node, null),
     "maintenance:plan": async ({ node, way }) => {
-      const seen = await parts.readNow(concerned(node));
+      const seen = await deps.readNow(listAffectedClusters(node));
       const known = document.read().filter((one) => one.node === node);
-      const acts = way === "away" ? actsAway(seen, node, clock.nowMs()) : known.flatMap((one) => actsBack(seen, one));
-      const plan = await planAll(parts, concerned(node), acts);
-      if (way === "away") plan.objections.push(...neededBy(seen, node, clock.nowMs()));
+      const acts = way === "away" ? listDrainActions(seen, node, clock.nowMs()) : known.flatMap((one) => listRestoreActions(seen, one));
+      const plan = await planHostActions(deps, listAffectedClusters(node), acts);
+      if (way === "away") plan.objections.push(...listDrainBlockers(seen, node, clock.nowMs()));
       planned.set(node, { plan, isAway: way === "away" });
       return plan;
     },
-    "maintenance:approve": async ({ hostPlanId, typed, ...wish }) => {
-      const { node, reason } = wish;
-      const kept = planned.get(node);
-      if (kept?.plan.hostPlanId !== hostPlanId) throw new RequestError("not-found", sentence("recovery/plan-gone"));
-      const refusal = typed === node ? kept.plan.objections[0]?.reason : sentence("recovery/not-confirmed");
+    "maintenance:approve": async ({ hostPlanId, typed, ...maintenanceRequest }) => {
+      const { node, reason } = maintenanceRequest;
+      const cached = planned.get(node);
+      if (cached?.plan.hostPlanId !== hostPlanId) throw new RequestError("not-found", createMessage("recovery/plan-gone"));
+      const refusal = typed === node ? cached.plan.objections[0]?.reason : createMessage("recovery/not-confirmed");
       if (refusal !== undefined) throw new RequestError("refused", refusal);
       planned.delete(node);
-      if (!kept.isAway) return runAll(parts, kept.plan, reason);
-      handedOver.set(node, rolesBefore(node));
-      const problem = (await runAll(parts, kept.plan, reason)) ?? (await whyStillNeeded(parts, concerned(node), node));
-      if (problem === null) await begin(wish);
+      if (!cached.isAway) return runHostPlan(deps, cached.plan, reason);
+      rolesBeforeDrain.set(node, getOriginalRoles(node));
+      const problem = (await runHostPlan(deps, cached.plan, reason)) ?? (await waitForHostDrained(deps, listAffectedClusters(node), node));
+      if (problem === null) await begin(maintenanceRequest);
       return problem;
     },
   };
 }
 
-function rolesOn(node: string, clusters: readonly Cluster[], latest: MaintenanceParts["latest"]): Maintenance["roles"] {
+function listHostRoles(node: string, clusters: readonly Cluster[], latest: MaintenanceDeps["latest"]): Maintenance["roles"] {
   return clusters.flatMap(({ clusterId }) =>
     (latest(clusterId)?.members ?? []).flatMap(({ member, node: at, role }) =>
       at === node && role.state === "known" ? [{ clusterId, member, role: String(role.value) }] : [],

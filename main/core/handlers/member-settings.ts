@@ -1,12 +1,12 @@
 import type { Cluster, Member, SettingValue } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { ClusterChange, MemberSettings, SettingsChange } from "../../../contract/model/settings";
 import type { SettingField, SettingFields } from "../../engine/engine";
 import { RequestError } from "../ipc/dispatch";
 
 /** Lists every setting of each member, in the order of the engine's fields. */
-export function settingsOf(fields: SettingFields, { members }: Cluster): MemberSettings[] {
+export function listMemberSettings(fields: SettingFields, { members }: Cluster): MemberSettings[] {
   return members.map(({ member, node, settings, found = {} }) => ({
     member,
     node,
@@ -23,7 +23,7 @@ export function settingsOf(fields: SettingFields, { members }: Cluster): MemberS
  * member retains the values that discovery originally found. Throws RequestError for an unknown member or setting, or
  * an invalid value.
  */
-export function withSettings(
+export function applySettingsChange(
   fields: SettingFields,
   cluster: Cluster,
   names: readonly string[],
@@ -31,9 +31,9 @@ export function withSettings(
 ): { readonly cluster: Cluster; readonly changes: readonly Pick<ClusterChange, "subject" | "changes">[] } {
   const unknown = names.find((name) => !cluster.members.some(({ member }) => member === name));
   if (unknown !== undefined)
-    throw new RequestError("not-found", sentence("request/member-unknown", { name: cluster.name, member: unknown }));
-  for (const [name, value] of Object.entries(change)) check(fields, name, value);
-  const members = cluster.members.map((one) => (names.includes(one.member) ? changed(one, change) : one));
+    throw new RequestError("not-found", createMessage("request/member-unknown", { name: cluster.name, member: unknown }));
+  for (const [name, value] of Object.entries(change)) validateSetting(fields, name, value);
+  const members = cluster.members.map((one) => (names.includes(one.member) ? applyMemberChange(one, change) : one));
   const changes = cluster.members.flatMap((before, at) => {
     const after = members[at] ?? before;
     const differing = Object.keys(change).filter((name) => before.settings[name] !== after.settings[name]);
@@ -53,7 +53,7 @@ export function withSettings(
   return { cluster: { ...cluster, members }, changes };
 }
 
-function changed({ found: earlier = {}, ...member }: Member, change: SettingsChange): Member {
+function applyMemberChange({ found: earlier = {}, ...member }: Member, change: SettingsChange): Member {
   const settings = new Map(Object.entries(member.settings));
   const found = new Map(Object.entries(earlier));
   for (const [name, value] of Object.entries(change)) {
@@ -74,28 +74,28 @@ function changed({ found: earlier = {}, ...member }: Member, change: SettingsCha
   };
 }
 
-function check(fields: SettingFields, name: string, value: SettingValue | null): void {
+function validateSetting(fields: SettingFields, name: string, value: SettingValue | null): void {
   const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
   if (field === undefined)
     throw new RequestError(
       "not-found",
-      sentence("request/setting-unknown", { setting: name, known: Object.keys(fields).join(", ") }),
+      createMessage("request/setting-unknown", { setting: name, known: Object.keys(fields).join(", ") }),
     );
-  if (value !== null && !isOfKind(field, name, value))
-    throw new RequestError("refused", sentence(`request/setting-not-${kindOf(field, name)}`, { setting: name }));
+  if (value !== null && !isValidSettingValue(field, name, value))
+    throw new RequestError("refused", createMessage(`request/setting-not-${getSettingType(field, name)}`, { setting: name }));
   if (name.endsWith("Command") && typeof value === "string" && redact(value) !== value)
-    throw new RequestError("refused", sentence("control/command-has-secret", { setting: name }));
+    throw new RequestError("refused", createMessage("control/command-has-secret", { setting: name }));
 }
 
-function kindOf({ kind }: SettingField, name: string): "text" | "number" | "port" | "flag" {
+function getSettingType({ kind }: SettingField, name: string): "text" | "number" | "port" | "flag" {
   return kind === "number" && /port$/i.test(name) ? "port" : kind;
 }
 
 /**
  * Validates a value against its setting's type. Port 0 means "no port" and is allowed only if the field's default is 0.
  */
-function isOfKind(field: SettingField, name: string, value: SettingValue): boolean {
-  switch (kindOf(field, name)) {
+function isValidSettingValue(field: SettingField, name: string, value: SettingValue): boolean {
+  switch (getSettingType(field, name)) {
     case "flag":
       return typeof value === "boolean";
     case "number":

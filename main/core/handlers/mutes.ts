@@ -1,23 +1,23 @@
 import type { Mute } from "../../../contract/model/mutes";
 
 /** Mutes are retained for as long as the other data that a report can include. */
-const keptMs = 400 * 86_400_000;
-const mostKept = 2_000;
+const muteRetentionMs = 400 * 86_400_000;
+const maxStoredMutes = 2_000;
 
 /** Returns the mute that is active for a cluster at `nowMs`, or null if the cluster is not muted. */
-export function muteAt(kept: readonly Mute[], clusterId: string, nowMs: number): Mute | null {
-  return kept.find((one) => one.clusterId === clusterId && one.fromMs <= nowMs && one.untilMs > nowMs) ?? null;
+export function findActiveMute(mutes: readonly Mute[], clusterId: string, nowMs: number): Mute | null {
+  return mutes.find((one) => one.clusterId === clusterId && one.fromMs <= nowMs && one.untilMs > nowMs) ?? null;
 }
 
 /**
  * Ends the cluster's active mute and adds `next`, if given, at the front of the list. Expired mutes are retained for
  * reports.
  */
-export function withMute(kept: readonly Mute[], clusterId: string, next: Mute | null, nowMs: number): Mute[] {
-  const ended = kept.map((one) =>
+export function replaceMute(mutes: readonly Mute[], clusterId: string, next: Mute | null, nowMs: number): Mute[] {
+  const ended = mutes.map((one) =>
     one.clusterId === clusterId && one.untilMs > nowMs ? { ...one, untilMs: nowMs } : one,
   );
   return [...(next === null ? [] : [next]), ...ended]
-    .filter(({ untilMs }) => untilMs > nowMs - keptMs)
-    .slice(0, mostKept);
+    .filter(({ untilMs }) => untilMs > nowMs - muteRetentionMs)
+    .slice(0, maxStoredMutes);
 }

@@ -1,22 +1,22 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Engine, MemberReadings, RecoveryAction, SettingFields } from "../../engine/engine";
-import type { Outage, Simulator } from "../../engine/shared/preflight";
+import type { SimulatedOutage, OutageSimulator } from "../../engine/shared/preflight";
 import { listVersionBlockers } from "../../engine/shared/versions";
 import type { Probes, Reading, Readings } from "../../probe/probe";
 
 /** A target and a cluster state for which the preflight check plans a recovery. */
-export interface Trial<S> {
+export interface PreflightTrial<S> {
   readonly target: string;
-  readonly scenario: Sentence | null;
+  readonly scenario: Message | null;
   readonly snapshot: S;
 }
 
 export interface RecoveryTrials<S> {
   readonly action: string;
-  readonly trials: readonly Trial<S>[];
+  readonly trials: readonly PreflightTrial<S>[];
   /** Problems that block the recovery even though it has no target to plan for. */
-  readonly blockers: readonly Sentence[];
-  readonly notes: readonly Sentence[];
+  readonly blockers: readonly Message[];
+  readonly notes: readonly Message[];
 }
 
 /**
@@ -50,17 +50,17 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
     const current = isRoutine
       ? targets.filter((one) => !one.objections.some(({ code }) => roleObjections.includes(code)))
       : targets.filter((one) => objections.length + one.objections.length === 0);
-    const simulated = relevant.map(({ scenario, snapshot, targets: wanted }) =>
-      (wanted ?? recovery.targets(snapshot).map(({ target }) => target)).map((target) => ({
+    const simulated = relevant.map(({ scenario, snapshot, targets: declaredTargets }) =>
+      (declaredTargets ?? recovery.targets(snapshot).map(({ target }) => target)).map((target) => ({
         target,
         scenario,
         snapshot,
       })),
     );
     const all = [...current.map(({ target }) => ({ target, scenario: null, snapshot: now })), ...simulated.flat()];
-    const explainNoTarget = (snapshot: S): readonly Sentence[] => [
+    const explainNoTarget = (snapshot: S): readonly Message[] => [
       ...recovery.objections(snapshot),
-      sentence("discover/preflight.no-target"),
+      createMessage("discover/preflight.no-target"),
     ];
     const blockers = [
       ...(isRoutine && targets.length === 0 ? explainNoTarget(now).slice(0, 1) : []),
@@ -72,11 +72,11 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
     if (all.length === 0) {
       const [reason] = [...objections, ...targets.flatMap((one) => one.objections)];
       const notes =
-        blockers.length > 0 ? [] : [sentence("discover/preflight.not-simulated"), ...(reason ? [reason] : [])];
+        blockers.length > 0 ? [] : [createMessage("discover/preflight.not-simulated"), ...(reason ? [reason] : [])];
       return { action, trials: [], blockers, notes };
     }
-    const isCut = all.length > maxTrials || (recovery.byItself?.kind === "start" && names.length > maxTrials);
-    const notes = isCut ? [sentence("discover/preflight.sampled", { count: maxTrials })] : [];
+    const isTruncated = all.length > maxTrials || (recovery.byItself?.kind === "start" && names.length > maxTrials);
+    const notes = isTruncated ? [createMessage("discover/preflight.sampled", { count: maxTrials })] : [];
     return { action, trials: all.slice(0, maxTrials), blockers, notes };
   });
 }
@@ -87,10 +87,10 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
  */
 function listStartOutages<S>(
   recoveries: readonly RecoveryAction<S>[],
-  simulator: Simulator<S>,
+  simulator: OutageSimulator<S>,
   members: readonly string[],
-  declared: readonly Outage<S>[],
-): readonly Outage<S>[] {
+  declared: readonly SimulatedOutage<S>[],
+): readonly SimulatedOutage<S>[] {
   const covered = new Set(declared.flatMap((outage) => outage.recoveries.map(({ action }) => action)));
   const starts = recoveries.filter(({ action, byItself }) => byItself?.kind === "start" && !covered.has(action));
   if (starts.length === 0) return [];
@@ -98,7 +98,7 @@ function listStartOutages<S>(
     const snapshot = simulator.kill([member]);
     const offered = starts.filter((start) => start.targets(snapshot).some(({ target }) => target === member));
     return {
-      scenario: sentence("discover/scenario.member-down"),
+      scenario: createMessage("discover/scenario.member-down"),
       snapshot,
       recoveries: offered.map(({ action }) => ({ action, targets: [member] })),
     };
@@ -108,7 +108,7 @@ function listStartOutages<S>(
 function createSimulator<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   members: readonly MemberReadings<F, P>[],
-): Simulator<S> {
+): OutageSimulator<S> {
   const simulate = (names: readonly string[], change: (member: MemberReadings<F, P>) => MemberReadings<F, P>): S =>
     engine.snapshot(members.map((member) => (names.includes(member.site.member) ? change(member) : member)));
   return {
@@ -116,7 +116,7 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
     kill: (names, liveness) =>
       simulate(names, (member) => {
         const probes: Probes = engine.probes(member.site);
-        const reason = sentence("ssh/dial-refused", {
+        const reason = createMessage("ssh/dial-refused", {
           node: member.site.node,
           target: member.site.member,
           problem: "Connection refused",
@@ -132,7 +132,7 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
       }),
     disconnect: (names) =>
       simulate(names, (member) => {
-        const reason = sentence("discover/scenario.host-down", { member: member.site.member });
+        const reason = createMessage("discover/scenario.host-down", { member: member.site.member });
         const failed = mapReadings(member, (_name, { evidence }) => ({ kind: "failed", reason, evidence }));
         return { ...failed, reachability: { state: "unreachable", reason, since: 0 } };
       }),

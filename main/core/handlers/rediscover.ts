@@ -1,34 +1,34 @@
-import type { Takes } from "../../../contract/ipc/channels";
+import type { RequestInput } from "../../../contract/ipc/channels";
 import type { Cluster, DiscoveredCluster, Rediscovery, ServiceAccess } from "../../../contract/model/inventory";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { mergeDiscovery, type Merged } from "../../discover/merge";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { mergeDiscovery, type DiscoveryMergeResult } from "../../discover/merge";
 import type { AnyEngine } from "../../engine/engine";
 import { RequestError, type Handlers } from "../ipc/dispatch";
-import type { ClusterDeskParts } from "./cluster";
+import type { ClusterHandlerDeps } from "./cluster";
 import { runDiscovery } from "./find-cluster";
-import type { HandlerParts } from "./handler-parts";
-import { keptLogins } from "../credentials/logins";
+import type { HandlerDeps } from "./handler-parts";
+import { getSavedLogins } from "../credentials/logins";
 
 /**
  * Creates the handlers for "Discover again" and "Add a server". One request previews the changes and a second one saves
  * them.
  */
 export function createRediscoveryHandlers(
-  parts: HandlerParts,
-  editing: ClusterDeskParts,
+  deps: HandlerDeps,
+  editing: ClusterHandlerDeps,
 ): Pick<Handlers, "discovery:again" | "discovery:apply"> {
   /** The latest preview of each cluster. */
   const previews = new Map<string, { readonly discoveryId: string; readonly clusters: readonly DiscoveredCluster[] }>();
 
-  async function preview({ clusterId, logins = [], ...given }: Takes<"discovery:again">): Promise<Rediscovery> {
+  async function preview({ clusterId, logins = [], ...given }: RequestInput<"discovery:again">): Promise<Rediscovery> {
     const saved = editing.clusterOf(clusterId);
     // Refuse during a recovery, because a server may be in the middle of a restart and a new login could replace a
     // connection that is in use.
     editing.refuseWhileOpen(saved, "request/settings-recovering");
-    const engine = parts.engineOf(saved);
+    const engine = deps.engineOf(saved);
     const template = saved.nodes[0]?.login ?? { host: saved.name };
     const assigned = saved.nodes.flatMap(({ node, addresses = [] }) => addresses.map((one) => [one, node] as const));
-    const { clusters, added, ...found } = await runDiscovery(parts, {
+    const { clusters, added, ...found } = await runDiscovery(deps, {
       discoveryId: given.discoveryId,
       engines: [engine],
       login: template,
@@ -40,7 +40,7 @@ export function createRediscoveryHandlers(
     previews.set(clusterId, { discoveryId: given.discoveryId, clusters });
     const merged = mergeDiscovery(saved, clusters);
     // The list of changes already says that a saved member was not found.
-    const isStoppedMember = ({ code, facts }: Sentence): boolean =>
+    const isStoppedMember = ({ code, facts }: Message): boolean =>
       code === "discover/none-there" && saved.nodes.some(({ node }) => node === facts["node"]);
     const reached = added.filter((node) => found.tried.some((one) => one.node === node && one.isReached));
     const problems = [
@@ -51,11 +51,11 @@ export function createRediscoveryHandlers(
     return { ...found, problems, changes: [...merged.changes] };
   }
 
-  async function apply({ discoveryId, remove }: Takes<"discovery:apply">): Promise<void> {
+  async function apply({ discoveryId, remove }: RequestInput<"discovery:apply">): Promise<void> {
     const [clusterId, found] = [...previews].find(([, one]) => one.discoveryId === discoveryId) ?? [];
     if (clusterId === undefined || found === undefined)
-      throw new RequestError("not-found", sentence("discover/result-expired"));
-    await parts.inventory.update((all) => {
+      throw new RequestError("not-found", createMessage("discover/result-expired"));
+    await deps.inventory.update((all) => {
       // Merge again under the lock, so that a setting changed since the preview is preserved.
       const saved = editing.clusterOf(clusterId);
       editing.refuseWhileOpen(saved, "request/settings-recovering");
@@ -67,7 +67,7 @@ export function createRediscoveryHandlers(
           editing.note(saved.name, member, [{ name: "member", before: member, after: null }]);
         editing.note(saved.name, member, settings);
       }
-      const logins = keptLogins(all);
+      const logins = getSavedLogins(all);
       const next = { ...cluster, nodes: nodes.map((one) => ({ ...one, login: logins.get(one.node) ?? one.login })) };
       return all.map((one) => (one.clusterId === clusterId ? next : one));
     });
@@ -78,22 +78,22 @@ export function createRediscoveryHandlers(
   return { "discovery:again": preview, "discovery:apply": apply };
 }
 
-function explainNotAdded(node: string, merged: Merged, clusters: readonly DiscoveredCluster[]): readonly Sentence[] {
+function explainNotAdded(node: string, merged: DiscoveryMergeResult, clusters: readonly DiscoveredCluster[]): readonly Message[] {
   if (merged.problems.length > 0 || merged.cluster.members.some((member) => member.node === node)) return [];
   const members = clusters.flatMap((cluster) => cluster.members.filter((member) => member.node === node));
   const names = members.map(({ member }) => member).join(", ");
   return members.length === 0
-    ? [sentence("discover/no-server-on-host", { node })]
-    : [sentence("discover/other-cluster", { members: names, name: merged.cluster.name })];
+    ? [createMessage("discover/no-server-on-host", { node })]
+    : [createMessage("discover/other-cluster", { members: names, name: merged.cluster.name })];
 }
 
 /** Throws RequestError for a member that is running or unknown, and if none would remain. */
-function removeMembers({ cluster, changes }: Merged, names: readonly string[]): Cluster {
+function removeMembers({ cluster, changes }: DiscoveryMergeResult, names: readonly string[]): Cluster {
   const members = cluster.members.filter(({ member }) => !names.includes(member));
   const refused = names.find(
     (name) => members.length === 0 || !changes.some(({ member, kind }) => member === name && kind === "not-found"),
   );
-  if (refused !== undefined) throw new RequestError("refused", sentence("discover/cannot-remove", { member: refused }));
+  if (refused !== undefined) throw new RequestError("refused", createMessage("discover/cannot-remove", { member: refused }));
   return { ...cluster, members, nodes: cluster.nodes.filter(({ node }) => members.some((one) => one.node === node)) };
 }
 

@@ -4,10 +4,10 @@ import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import { hostname, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import type { Failure, RequestName } from "../../../contract/ipc/channels";
-import { sentence } from "../../../contract/i18n/message";
-import { currentFormat } from "../../files/format-version";
-import { writeWhole } from "../../store/durable-file";
+import type { RequestFailure, RequestName } from "../../../contract/ipc/channels";
+import { createMessage } from "../../../contract/i18n/message";
+import { currentFormatVersion } from "../../files/format-version";
+import { writeFileAtomically } from "../../store/durable-file";
 import { controlFile, controlRequestSchema, receiveLines, sendLine } from "./control-protocol";
 import type { Core } from "./port";
 
@@ -30,7 +30,7 @@ const servedWhileWatching: readonly RequestName[] = [
 /** `sun_path` holds 104 bytes on macOS and 108 on Linux, and libuv may cut a longer path without an error. */
 const maxSocketPathBytes = 100;
 
-export interface ControlServerParts {
+export interface ControlServerDeps {
   readonly directory: string;
   readonly core: Pick<Core, "handle" | "onEvent">;
   readonly isWatching: boolean;
@@ -45,21 +45,21 @@ export interface ControlServerParts {
  * Serves recovery requests from the CLI. Only the holder of the journal lock may call this. Returns a function that
  * closes the socket.
  */
-export function serveControl({ directory, core, isWatching, failed }: ControlServerParts): () => Promise<void> {
+export function serveControl({ directory, core, isWatching, failed }: ControlServerDeps): () => Promise<void> {
   const token = randomUUID();
   const served = isWatching ? [...alwaysServed, ...servedWhileWatching] : alwaysServed;
   const sockets = new Set<Socket>();
   const authenticated = new WeakSet<Socket>();
-  const busy: Failure = {
+  const busy: RequestFailure = {
     ok: false,
     kind: "refused",
-    sentence: sentence("cli/other-command-running", { pid: String(process.pid), host: hostname() }),
+    sentence: createMessage("cli/other-command-running", { pid: String(process.pid), host: hostname() }),
   };
   const server = createServer((socket) => {
     sockets.add(socket.unref());
     socket.once("close", () => sockets.delete(socket));
     receiveLines(socket, controlRequestSchema, ({ id, argument, ...request }) => {
-      if (!timingSafeEqual(digest(request.token), digest(token))) return void socket.destroy();
+      if (!timingSafeEqual(computeSha256(request.token), computeSha256(token))) return void socket.destroy();
       authenticated.add(socket);
       const name = served.find((one) => one === request.name);
       if (name === undefined) return sendLine(socket, { id, reply: busy });
@@ -91,7 +91,7 @@ export function serveControl({ directory, core, isWatching, failed }: ControlSer
     server.on("error", failed);
     if (process.platform !== "win32") chmodSync(address, 0o600);
     const path = join(directory, controlFile);
-    writeWhole(path, JSON.stringify({ format: currentFormat, address, token }));
+    writeFileAtomically(path, JSON.stringify({ format: currentFormatVersion, address, token }));
     created.push(path);
   }
 
@@ -105,6 +105,6 @@ export function serveControl({ directory, core, isWatching, failed }: ControlSer
   };
 }
 
-function digest(text: string): Buffer {
+function computeSha256(text: string): Buffer {
   return createHash("sha256").update(text).digest();
 }

@@ -1,13 +1,13 @@
-import { requests, type Gives, type Reply, type RequestName, type Takes } from "../../../contract/ipc/channels";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { requests, type RequestOutput, type RequestReply, type RequestName, type RequestInput } from "../../../contract/ipc/channels";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 
 export type RequestErrorKind = "not-found" | "refused" | "unavailable";
 
 /** Thrown for a valid request that cannot be fulfilled. */
 export class RequestError extends Error {
   readonly kind: RequestErrorKind;
-  readonly sentence: Sentence;
-  constructor(kind: RequestErrorKind, reason: Sentence) {
+  readonly sentence: Message;
+  constructor(kind: RequestErrorKind, reason: Message) {
     super(`${kind}: ${reason.code} ${JSON.stringify(reason.facts)}`);
     this.name = "RequestError";
     this.kind = kind;
@@ -16,11 +16,11 @@ export class RequestError extends Error {
 }
 
 /** Maps each request name to its handler. A missing handler is a compile error. */
-export type Handlers = { readonly [N in RequestName]: (argument: Takes<N>) => Promise<Gives<N>> };
+export type Handlers = { readonly [N in RequestName]: (argument: RequestInput<N>) => Promise<RequestOutput<N>> };
 
 /** An error, from any layer, that carries a user-facing message. */
-interface Spoken {
-  readonly sentence: Sentence;
+interface UserFacingError {
+  readonly sentence: Message;
 }
 
 /**
@@ -28,39 +28,39 @@ interface Spoken {
  * into replies. The argument is validated here as well as in the Electron main process, because CLI requests do not
  * pass through that process.
  */
-export async function answer<N extends RequestName>(
+export async function dispatchRequest<N extends RequestName>(
   handlers: Handlers,
   name: N,
-  argument: Takes<N>,
-): Promise<Reply<N>> {
+  argument: RequestInput<N>,
+): Promise<RequestReply<N>> {
   const checked = requests[name].takes.safeParse(argument);
   if (!checked.success) {
     const problem = checked.error.issues.map((issue) => `${issue.path.join(".")}: ${issue.message}`).join("; ");
     return {
       ok: false,
       kind: "argument-refused",
-      sentence: sentence("request/argument-refused", { request: name, problem }),
+      sentence: createMessage("request/argument-refused", { request: name, problem }),
     };
   }
   try {
-    const handler: (taken: Takes<N>) => Promise<Gives<N>> = handlers[name];
-    return { ok: true, value: await handler(checked.data as Takes<N>) };
+    const handler: (input: RequestInput<N>) => Promise<RequestOutput<N>> = handlers[name];
+    return { ok: true, value: await handler(checked.data as RequestInput<N>) };
   } catch (error) {
     if (error instanceof RequestError) return { ok: false, kind: error.kind, sentence: error.sentence };
-    const spoken = spokenBy(error);
-    if (spoken !== null) return { ok: false, kind: "refused", sentence: spoken };
+    const userMessage = getUserFacingMessage(error);
+    if (userMessage !== null) return { ok: false, kind: "refused", sentence: userMessage };
     const problem = error instanceof Error ? error.message : String(error);
-    return { ok: false, kind: "internal", sentence: sentence("request/internal", { request: name, problem }) };
+    return { ok: false, kind: "internal", sentence: createMessage("request/internal", { request: name, problem }) };
   }
 }
 
 /** Returns the user-facing message attached to an error, or null if the error has none. */
-export function spokenBy(error: unknown): Sentence | null {
-  return isSpoken(error) ? error.sentence : null;
+export function getUserFacingMessage(error: unknown): Message | null {
+  return isUserFacingError(error) ? error.sentence : null;
 }
 
-function isSpoken(error: unknown): error is Error & Spoken {
+function isUserFacingError(error: unknown): error is Error & UserFacingError {
   if (!(error instanceof Error) || !("sentence" in error)) return false;
-  const spoken = error.sentence;
-  return typeof spoken === "object" && spoken !== null && "code" in spoken && "facts" in spoken;
+  const userMessage = error.sentence;
+  return typeof userMessage === "object" && userMessage !== null && "code" in userMessage && "facts" in userMessage;
 }

@@ -1,4 +1,4 @@
-import type { EventName, EventPayload, Reply, RequestName, Takes } from "../../../contract/ipc/channels";
+import type { EventName, EventPayload, RequestReply, RequestName, RequestInput } from "../../../contract/ipc/channels";
 import type { KeyStorage } from "../../store/secrets";
 
 /**
@@ -10,7 +10,7 @@ export interface Core {
    * Handles a request. Never rejects; an error is returned as a reply with `ok: false`. The argument must match the
    * request's schema.
    */
-  handle<N extends RequestName>(name: N, argument: Takes<N>): Promise<Reply<N>>;
+  handle<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestReply<N>>;
   /** Reports that the computer is suspending or has resumed. All earlier readings are then treated as stale. */
   power(state: "suspended" | "resumed"): void;
   onEvent(listener: CoreListener): () => void;
@@ -23,7 +23,7 @@ export interface Core {
 export type CoreListener = <N extends EventName>(name: N, payload: EventPayload<N>) => void;
 
 /** The services that the core needs from the desktop environment. */
-export interface ShellPort {
+export interface DesktopServices {
   readonly keyStorage: KeyStorage;
   /** Shows a save dialog. Returns the chosen path, or null if the user cancels. */
   chooseSavePath(suggestedName: string): Promise<string | null>;
@@ -33,12 +33,12 @@ export interface ShellPort {
   readonly printPdf: ((html: string) => Promise<Uint8Array>) | null;
 }
 
-export interface CoreParts {
+export interface CoreDeps {
   readonly userDataDirectory: string;
   readonly version: string;
   /** Electron's version, or `none` in plain Node. */
   readonly electron: string;
-  readonly shell: ShellPort;
+  readonly shell: DesktopServices;
   /** The path of the SSH config file, or null to use `~/.ssh/config`. */
   readonly sshConfigPath: string | null;
   /** False if no user is present. Every prompt is then declined immediately. */

@@ -1,5 +1,5 @@
-import { createShellDesk } from "./ask-shell";
-import type { ToCore, ToShell } from "./link";
+import { createElectronClient } from "./ask-shell";
+import type { MessageToCore, MessageToElectron } from "./link";
 import { createCore } from "../core";
 import type { Core } from "./port";
 
@@ -8,21 +8,21 @@ import type { Core } from "./port";
  * crashes.
  */
 const port = process.parentPort;
-const tell = (message: ToShell): void => port.postMessage(message);
+const sendToElectron = (message: MessageToElectron): void => port.postMessage(message);
 
 // An unhandled rejection must not stop the monitoring of all clusters.
 process.on("unhandledRejection", (error) => console.error(error));
 
 let core: Core | null = null;
-const shell = createShellDesk(tell);
+const shell = createElectronClient(sendToElectron);
 
-port.on("message", ({ data }: { data: ToCore }) => {
+port.on("message", ({ data }: { data: MessageToCore }) => {
   switch (data.kind) {
     case "start":
-      start(data.parts);
+      startCore(data.parts);
       return;
     case "request":
-      void core?.handle(data.name, data.argument as never).then((reply) => tell({ kind: "reply", id: data.id, reply }));
+      void core?.handle(data.name, data.argument as never).then((reply) => sendToElectron({ kind: "reply", id: data.id, reply }));
       return;
     case "power":
       core?.power(data.state);
@@ -36,7 +36,7 @@ port.on("message", ({ data }: { data: ToCore }) => {
   }
 });
 
-function start(parts: Extract<ToCore, { kind: "start" }>["parts"]): void {
+function startCore(parts: Extract<MessageToCore, { kind: "start" }>["parts"]): void {
   try {
     core = createCore({
       ...parts,
@@ -51,9 +51,9 @@ function start(parts: Extract<ToCore, { kind: "start" }>["parts"]): void {
         printPdf: (html) => shell.ask("print-pdf", html),
       },
     });
-    core.onEvent((name, payload) => tell({ kind: "event", name, payload }));
-    tell({ kind: "started" });
+    core.onEvent((name, payload) => sendToElectron({ kind: "event", name, payload }));
+    sendToElectron({ kind: "started" });
   } catch (error) {
-    tell({ kind: "failed", problem: error instanceof Error ? error.message : String(error) });
+    sendToElectron({ kind: "failed", problem: error instanceof Error ? error.message : String(error) });
   }
 }

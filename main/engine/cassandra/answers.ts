@@ -2,33 +2,33 @@ import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { requireField } from "../../probe/parse/optional";
 import { ParseError } from "../../probe/probe";
 import type { Replication, RingNode } from "./ring";
-import { spanOf, type TokenSpan } from "./subranges";
+import { parseTokenSpan, type TokenSpan } from "./subranges";
 
 /** A node as reported by `system.local` on the node itself or by `system.peers_v2` on another node. */
-export interface ToldNode extends RingNode {
+export interface ReportedNode extends RingNode {
   readonly release: string;
   readonly schema: string | null;
   /** The address on which the node accepts client connections. */
   readonly clientAddress: string;
 }
 
-export interface LocalNode extends ToldNode {
+export interface LocalNode extends ReportedNode {
   readonly clusterName: string;
   readonly partitioner: string;
 }
 
 /** Parses the rows returned by a `SELECT JSON` statement. */
-export function rowsOf(what: string, text: string): readonly JsonObject[] {
+export function parseJsonRows(what: string, text: string): readonly JsonObject[] {
   return parseJsonObject(what, `{"rows":${text}}`).objects("rows");
 }
 
 /** Reads a timestamp column such as `2026-12-17 16:47:41.748Z` as milliseconds since the epoch. */
-export function instantIn(row: JsonObject, name: string): number | null {
+export function readTimestamp(row: JsonObject, name: string): number | null {
   const text = row.textOrNull(name);
   if (text === null) return null;
-  const moment = Date.parse(text.replace(" ", "T"));
-  if (Number.isNaN(moment)) throw new ParseError(name, text);
-  return moment;
+  const timestampMs = Date.parse(text.replace(" ", "T"));
+  if (Number.isNaN(timestampMs)) throw new ParseError(name, text);
+  return timestampMs;
 }
 
 const nodeColumns = "host_id, data_center, rack, release_version, schema_version, tokens";
@@ -37,10 +37,10 @@ export const localStatement = `SELECT JSON cluster_name, partitioner, broadcast_
 
 export const peersStatement = `SELECT JSON peer, peer_port, native_address, ${nodeColumns} FROM system.peers_v2`;
 
-function toldNode(row: JsonObject, address: string, port: string, client: string): ToldNode {
+function parseNodeRow(row: JsonObject, address: string, port: string, client: string): ReportedNode {
   const tokens = row.texts("tokens");
-  const odd = tokens.find((token) => !/^-?\d{1,39}$/.test(token));
-  if (odd !== undefined) throw new ParseError("a token", odd);
+  const invalidToken = tokens.find((token) => !/^-?\d{1,39}$/.test(token));
+  if (invalidToken !== undefined) throw new ParseError("a token", invalidToken);
   const hostId = row.text("host_id");
   // Validate the host ID, because it may be passed to `nodetool removenode`, which also accepts `force` in that
   // position.
@@ -66,10 +66,10 @@ function toldNode(row: JsonObject, address: string, port: string, client: string
  */
 export function parseLocal(text: string): LocalNode {
   const what = "what the node tells of itself";
-  const [row] = rowsOf(what, text);
+  const [row] = parseJsonRows(what, text);
   if (row === undefined) throw new ParseError(what, text);
   return {
-    ...toldNode(row, "broadcast_address", "broadcast_port", "rpc_address"),
+    ...parseNodeRow(row, "broadcast_address", "broadcast_port", "rpc_address"),
     clusterName: row.text("cluster_name"),
     partitioner: row.text("partitioner").replace(/^.*\./, ""),
   };
@@ -79,9 +79,9 @@ export function parseLocal(text: string): LocalNode {
  * Parses `system.peers_v2`. Skips rows without a host ID, data centre or rack, which Cassandra 5.0 returns for a newly
  * discovered peer.
  */
-export function parsePeers(text: string): readonly ToldNode[] {
+export function parsePeers(text: string): readonly ReportedNode[] {
   const what = "the other nodes";
-  return rowsOf(what, text)
+  return parseJsonRows(what, text)
     .map((row) =>
       ["host_id", "data_center", "rack", "tokens"].reduce((checked, name) => requireField(what, checked, name), row),
     )
@@ -89,11 +89,11 @@ export function parsePeers(text: string): readonly ToldNode[] {
       (row) =>
         row.textOrNull("host_id") !== null && row.textOrNull("data_center") !== null && row.textOrNull("rack") !== null,
     )
-    .map((row) => toldNode(row, "peer", "peer_port", "native_address"));
+    .map((row) => parseNodeRow(row, "peer", "peer_port", "native_address"));
 }
 
 /** The gossip state that a node holds for a peer or for itself. */
-export interface Gossip {
+export interface GossipState {
   readonly address: string;
   /** Increases each time the node starts. */
   readonly generation: number;
@@ -110,11 +110,11 @@ export interface Gossip {
 }
 
 /** `[{"address": "10.0.0.31", "port": 7000, "generation": 1797525871, "heartbeat": 979, "status_with_port": "NORMAL,-230584…", "load": "187417.0", …}]` */
-export function parseGossip(text: string): readonly Gossip[] {
-  return rowsOf("what was heard of the nodes", text).map((row) => {
+export function parseGossip(text: string): readonly GossipState[] {
+  return parseJsonRows("what was heard of the nodes", text).map((row) => {
     const load = Number(row.textOrNull("load") ?? Number.NaN);
     return {
-      address: addressOf(row),
+      address: readAddress(row),
       generation: row.count("generation"),
       heartbeat: row.count("heartbeat"),
       status: (row.textOrNull("status_with_port") ?? row.textOrNull("status") ?? "").replace(/,.*$/, ""),
@@ -125,40 +125,40 @@ export function parseGossip(text: string): readonly Gossip[] {
   });
 }
 
-function addressOf(row: JsonObject): string {
+function readAddress(row: JsonObject): string {
   return `${row.text("address")}:${row.count("port")}`;
 }
 
 /** A node's outbound connections to one peer. */
-export interface Link {
+export interface OutboundConnection {
   readonly address: string;
   readonly connections: number;
   /** The number of messages dropped before sending, because they expired or the connection was overloaded. */
   readonly droppedOut: number;
 }
 
-export function parseOutbound(text: string): readonly Link[] {
-  return rowsOf("the connections to other nodes", text).map((row) => ({
-    address: addressOf(row),
+export function parseOutbound(text: string): readonly OutboundConnection[] {
+  return parseJsonRows("the connections to other nodes", text).map((row) => ({
+    address: readAddress(row),
     connections: row.count("active_connections"),
     droppedOut: row.count("expired_count") + row.count("overload_count"),
   }));
 }
 
-export interface Inbound {
+export interface InboundConnection {
   readonly address: string;
   /** The number of received messages that expired before they could be processed. */
   readonly dropped: number;
 }
 
-export function parseInbound(text: string): readonly Inbound[] {
-  return rowsOf("the connections from other nodes", text).map((row) => ({
-    address: addressOf(row),
+export function parseInbound(text: string): readonly InboundConnection[] {
+  return parseJsonRows("the connections from other nodes", text).map((row) => ({
+    address: readAddress(row),
     dropped: row.count("expired_count"),
   }));
 }
 
-export interface Pool {
+export interface ThreadPoolStats {
   readonly name: string;
   readonly limit: number;
   readonly active: number;
@@ -168,8 +168,8 @@ export interface Pool {
   readonly blocked: number;
 }
 
-export function parsePools(text: string): readonly Pool[] {
-  return rowsOf("the thread pools", text).map((row) => ({
+export function parsePools(text: string): readonly ThreadPoolStats[] {
+  return parseJsonRows("the thread pools", text).map((row) => ({
     name: row.text("name"),
     limit: row.count("active_tasks_limit"),
     active: row.count("active_tasks"),
@@ -180,32 +180,32 @@ export function parsePools(text: string): readonly Pool[] {
 }
 
 /** The hints (undelivered writes) that a node stores for one peer. */
-export interface Hints {
+export interface PendingHints {
   readonly hostId: string;
   readonly address: string;
   readonly files: number;
   readonly oldest: number | null;
 }
 
-export function parseHints(text: string): readonly Hints[] {
-  return rowsOf("the hints", text).map((row) => ({
+export function parseHints(text: string): readonly PendingHints[] {
+  return parseJsonRows("the hints", text).map((row) => ({
     hostId: row.text("host_id"),
-    address: row.textOrNull("address") === null ? "" : addressOf(row),
+    address: row.textOrNull("address") === null ? "" : readAddress(row),
     files: row.count("files"),
-    oldest: instantIn(row, "oldest"),
+    oldest: readTimestamp(row, "oldest"),
   }));
 }
 
 /** A running compaction, cleanup or similar SSTable task. */
-export interface Task {
+export interface CompactionTask {
   readonly table: string;
   readonly kind: string;
   readonly done: number;
   readonly total: number;
 }
 
-export function parseTasks(text: string): readonly Task[] {
-  return rowsOf("the running compactions", text).map((row) => ({
+export function parseTasks(text: string): readonly CompactionTask[] {
+  return parseJsonRows("the running compactions", text).map((row) => ({
     table: `${row.text("keyspace_name")}.${row.text("table_name")}`,
     kind: row.text("kind"),
     done: row.count("progress"),
@@ -220,16 +220,16 @@ export interface Keyspace {
 
 /** `{"keyspace_name": "shop", "replication": {"class": "org.apache.cassandra.locator.NetworkTopologyStrategy", "dc1": "3"}}` */
 export function parseKeyspaces(text: string): readonly Keyspace[] {
-  return rowsOf("the keyspaces", text).map((row) => {
+  return parseJsonRows("the keyspaces", text).map((row) => {
     const name = row.text("keyspace_name");
     // Cassandra allows only word characters in a keyspace name. Validate the name, because it may be passed to
     // nodetool.
     if (!/^\w+$/.test(name)) throw new ParseError("the name of a keyspace", name);
-    return { name, replication: replicationOf(row.object("replication")) };
+    return { name, replication: parseReplication(row.object("replication")) };
   });
 }
 
-function replicationOf(row: JsonObject): Replication {
+function parseReplication(row: JsonObject): Replication {
   const name = row.text("class").replace(/^.*\./, "");
   /** A replication factor of `3/1` means three replicas, one of which is transient. */
   const copies = (key: string): number => {
@@ -263,18 +263,18 @@ export interface Table {
 }
 
 export function parseTables(text: string): readonly Table[] {
-  return rowsOf("the tables", text).map((row) => ({
+  return parseJsonRows("the tables", text).map((row) => ({
     keyspace: row.text("keyspace_name"),
     table: row.text("table_name"),
     graceMs: row.count("gc_grace_seconds") * 1000,
-    createdAt: momentOf(row.text("id")),
+    createdAt: parseUuidTimestamp(row.text("id")),
   }));
 }
 
 /**
  * Returns the timestamp of a version 1 UUID in epoch milliseconds. The UUID counts 100 ns intervals since October 1582.
  */
-export function momentOf(uuid: string): number | null {
+export function parseUuidTimestamp(uuid: string): number | null {
   const found = /^([0-9a-f]{8})-([0-9a-f]{4})-1([0-9a-f]{3})-/.exec(uuid);
   if (found === null) return null;
   const ticks = BigInt(`0x${found[3] ?? ""}${found[2] ?? ""}${found[1] ?? ""}`);
@@ -302,14 +302,14 @@ export interface Repair {
 }
 
 export function parseRepairs(text: string): readonly Repair[] {
-  return rowsOf("the repairs", text).map((row) => ({
+  return parseJsonRows("the repairs", text).map((row) => ({
     keyspace: row.textOrNull("keyspace_name") ?? "",
     tables: row.texts("table_names"),
-    startedAt: instantIn(row, "state_init_timestamp") ?? 0,
+    startedAt: readTimestamp(row, "state_init_timestamp") ?? 0,
     isDone: row.flag("completed"),
     hasSucceeded: row.textOrNull("status") === "success",
     problem: row.textOrNull("failure_cause"),
-    ranges: row.texts("options_ranges").map(spanOf),
+    ranges: row.texts("options_ranges").map(parseTokenSpan),
     // Use the `type` column, because Cassandra 4.1 and 5.0 never fill in `options_incremental`.
     isFull: row.textOrNull("type") === "full",
     copies: row.texts("participants").length + 1,
@@ -320,7 +320,7 @@ export function parseRepairs(text: string): readonly Repair[] {
   }));
 }
 
-export interface Options {
+export interface NodeOptions {
   /**
    * Hints are no longer stored for a node that is down longer than this. Null if this Cassandra version does not report
    * the setting.
@@ -329,17 +329,17 @@ export interface Options {
   readonly hasLogins: boolean;
 }
 
-const spansMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const msPerUnit: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 /**
  * Parses settings such as `[{"name": "max_hint_window", "value": "3h"}, {"name": "authenticator", "value": null}]`. A
  * null authenticator is Cassandra's default, which requires no login.
  */
-export function parseOptions(text: string): Options {
-  const values = new Map(rowsOf("the settings", text).map((row) => [row.text("name"), row.textOrNull("value") ?? ""]));
+export function parseOptions(text: string): NodeOptions {
+  const values = new Map(parseJsonRows("the settings", text).map((row) => [row.text("name"), row.textOrNull("value") ?? ""]));
   const [, amount, unit = "ms"] = /^(\d+)(ms|s|m|h|d)?$/.exec(values.get("max_hint_window") ?? "") ?? [];
   return {
-    hintWindowMs: amount === undefined ? null : Number(amount) * (spansMs[unit] ?? 1),
+    hintWindowMs: amount === undefined ? null : Number(amount) * (msPerUnit[unit] ?? 1),
     hasLogins: ["authenticator", "authenticator.class_name"]
       .map((name) => values.get(name) ?? "")
       .some((name) => name !== "" && !name.includes("AllowAllAuthenticator")),

@@ -1,13 +1,13 @@
-import { isUnknown } from "../shared/member-process";
-import { copiesOf, spareOf, type Replicas, type Replication, type Spare } from "./ring";
-import { isServing, type CassandraSnapshot, type Node, type Place, type Spread } from "./snapshot";
+import { isUnknownState } from "../shared/member-process";
+import { getReplicationFactor, computeFailureMargin, type ReplicasByRange, type Replication, type FailureMargin } from "./ring";
+import { isServing, type CassandraSnapshot, type CassandraNode, type RingMember, type DistributedKeyspace } from "./snapshot";
 
 /**
  * A group of serving nodes that can all reach the same peers. A healthy cluster has one side. A network partition
  * creates several, and one side may serve requests that another must reject.
  */
-export interface Side {
-  readonly nodes: readonly Node[];
+export interface NetworkSide {
+  readonly nodes: readonly CassandraNode[];
   /** For each ring member, by index: whether this side is confirmed to reach it. */
   readonly reaches: readonly boolean[];
   /** For each ring member, by index: true unless this side is confirmed to have lost contact with it. */
@@ -18,17 +18,17 @@ export interface Side {
  * Caches the sides per snapshot, because they are needed for every keyspace and consistency level, and each is as large
  * as the ring.
  */
-const known = new WeakMap<CassandraSnapshot, readonly Side[]>();
+const sidesCache = new WeakMap<CassandraSnapshot, readonly NetworkSide[]>();
 
 /** Returns the sides of the network partition, starting with the side that reaches the most nodes. */
-export function sidesOf(snapshot: CassandraSnapshot): readonly Side[] {
-  const sides = known.get(snapshot) ?? sidesIn(snapshot);
-  known.set(snapshot, sides);
+export function getNetworkSides(snapshot: CassandraSnapshot): readonly NetworkSide[] {
+  const sides = sidesCache.get(snapshot) ?? computeNetworkSides(snapshot);
+  sidesCache.set(snapshot, sides);
   return sides;
 }
 
-function sidesIn({ nodes, places }: CassandraSnapshot): readonly Side[] {
-  const sides = new Map<string, { nodes: Node[]; reaches: boolean[]; mayReach: boolean[] }>();
+function computeNetworkSides({ nodes, places }: CassandraSnapshot): readonly NetworkSide[] {
+  const sides = new Map<string, { nodes: CassandraNode[]; reaches: boolean[]; mayReach: boolean[] }>();
   for (const own of nodes.filter(isServing)) {
     const views = places.map(({ told, node, state }) => {
       if (node === own || state === "down") return node === own ? "up" : "down";
@@ -45,12 +45,12 @@ function sidesIn({ nodes, places }: CassandraSnapshot): readonly Side[] {
       });
     else side.nodes.push(own);
   }
-  const count = ({ reaches }: Side): number => reaches.filter(Boolean).length;
+  const count = ({ reaches }: NetworkSide): number => reaches.filter(Boolean).length;
   return [...sides.values()].sort((one, other) => count(other) - count(one));
 }
 
 /** A consistency level and the number of replicas that must respond to satisfy it. */
-export interface Level {
+export interface ConsistencyLevel {
   /** The name of the level in CQL. */
   readonly name: "ONE" | "QUORUM" | "LOCAL_QUORUM" | "ALL";
   /** The data centre whose replicas count towards the level, or null if all replicas count. */
@@ -58,14 +58,14 @@ export interface Level {
   readonly needs: number;
 }
 
-const majority = (copies: number): number => Math.floor(copies / 2) + 1;
+const computeMajority = (copies: number): number => Math.floor(copies / 2) + 1;
 
 /**
  * Lists the consistency levels to evaluate. `LOCAL_QUORUM` is omitted for a single data centre, because it equals
  * `QUORUM` there.
  */
-export function levelsOf(replication: Replication): readonly Level[] {
-  const copies = copiesOf(replication);
+export function listConsistencyLevels(replication: Replication): readonly ConsistencyLevel[] {
+  const copies = getReplicationFactor(replication);
   if (copies === 0) return [];
   const centres = replication.kind === "by-data-centre" ? [...replication.copies] : [];
   const local =
@@ -73,11 +73,11 @@ export function levelsOf(replication: Replication): readonly Level[] {
       ? []
       : centres
           .filter(([, own]) => own > 0)
-          .map(([dataCentre, own]) => ({ name: "LOCAL_QUORUM" as const, dataCentre, needs: majority(own) }));
+          .map(([dataCentre, own]) => ({ name: "LOCAL_QUORUM" as const, dataCentre, needs: computeMajority(own) }));
   return [
     { name: "ONE", dataCentre: null, needs: 1 },
     ...local,
-    { name: "QUORUM", dataCentre: null, needs: majority(copies) },
+    { name: "QUORUM", dataCentre: null, needs: computeMajority(copies) },
     { name: "ALL", dataCentre: null, needs: copies },
   ];
 }
@@ -86,76 +86,76 @@ export function levelsOf(replication: Replication): readonly Level[] {
  * Lists the quorum levels, which most clients use: `LOCAL_QUORUM` for each data centre if there are several, otherwise
  * `QUORUM`.
  */
-export function quorumsOf(replication: Replication): readonly Level[] {
-  const levels = levelsOf(replication);
+export function listQuorumLevels(replication: Replication): readonly ConsistencyLevel[] {
+  const levels = listConsistencyLevels(replication);
   const local = levels.filter(({ name }) => name === "LOCAL_QUORUM");
   return local.length > 0 ? local : levels.filter(({ name }) => name === "QUORUM");
 }
 
 /** Formats a consistency level, for example `LOCAL_QUORUM (dc1)`. */
-export function levelText({ name, dataCentre }: Level): string {
+export function formatConsistencyLevel({ name, dataCentre }: ConsistencyLevel): string {
   return dataCentre === null ? name : `${name} (${dataCentre})`;
 }
 
 /** Returns the replicas that count towards the given consistency level. */
-export function countedReplicas({ places }: CassandraSnapshot, { replicas }: Spread, { dataCentre }: Level): Replicas {
+export function getReplicasForLevel({ places }: CassandraSnapshot, { replicas }: DistributedKeyspace, { dataCentre }: ConsistencyLevel): ReplicasByRange {
   if (dataCentre === null) return replicas;
   return replicas.map((nodes) => nodes.filter((node) => places[node]?.told.dataCentre === dataCentre));
 }
 
-export type Domain = "node" | "host" | "rack";
+export type FailureDomain = "node" | "host" | "rack";
 
 /**
  * Computes how many more nodes, hosts or racks can fail before some rows become unavailable at this consistency level.
  * The member named by `without` is treated as down.
  */
-export function spareAt(
+export function computeLevelTolerance(
   snapshot: CassandraSnapshot,
-  keyspace: Spread,
-  level: Level,
-  domain: Domain,
+  keyspace: DistributedKeyspace,
+  level: ConsistencyLevel,
+  domain: FailureDomain,
   without: string | null = null,
-): Spare {
+): FailureMargin {
   const { places } = snapshot;
-  const [side] = sidesOf(snapshot);
-  const nameOf = (at: number): string => {
+  const [side] = getNetworkSides(snapshot);
+  const getDomainName = (at: number): string => {
     const place = places[at];
     if (domain === "rack") return `${place?.told.dataCentre ?? ""} ${place?.told.rack ?? ""}`;
     return domain === "host" ? (place?.node?.node ?? place?.told.address ?? "") : String(at);
   };
   const isLive = (at: number): boolean =>
     side?.reaches[at] === true && (without === null || places[at]?.node?.member !== without);
-  return spareOf(countedReplicas(snapshot, keyspace, level), level.needs, isLive, nameOf);
+  return computeFailureMargin(getReplicasForLevel(snapshot, keyspace, level), level.needs, isLive, getDomainName);
 }
 
 /**
  * Returns the fraction of the ring (0 to 1) that no reachable node can serve at this consistency level. Only replicas
  * confirmed to be down count as lost.
  */
-export function refusedShare(snapshot: CassandraSnapshot, keyspace: Spread, level: Level): number {
-  return shareRefusedBy(sidesOf(snapshot), snapshot, keyspace, level);
+export function computeUnavailableShare(snapshot: CassandraSnapshot, keyspace: DistributedKeyspace, level: ConsistencyLevel): number {
+  return computeUnservedShare(getNetworkSides(snapshot), snapshot, keyspace, level);
 }
 
 /**
  * Returns the fraction of the ring that is certainly unavailable to every client. Nodes that are unreachable and absent
  * from gossip, but not confirmed to be stopped, may still serve requests on the other side of a network partition.
  */
-export function provenRefusedShare(snapshot: CassandraSnapshot, keyspace: Spread, level: Level): number {
-  const farSide = { mayReach: snapshot.places.map(isHidden) };
-  return shareRefusedBy([...sidesOf(snapshot), farSide], snapshot, keyspace, level);
+export function computeConfirmedUnavailableShare(snapshot: CassandraSnapshot, keyspace: DistributedKeyspace, level: ConsistencyLevel): number {
+  const farSide = { mayReach: snapshot.places.map(isPossiblyPartitioned) };
+  return computeUnservedShare([...getNetworkSides(snapshot), farSide], snapshot, keyspace, level);
 }
 
-export function isHidden({ node, state }: Place): boolean {
-  return state !== "up" && (node === null || isUnknown(node.standing));
+export function isPossiblyPartitioned({ node, state }: RingMember): boolean {
+  return state !== "up" && (node === null || isUnknownState(node.standing));
 }
 
-function shareRefusedBy(
-  sides: readonly Pick<Side, "mayReach">[],
+function computeUnservedShare(
+  sides: readonly Pick<NetworkSide, "mayReach">[],
   snapshot: CassandraSnapshot,
-  keyspace: Spread,
-  level: Level,
+  keyspace: DistributedKeyspace,
+  level: ConsistencyLevel,
 ): number {
-  const counted = countedReplicas(snapshot, keyspace, level);
+  const counted = getReplicasForLevel(snapshot, keyspace, level);
   const isRefused = (nodes: readonly number[]): boolean =>
     !sides.some(({ mayReach }) => nodes.filter((node) => mayReach[node] === true).length >= level.needs);
   return (snapshot.ring?.ranges ?? []).reduce(

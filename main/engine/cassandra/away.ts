@@ -1,33 +1,33 @@
-import { judgedTables } from "./repaired";
-import { isServing, placeIn, type CassandraSnapshot, type Node } from "./snapshot";
+import { listRepairableTables } from "./repaired";
+import { isServing, findRingMember, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 
 /**
  * Returns true if most serving nodes do not list this node as a peer, which means it was removed or replaced while it
  * was down.
  */
-export function isRemoved({ nodes }: CassandraSnapshot, node: Node): boolean {
+export function isRemoved({ nodes }: CassandraSnapshot, node: CassandraNode): boolean {
   // A node that did not respond during discovery may be known only by its configured host name, which cannot be
   // compared with peer addresses.
   if (isServing(node) || !/^(?:[\d.]+|[\da-f]*:[\da-f:]+):\d+$/.test(node.address)) return false;
-  const told = nodes.flatMap(({ standing, readings: { peers } }) =>
+  const peerLists = nodes.flatMap(({ standing, readings: { peers } }) =>
     isServing({ standing }) && peers.kind === "value" ? [peers.value] : [],
   );
-  const listing = told.filter((peers) => peers.some(({ address }) => address === node.address));
-  return listing.length * 2 < told.length;
+  const listing = peerLists.filter((peers) => peers.some(({ address }) => address === node.address));
+  return listing.length * 2 < peerLists.length;
 }
 
 /**
  * Returns the age of the oldest hint that other nodes store for this node. Returns null if there are no hints, which
  * does not prove that it missed no writes.
  */
-export function missesWritesMs(snapshot: CassandraSnapshot, node: Node): number | null {
-  const hostId = placeIn(snapshot, node.member)?.told.hostId;
+export function getOldestHintAgeMs(snapshot: CassandraSnapshot, node: CassandraNode): number | null {
+  const hostId = findRingMember(snapshot, node.member)?.told.hostId;
   const agesMs = snapshot.nodes.flatMap(({ readings: { hints } }) =>
     hints.kind !== "value"
       ? []
-      : hints.value.flatMap((kept) =>
-          kept.oldest !== null && (kept.address === node.address || kept.hostId === hostId)
-            ? [hints.evidence.takenAt - kept.oldest]
+      : hints.value.flatMap((hint) =>
+          hint.oldest !== null && (hint.address === node.address || hint.hostId === hostId)
+            ? [hints.evidence.takenAt - hint.oldest]
             : [],
         ),
   );
@@ -39,13 +39,13 @@ export function missesWritesMs(snapshot: CassandraSnapshot, node: Node): number 
  * during a recovery). The disk is needed because no hints exist if there were no writes during the hint window. A
  * failed start attempt makes the downtime appear shorter.
  */
-function awayAtLeastMs(snapshot: CassandraSnapshot, node: Node): number {
+function estimateMinDowntimeMs(snapshot: CassandraSnapshot, node: CassandraNode): number {
   const { storage } = node.readings;
   const idleMs = storage.kind === "value" ? storage.value.idleMs : null;
-  return Math.max(missesWritesMs(snapshot, node) ?? 0, idleMs ?? 0);
+  return Math.max(getOldestHintAgeMs(snapshot, node) ?? 0, idleMs ?? 0);
 }
 
-interface TooLong {
+interface ExcessiveDowntime {
   readonly member: string;
   readonly awayMs: number;
   /** The table with the shortest `gc_grace_seconds`. */
@@ -57,9 +57,9 @@ interface TooLong {
  * Returns details if the node has been down longer than `gc_grace_seconds` of a replicated table, so it may have missed
  * deletions whose tombstones are purged. Otherwise returns null.
  */
-export function awayTooLong(snapshot: CassandraSnapshot, node: Node): TooLong | null {
-  const [first] = judgedTables(snapshot).toSorted((one, other) => one.graceMs - other.graceMs);
-  const awayMs = awayAtLeastMs(snapshot, node);
+export function findExcessiveDowntime(snapshot: CassandraSnapshot, node: CassandraNode): ExcessiveDowntime | null {
+  const [first] = listRepairableTables(snapshot).toSorted((one, other) => one.graceMs - other.graceMs);
+  const awayMs = estimateMinDowntimeMs(snapshot, node);
   if (first === undefined || awayMs < first.graceMs) return null;
   return { member: node.member, awayMs, table: `${first.keyspace}.${first.table}`, graceMs: first.graceMs };
 }

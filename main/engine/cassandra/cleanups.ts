@@ -1,18 +1,18 @@
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere, type Probe } from "../../probe/probe";
-import type { CassandraSite } from "./settings";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError, type Probe } from "../../probe/probe";
+import type { CassandraMemberConfig } from "./settings";
 
 /**
  * The time of each table's last cleanup, keyed by `keyspace.table`. The values are log timestamps, which sort
  * chronologically as strings.
  */
-export type Cleanups = ReadonlyMap<string, string>;
+export type CleanupTimes = ReadonlyMap<string, string>;
 
 /**
  * Reads `system.log` and the logs rotated within the last day, because a cleanup can take that long. Rotated logs are
  * read last so that a rotation in between cannot hide a line. gzip can also decompress logback's zip files.
  */
-const script = `[ -r "$1/system.log" ] || { echo closed; exit; }
+const cleanupLogScript = `[ -r "$1/system.log" ] || { echo closed; exit; }
 { cat "$1/system.log"; find "$1" -maxdepth 1 -name 'system.log?*' -mtime -1 -exec gzip -cdf {} +; } |
  grep -E '(Finished Cleanup|No sstables to CLEANUP) for '`;
 
@@ -20,12 +20,12 @@ const script = `[ -r "$1/system.log" ] || { echo closed; exit; }
  * Reads finished cleanups from the log, because no system table records them (4.1, 5.0). The log can be large, so this
  * probe runs only for recoveries.
  */
-export function cleanupsProbe({ member, settings: { logDirectory } }: CassandraSite): Probe<Cleanups> {
+export function createCleanupsProbe({ member, settings: { logDirectory } }: CassandraMemberConfig): Probe<CleanupTimes> {
   return {
-    ask: { kind: "run", command: { argv: ["/bin/sh", "-c", script, "sh", logDirectory] } },
+    ask: { kind: "run", command: { argv: ["/bin/sh", "-c", cleanupLogScript, "sh", logDirectory] } },
     parse: (text) => {
       if (/^closed$/m.test(text))
-        throw new NotThere(sentence("cassandra/log-closed", { member, path: `${logDirectory}/system.log` }));
+        throw new ValueUnavailableError(createMessage("cassandra/log-closed", { member, path: `${logDirectory}/system.log` }));
       return parseCleanups(text);
     },
     asked: "for-recoveries",
@@ -39,7 +39,7 @@ export function cleanupsProbe({ member, settings: { logDirectory } }: CassandraS
  * INFO  [RMI TCP Connection(4)-127.0.0.1] 2026-12-17T16:58:25,130 CompactionManager.java:480 - No sstables to CLEANUP for shop.carts
  * ```
  */
-function parseCleanups(text: string): Cleanups {
+function parseCleanups(text: string): CleanupTimes {
   const latest = new Map<string, string>();
   for (const [, at = "", table = ""] of text.matchAll(
     /^.*?(\d{4}-\d\d-\d\d[ T][\d:,.]+).* (?:Cleanup|CLEANUP) for (\S+)/gm,

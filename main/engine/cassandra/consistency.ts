@@ -1,59 +1,59 @@
-import type { Consistency, FactTable, WitnessTable } from "../../../contract/model/consistency";
-import type { Figure } from "../../../contract/model/figure";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { factTable } from "../shared/fact-table";
-import { figureOf, nothing } from "../shared/figure-of";
-import { compareWitnesses } from "../shared/witnesses";
-import { judgedTables, lastRepaired } from "./repaired";
-import { ownedShares } from "./ring";
-import { ringMap } from "./ring-map";
-import { isServing, type CassandraSnapshot, type Node, type Place } from "./snapshot";
+import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { buildDetailTable } from "../shared/fact-table";
+import { extractMetric, markNotApplicable } from "../shared/figure-of";
+import { compareMemberValues } from "../shared/witnesses";
+import { listRepairableTables, getLastRepairTime } from "./repaired";
+import { computeEffectiveOwnership } from "./ring";
+import { buildRingMap } from "./ring-map";
+import { isServing, type CassandraSnapshot, type CassandraNode, type RingMember } from "./snapshot";
 
-export function cassandraConsistency(snapshot: CassandraSnapshot): Consistency {
-  const claim = (name: string, says: (node: Node) => Figure): WitnessTable =>
-    compareWitnesses(`cassandra/claim.${name}`, snapshot.nodes, says);
+export function assessCassandraConsistency(snapshot: CassandraSnapshot): Consistency {
+  const compareNodes = (name: string, getValue: (node: CassandraNode) => ObservedMetric): MemberAgreement =>
+    compareMemberValues(`cassandra/claim.${name}`, snapshot.nodes, getValue);
   return {
     witnesses: [
-      claim("schema", ({ local }) =>
-        figureOf(local, "text", ({ schema }) => schema ?? sentence("cassandra/schema-untold")),
+      compareNodes("schema", ({ local }) =>
+        extractMetric(local, "text", ({ schema }) => schema ?? createMessage("cassandra/schema-untold")),
       ),
-      claim("ring", ({ readings: { peers } }) => figureOf(peers, "count", (others) => others.length + 1)),
-      claim("down", (node) => downFor(snapshot, node)),
+      compareNodes("ring", ({ readings: { peers } }) => extractMetric(peers, "count", (others) => others.length + 1)),
+      compareNodes("down", (node) => describeDownPeers(snapshot, node)),
     ],
     tables: [
-      nodeTable(snapshot),
-      keyspaceTable(snapshot),
-      hintTable(snapshot),
-      compactionTable(snapshot),
-      repairTable(snapshot),
+      buildNodeTable(snapshot),
+      buildKeyspaceTable(snapshot),
+      buildHintTable(snapshot),
+      buildCompactionTable(snapshot),
+      buildRepairTable(snapshot),
     ],
-    maps: snapshot.ring === null ? [] : [ringMap(snapshot, snapshot.ring)],
+    maps: snapshot.ring === null ? [] : [buildRingMap(snapshot, snapshot.ring)],
   };
 }
 
 /** Returns the names of the peers that this node sees as down. */
-function downFor({ places }: CassandraSnapshot, node: Node): Figure {
-  return figureOf(node.readings.gossip, "text", () => {
+function describeDownPeers({ places }: CassandraSnapshot, node: CassandraNode): ObservedMetric {
+  return extractMetric(node.readings.gossip, "text", () => {
     const seen = places
       .filter((place) => place.node !== node)
       .map(({ told, name }) => [name, node.views.get(told.address)]);
     if (seen.some(([, view]) => view === undefined || view === "unknown"))
-      return sentence("cassandra/needs-two-readings");
+      return createMessage("cassandra/needs-two-readings");
     const down = seen.flatMap(([name, view]) => (view === "down" ? [name ?? ""] : []));
     return down.length === 0 ? "cassandra/nobody" : down.sort().join(", ");
   });
 }
 
-const evidenceOf = (
+const listEvidenceIds = (
   { nodes }: CassandraSnapshot,
-  pick: (readings: Node["readings"]) => { readonly evidence: { readonly id: string } },
+  pick: (readings: CassandraNode["readings"]) => { readonly evidence: { readonly id: string } },
 ): readonly string[] => nodes.map(({ readings }) => pick(readings).evidence.id);
 
-function nodeTable(snapshot: CassandraSnapshot): FactTable {
+function buildNodeTable(snapshot: CassandraSnapshot): DetailTableData {
   const { places, nodes } = snapshot;
-  const evidence = evidenceOf(snapshot, ({ gossip }) => gossip);
+  const evidence = listEvidenceIds(snapshot, ({ gossip }) => gossip);
   const from = evidence[0] ?? "";
-  return factTable({
+  return buildDetailTable({
     name: "cassandra/table.nodes",
     rows: places.map((of) => ({ subject: of.name, from, of })),
     columns: [
@@ -67,8 +67,8 @@ function nodeTable(snapshot: CassandraSnapshot): FactTable {
         ({ missedBy, heardBy }) => {
           if (missedBy.length > 0) return missedBy.map(({ member }) => member).join(", ");
           return heardBy.length > 0
-            ? nothing(sentence("cassandra/heard-by-all"))
-            : sentence("cassandra/needs-two-readings");
+            ? markNotApplicable(createMessage("cassandra/heard-by-all"))
+            : createMessage("cassandra/needs-two-readings");
         },
       ],
     ],
@@ -81,11 +81,11 @@ function nodeTable(snapshot: CassandraSnapshot): FactTable {
  * Builds a table of each keyspace's replication factor and per-node ownership, like "Owns (effective)" in `nodetool
  * status KEYSPACE`.
  */
-function keyspaceTable(snapshot: CassandraSnapshot): FactTable {
+function buildKeyspaceTable(snapshot: CassandraSnapshot): DetailTableData {
   const { keyspaces } = snapshot;
-  const evidence = evidenceOf(snapshot, (readings) => readings.keyspaces);
+  const evidence = listEvidenceIds(snapshot, (readings) => readings.keyspaces);
   const from = evidence[0] ?? "";
-  return factTable({
+  return buildDetailTable({
     name: "cassandra/table.keyspaces",
     rows: keyspaces.map((of) => ({ subject: of.name, from, of })),
     columns: [
@@ -96,14 +96,14 @@ function keyspaceTable(snapshot: CassandraSnapshot): FactTable {
           if (replication.kind === "simple") return String(replication.copies);
           return replication.kind === "by-data-centre"
             ? [...replication.copies].map(([centre, count]) => `${centre}: ${count}`).join(", ")
-            : sentence("cassandra/placement-unknown");
+            : createMessage("cassandra/placement-unknown");
         },
       ],
-      ["cassandra/column.ownership", "text", ({ replicas }) => ownershipText(snapshot, replicas, ({ name }) => name)],
+      ["cassandra/column.ownership", "text", ({ replicas }) => formatOwnership(snapshot, replicas, ({ name }) => name)],
       [
         "cassandra/column.rackOwnership",
         "text",
-        ({ replicas }) => ownershipText(snapshot, replicas, ({ told }) => `${told.dataCentre} ${told.rack}`),
+        ({ replicas }) => formatOwnership(snapshot, replicas, ({ told }) => `${told.dataCentre} ${told.rack}`),
       ],
     ],
     complete: keyspaces.length > 0,
@@ -111,25 +111,25 @@ function keyspaceTable(snapshot: CassandraSnapshot): FactTable {
   });
 }
 
-function ownershipText(
+function formatOwnership(
   { ring, places }: CassandraSnapshot,
   replicas: CassandraSnapshot["keyspaces"][number]["replicas"],
-  ownerOf: (place: Place) => string,
-): string | Sentence {
-  if (ring === null || replicas.length === 0) return sentence("cassandra/placement-unknown");
-  const shares = ownedShares(ring, replicas);
+  getOwner: (place: RingMember) => string,
+): string | Message {
+  if (ring === null || replicas.length === 0) return createMessage("cassandra/placement-unknown");
+  const shares = computeEffectiveOwnership(ring, replicas);
   const owned = new Map<string, number>();
   for (const [at, place] of places.entries())
-    owned.set(ownerOf(place), (owned.get(ownerOf(place)) ?? 0) + (shares[at] ?? 0));
+    owned.set(getOwner(place), (owned.get(getOwner(place)) ?? 0) + (shares[at] ?? 0));
   return [...owned]
     .map(([owner, share]) => `${owner}: ${Math.round(share * 100)} %`)
     .sort()
     .join(", ");
 }
 
-function hintTable(snapshot: CassandraSnapshot): FactTable {
+function buildHintTable(snapshot: CassandraSnapshot): DetailTableData {
   const { nodes, places } = snapshot;
-  return factTable({
+  return buildDetailTable({
     name: "cassandra/table.hints",
     rows: nodes.flatMap(({ member, readings: { hints } }) =>
       (hints.kind === "value" ? hints.value : []).map((of) => ({ subject: member, from: hints.evidence.id, of })),
@@ -141,17 +141,17 @@ function hintTable(snapshot: CassandraSnapshot): FactTable {
         ({ hostId, address }) => places.find(({ told }) => told.hostId === hostId)?.name ?? address,
       ],
       ["cassandra/column.files", "count", ({ files }) => files],
-      ["cassandra/column.since", "instant", ({ oldest }) => oldest ?? sentence("probe/not-told")],
+      ["cassandra/column.since", "instant", ({ oldest }) => oldest ?? createMessage("probe/not-told")],
     ],
     complete: nodes.every(({ readings: { hints } }) => hints.kind === "value"),
-    evidence: evidenceOf(snapshot, ({ hints }) => hints),
+    evidence: listEvidenceIds(snapshot, ({ hints }) => hints),
   });
 }
 
 /** Builds a table of the running compactions, like `nodetool compactionstats`. */
-function compactionTable(snapshot: CassandraSnapshot): FactTable {
+function buildCompactionTable(snapshot: CassandraSnapshot): DetailTableData {
   const { nodes } = snapshot;
-  return factTable({
+  return buildDetailTable({
     name: "cassandra/table.compactions",
     rows: nodes.flatMap(({ member, readings: { tasks } }) =>
       (tasks.kind === "value" ? tasks.value : []).map((of) => ({ subject: member, from: tasks.evidence.id, of })),
@@ -162,25 +162,25 @@ function compactionTable(snapshot: CassandraSnapshot): FactTable {
       [
         "cassandra/column.progress",
         "ratio",
-        ({ done, total }) => (total > 0 ? done / total : sentence("probe/not-told")),
+        ({ done, total }) => (total > 0 ? done / total : createMessage("probe/not-told")),
       ],
     ],
     complete: nodes.every(({ readings: { tasks } }) => tasks.kind === "value"),
-    evidence: evidenceOf(snapshot, ({ tasks }) => tasks),
+    evidence: listEvidenceIds(snapshot, ({ tasks }) => tasks),
   });
 }
 
-function repairTable(snapshot: CassandraSnapshot): FactTable {
-  const evidence = evidenceOf(snapshot, ({ repairHistory }) => repairHistory);
+function buildRepairTable(snapshot: CassandraSnapshot): DetailTableData {
+  const evidence = listEvidenceIds(snapshot, ({ repairHistory }) => repairHistory);
   const from = evidence[0] ?? "";
-  return factTable({
+  return buildDetailTable({
     name: "cassandra/table.repairs",
-    rows: judgedTables(snapshot).map((of) => ({ subject: `${of.keyspace}.${of.table}`, from, of })),
+    rows: listRepairableTables(snapshot).map((of) => ({ subject: `${of.keyspace}.${of.table}`, from, of })),
     columns: [
       [
         "cassandra/column.repaired",
         "instant",
-        (table) => lastRepaired(snapshot, table) ?? nothing(sentence("cassandra/never-repaired")),
+        (table) => getLastRepairTime(snapshot, table) ?? markNotApplicable(createMessage("cassandra/never-repaired")),
       ],
       ["cassandra/column.within", "duration", ({ graceMs }) => graceMs],
     ],

@@ -1,21 +1,21 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
-import type { Discovered, Discovery, DiscoveryAsk, HostProcess } from "../engine";
+import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProcess } from "../engine";
 import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
-import { processPath } from "../shared/control/host-access";
+import { toProcessFilePath } from "../shared/control/host-access";
 import { findSystemProperty, listClassPath, mapAddress, mapToHost, resolvePath } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
 import { readAsOwner } from "../shared/read-as-owner";
-import { controlText } from "../shared/service-control";
-import { givenTls, inClearOrTls } from "../shared/tls";
+import { serializeControl } from "../shared/service-control";
+import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
 import { localStatement, parseLocal, parsePeers, peersStatement } from "./answers";
 import { findCassandraControl } from "./launch";
-import { cassandraSettings, cqlCall, type CassandraSite } from "./settings";
+import { cassandraSettings, buildCqlCall, type CassandraMemberConfig } from "./settings";
 
 const mainClass = "org.apache.cassandra.service.CassandraDaemon";
 
-const wantedKeys = {
+const requiredYamlKeys = {
   values: [
     "cluster_name",
     "native_transport_port",
@@ -34,7 +34,7 @@ const wantedKeys = {
  * Finds the first configuration file and the first nodetool that exist among the candidate paths. Only the required
  * settings leave the host, because the file contains keystore passwords.
  */
-const configureScript = `
+const readConfigScript = `
 for file; do
  case $file in
  */nodetool) [ "$tool" ] || { [ -x "$file" ] && tool=$file && echo "nodetool $file"; } ;;
@@ -43,10 +43,10 @@ for file; do
 done
 if [ -z "$found" ] || [ ! -r "$found" ]; then echo closed; exit 0; fi
 echo "configuration $found"
-${buildYamlFilter("file", wantedKeys)} <"$found"
+${buildYamlFilter("file", requiredYamlKeys)} <"$found"
 `.trim();
 
-export interface Configured {
+export interface DiscoveredConfig {
   readonly file: string | null;
   readonly nodetool: string;
   readonly startScript: string;
@@ -65,15 +65,15 @@ export interface Configured {
  * file seed_provider: [{key7: withheld, parameters: [{seeds: "10.0.0.31,10.0.0.32"}]}]
  * ```
  */
-export function parseConfigured(text: string): Configured {
+export function parseDiscoveredConfig(text: string): DiscoveredConfig {
   const lines = text.split("\n");
-  const after = (word: string): string | null =>
+  const findLineValue = (word: string): string | null =>
     lines.find((line) => line.startsWith(`${word} `))?.slice(word.length + 1) ?? null;
   const yaml = parseFilteredYaml("file", text);
   return {
-    file: yaml.isValid ? after("configuration") : null,
-    nodetool: after("nodetool") ?? "",
-    startScript: after("script") ?? "",
+    file: yaml.isValid ? findLineValue("configuration") : null,
+    nodetool: findLineValue("nodetool") ?? "",
+    startScript: findLineValue("script") ?? "",
     seeds: (yaml.text("seed_provider", "parameters", "seeds") ?? "")
       .split(",")
       .map((seed) => seed.trim())
@@ -83,11 +83,11 @@ export function parseConfigured(text: string): Configured {
   };
 }
 
-export const cassandraDiscovery: Discovery = {
+export const cassandraDiscovery: EngineDiscovery = {
   processNames: ["java"],
   look: async (access, ask) => {
     const processes = (await ask.processes()).filter(({ argv }) => argv.includes(mainClass));
-    const seen = await Promise.all(processes.map((process) => lookAt(access, ask, process)));
+    const seen = await Promise.all(processes.map((process) => discoverProcess(access, ask, process)));
     return {
       members: seen.flatMap((one) => one.members),
       peers: seen.flatMap((one) => one.peers),
@@ -96,27 +96,27 @@ export const cassandraDiscovery: Discovery = {
   },
 };
 
-async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProcess): Promise<Discovered> {
+async function discoverProcess(access: NodeAccess, ask: DiscoveryContext, process: HostProcess): Promise<HostDiscoveryResult> {
   const { root = "" } = process;
-  const paths = candidates(process).map((path) => processPath(process, path));
+  const paths = listCandidatePaths(process).map((path) => toProcessFilePath(process, path));
   const read = await readAsOwner(
     access,
     process,
-    ["/bin/sh", "-c", configureScript, "sh", ...paths],
+    ["/bin/sh", "-c", readConfigScript, "sh", ...paths],
     (output) => !/^closed$/m.test(output),
   );
-  const configured = parseConfigured(read.text.replaceAll(` ${root}/`, " /"));
-  const problems: Sentence[] =
+  const configured = parseDiscoveredConfig(read.text.replaceAll(` ${root}/`, " /"));
+  const problems: Message[] =
     configured.file === null
-      ? [sentence("cassandra/configuration-closed", { node: access.node }), ...read.problems]
+      ? [createMessage("cassandra/configuration-closed", { node: access.node }), ...read.problems]
       : [];
-  const settings = settingsOf(ask, process, configured);
+  const settings = buildSettings(ask, process, configured);
   const clusterName = configured.setting("cluster_name") ?? "cassandra";
   try {
-    return await inClearOrTls(ask, async (tls) => {
+    return await tryPlaintextThenTls(ask, async (tls) => {
       const site = { settings: { ...settings, tls } };
-      const own = parseLocal(await ask.call(cqlCall(site, localStatement)));
-      const others = parsePeers(await ask.call(cqlCall(site, peersStatement)));
+      const own = parseLocal(await ask.call(buildCqlCall(site, localStatement)));
+      const others = parsePeers(await ask.call(buildCqlCall(site, peersStatement)));
       return {
         members: [
           {
@@ -127,7 +127,7 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
             member: { node: access.node, settings: { ...site.settings, address: own.address } },
           },
         ],
-        peers: others.map(({ clientAddress, address }) => ({ names: namesOf(clientAddress, address) })),
+        peers: others.map(({ clientAddress, address }) => ({ names: listHostNames(clientAddress, address) })),
         problems,
       };
     });
@@ -143,13 +143,13 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
           member: { node: access.node, settings },
         },
       ],
-      peers: seeds.filter((seed) => seed !== settings.address).map((seed) => ({ names: namesOf(seed) })),
+      peers: seeds.filter((seed) => seed !== settings.address).map((seed) => ({ names: listHostNames(seed) })),
       problems: [...problems, ask.reasonOf(error)],
     };
   }
 }
 
-function namesOf(...addresses: readonly string[]): readonly string[] {
+function listHostNames(...addresses: readonly string[]): readonly string[] {
   const hosts = addresses.map((address) => address.replace(/^(.*):\d+$/, "$1").replace(/^\[|\]$/g, ""));
   return [...new Set(hosts)].filter((host) => host !== "" && !isLoopback(host));
 }
@@ -158,7 +158,7 @@ function namesOf(...addresses: readonly string[]): readonly string[] {
  * Lists possible paths of the configuration file and tools: first those from the process's command line, then the
  * package defaults.
  */
-function candidates(process: HostProcess): readonly string[] {
+function listCandidatePaths(process: HostProcess): readonly string[] {
   const named = findSystemProperty(process, "cassandra.config")?.replace(/^file:(?:\/\/)?/, "");
   const classPath = listClassPath(process).map((path) => resolvePath(process, path));
   const home = classPath.map((path) => /^(\/.*)\/lib\//.exec(path)?.[1]).find((path) => path !== undefined);
@@ -176,7 +176,7 @@ function candidates(process: HostProcess): readonly string[] {
   ];
 }
 
-function jmxPortOf(process: HostProcess): number {
+function findJmxPort(process: HostProcess): number {
   const names = ["com.sun.management.jmxremote.port", "cassandra.jmx.remote.port", "cassandra.jmx.local.port"];
   return (
     names.map((name) => Number(findSystemProperty(process, name))).find(Number.isInteger) ??
@@ -184,20 +184,20 @@ function jmxPortOf(process: HostProcess): number {
   );
 }
 
-function settingsOf(ask: DiscoveryAsk, process: HostProcess, configured: Configured): CassandraSite["settings"] {
+function buildSettings(ask: DiscoveryContext, process: HostProcess, configured: DiscoveredConfig): CassandraMemberConfig["settings"] {
   const { account } = process;
   const storageDirectory = findSystemProperty(process, "cassandra.storagedir") ?? "";
   const reached = configured.setting("broadcast_address") ?? configured.setting("listen_address") ?? ask.address;
   return {
     ...mapAddress(
       process,
-      dialled(configured.setting("rpc_address"), ask.address),
+      resolveConnectAddress(configured.setting("rpc_address"), ask.address),
       Number(configured.setting("native_transport_port") ?? cassandraSettings.port.default),
     ),
-    ...givenTls(ask),
+    ...getInitialTlsSettings(ask),
     user: ask.given.user,
     address: `${reached}:${configured.setting("storage_port") ?? "7000"}`,
-    jmxPort: jmxPortOf(process),
+    jmxPort: findJmxPort(process),
     configFile: mapToHost(process, configured.file ?? ""),
     dataDirectory: mapToHost(process, configured.dataDirectory || `${storageDirectory || "/var/lib/cassandra"}/data`),
     storageDirectory: mapToHost(process, storageDirectory),
@@ -210,7 +210,7 @@ function settingsOf(ask: DiscoveryAsk, process: HostProcess, configured: Configu
       findSystemProperty(process, "cassandra.logdir") ?? cassandraSettings.logDirectory.default,
     ),
     account: account === "" ? "cassandra" : account,
-    control: controlText(findCassandraControl(process, configured.startScript)),
+    control: serializeControl(findCassandraControl(process, configured.startScript)),
     nodetool: configured.nodetool,
   };
 }
@@ -219,7 +219,7 @@ function settingsOf(ask: DiscoveryAsk, process: HostProcess, configured: Configu
  * Returns the address to connect to: the host's own address if `rpc_address` is not set, and loopback if the node
  * listens on all interfaces.
  */
-function dialled(address: string | null, own: string): string {
+function resolveConnectAddress(address: string | null, own: string): string {
   if (address === null) return own;
   if (address === "0.0.0.0" || address === "localhost") return "127.0.0.1";
   return address === "::" ? "::1" : address;

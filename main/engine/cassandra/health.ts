@@ -1,99 +1,99 @@
-import type { FindingCode, Subject } from "../../../contract/model/health";
-import { sentence } from "../../../contract/i18n/message";
-import { isSilence } from "../../probe/probe";
-import type { Detection, DoubtfulDetection, HealthRule } from "../engine";
-import { unknownAmong } from "../shared/member-process";
-import { ofEachMember, whereAnswersDiffer, wherePartlyRead } from "../shared/member-rule";
+import type { FindingCode, FindingSubject } from "../../../contract/model/health";
+import { createMessage } from "../../../contract/i18n/message";
+import { isTimeoutReason } from "../../probe/probe";
+import type { Detection, TentativeDetection, HealthRule } from "../engine";
+import { listUnknownMembers } from "../shared/member-process";
+import { createMemberRuleFactory, createDisagreementRule, createPartialReadRule } from "../shared/member-rule";
 import { markUnmonitoredRule } from "../shared/unmonitored";
 import { isRemoved } from "./away";
-import { levelText, provenRefusedShare, quorumsOf, refusedShare, sidesOf } from "./availability";
+import { formatConsistencyLevel, computeConfirmedUnavailableShare, listQuorumLevels, computeUnavailableShare, getNetworkSides } from "./availability";
 import { loadRules } from "./health/load";
 import { areLoginsUnavailable, listUnknownDataCentres, serviceRules } from "./health/service";
-import { historyMs } from "./repair-history";
-import { judgedTables, lastRepaired } from "./repaired";
-import { copiesOf } from "./ring";
-import { isProvenAway, isServing, servedKeyspaces, type CassandraSnapshot, type Node } from "./snapshot";
+import { repairHistoryTtlMs } from "./repair-history";
+import { listRepairableTables, getLastRepairTime } from "./repaired";
+import { getReplicationFactor } from "./ring";
+import { isConfirmedDown, isServing, listClientKeyspaces, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 
 type Rule = HealthRule<CassandraSnapshot>;
 
-const cluster: Subject = { kind: "cluster" };
+const cluster: FindingSubject = { kind: "cluster" };
 /** Cassandra's default `max_hint_window`, used if no node reports the setting. */
-const standardHintWindowMs = 3 * 3_600_000;
+const defaultHintWindowMs = 3 * 3_600_000;
 
-const names = (nodes: readonly Node[]): string => nodes.map(({ member }) => member).join(", ");
-const lookedAt = ({ nodes }: CassandraSnapshot): readonly string[] =>
+const joinNodeNames = (nodes: readonly CassandraNode[]): string => nodes.map(({ member }) => member).join(", ");
+const listStateEvidence = ({ nodes }: CassandraSnapshot): readonly string[] =>
   nodes.flatMap(({ readings: { local, gossip, liveness } }) => [
     local.evidence.id,
     gossip.evidence.id,
     liveness.evidence.id,
   ]);
 
-const each = ofEachMember<"local" | "liveness", Node, CassandraSnapshot>(({ nodes }) => nodes, "local");
+const defineNodeRule = createMemberRuleFactory<"local" | "liveness", CassandraNode, CassandraSnapshot>(({ nodes }) => nodes, "local");
 
-const nodeRules: readonly FindingCode[] = [
+const nodeFindingCodes: readonly FindingCode[] = [
   "cassandra/NodeStopped",
   "cassandra/NodeHung",
   "cassandra/GossipStopped",
   "cassandra/NodeNotHeard",
 ];
 
-export const cassandraHealth: readonly Rule[] = [
+export const cassandraHealthRules: readonly Rule[] = [
   {
     code: "cassandra/NobodyServes",
     level: "critical",
-    explains: nodeRules,
+    explains: nodeFindingCodes,
     find: (snapshot) => {
       const { nodes } = snapshot;
       if (nodes.some((node) => isServing(node) || node.standing.kind === "withdrawn") || areLoginsUnavailable(snapshot))
         return [];
-      const unseen = unknownAmong(nodes);
-      const seen: DoubtfulDetection = {
+      const unknownNodes = listUnknownMembers(nodes);
+      const seen: TentativeDetection = {
         subject: cluster,
-        facts: { members: names(nodes) },
-        evidence: lookedAt(snapshot),
+        facts: { members: joinNodeNames(nodes) },
+        evidence: listStateEvidence(snapshot),
       };
       return [
-        unseen.length === 0
+        unknownNodes.length === 0
           ? seen
-          : { ...seen, cannotTell: sentence("cassandra/not-all-seen", { members: names(unseen) }) },
+          : { ...seen, cannotTell: createMessage("cassandra/not-all-seen", { members: joinNodeNames(unknownNodes) }) },
       ];
     },
   },
   {
     code: "cassandra/RowsRefused",
     level: "critical",
-    explains: nodeRules,
+    explains: nodeFindingCodes,
     find: (snapshot) =>
       snapshot.nodes.some(isServing)
-        ? servedKeyspaces(snapshot).flatMap((keyspace) =>
-            quorumsOf(keyspace.replication).flatMap((level): readonly DoubtfulDetection[] => {
-              const seen = keyspace.replicas.length === 0 ? 0 : refusedShare(snapshot, keyspace, level);
+        ? listClientKeyspaces(snapshot).flatMap((keyspace) =>
+            listQuorumLevels(keyspace.replication).flatMap((level): readonly TentativeDetection[] => {
+              const seen = keyspace.replicas.length === 0 ? 0 : computeUnavailableShare(snapshot, keyspace, level);
               const unknown = listUnknownDataCentres(snapshot, keyspace);
               // Starting a node does not help if a data centre is unknown. The DataCentreUnknown finding gives the
               // right advice for that case.
               if (seen === 0 || (level.dataCentre === null ? unknown.length > 0 : unknown.includes(level.dataCentre)))
                 return [];
-              const proven = provenRefusedShare(snapshot, keyspace, level);
+              const proven = computeConfirmedUnavailableShare(snapshot, keyspace, level);
               const share = proven === 0 ? seen : proven;
               const facts = {
                 keyspace: keyspace.name,
-                level: levelText(level),
+                level: formatConsistencyLevel(level),
                 share,
                 needs: level.needs,
-                copies: copiesOf(keyspace.replication),
+                copies: getReplicationFactor(keyspace.replication),
                 down: snapshot.places
                   .flatMap(({ name, state }) => (state === "down" ? [name] : []))
                   .sort()
                   .join(", "),
               };
-              const subject: Subject = { kind: "object", object: `${keyspace.name} ${levelText(level)}`, member: "" };
+              const subject: FindingSubject = { kind: "object", object: `${keyspace.name} ${formatConsistencyLevel(level)}`, member: "" };
               const detection = {
                 subject,
                 facts: { ...facts, ...(facts.down === "" && { cause: "replication" }) },
-                evidence: lookedAt(snapshot),
+                evidence: listStateEvidence(snapshot),
               };
               if (proven > 0) return [detection];
-              return [{ ...detection, cannotTell: sentence("cassandra/not-all-seen", { members: facts.down }) }];
+              return [{ ...detection, cannotTell: createMessage("cassandra/not-all-seen", { members: facts.down }) }];
             }),
           )
         : [],
@@ -107,31 +107,31 @@ export const cassandraHealth: readonly Rule[] = [
         ({ node, missedBy }) => node !== null && isServing(node) && missedBy.length > 0,
       );
       if (cut.length === 0) return [];
-      const sides = sidesOf(snapshot)
-        .map(({ nodes }) => names(nodes))
+      const sides = getNetworkSides(snapshot)
+        .map(({ nodes }) => joinNodeNames(nodes))
         .join(" | ");
-      return [{ subject: cluster, facts: { sides }, evidence: lookedAt(snapshot) }];
+      return [{ subject: cluster, facts: { sides }, evidence: listStateEvidence(snapshot) }];
     },
   },
   // A node that has formed its own ring accepts reads and writes separately, while every node reports itself as
   // healthy.
-  each("cassandra/RingOfItsOwn", "critical", (node, { nodes }) => {
+  defineNodeRule("cassandra/RingOfItsOwn", "critical", (node, { nodes }) => {
     const others = nodes.filter((one) => one.member !== node.member && isServing(one));
     if (!isServing(node) || others.length === 0 || node.readings.peers.kind !== "value") return null;
     const known = new Set(node.readings.peers.value.map(({ hostId }) => hostId));
     const isAmongThem = others.some(({ local }) => local.kind === "value" && known.has(local.value.hostId));
-    return isAmongThem ? null : { facts: { others: names(others) } };
+    return isAmongThem ? null : { facts: { others: joinNodeNames(others) } };
   }),
-  each("cassandra/NodeStopped", "degraded", (node, snapshot) =>
+  defineNodeRule("cassandra/NodeStopped", "degraded", (node, snapshot) =>
     node.standing.kind === "stopped" && !isRemoved(snapshot, node) ? { of: "liveness" } : null,
   ),
-  each("cassandra/NodeRemoved", "watch", (node, snapshot) =>
+  defineNodeRule("cassandra/NodeRemoved", "watch", (node, snapshot) =>
     node.standing.kind === "stopped" && isRemoved(snapshot, node) ? { of: "liveness" } : null,
   ),
-  each("cassandra/NodeHung", "degraded", ({ standing }) =>
+  defineNodeRule("cassandra/NodeHung", "degraded", ({ standing }) =>
     standing.kind === "hung" ? { facts: { pid: standing.pid }, of: "liveness" } : null,
   ),
-  each("cassandra/GossipStopped", "degraded", ({ standing }) =>
+  defineNodeRule("cassandra/GossipStopped", "degraded", ({ standing }) =>
     standing.kind === "withdrawn" ? { of: "local" } : null,
   ),
   {
@@ -139,10 +139,10 @@ export const cassandraHealth: readonly Rule[] = [
     level: "degraded",
     find: ({ places }) =>
       places
-        .filter(({ node, missedBy, state }) => missedBy.length > 0 && state === "down" && !isProvenAway(node))
+        .filter(({ node, missedBy, state }) => missedBy.length > 0 && state === "down" && !isConfirmedDown(node))
         .map(({ name, told, node, missedBy }) => ({
-          subject: node === null ? { kind: "object", object: told.hostId, member: name } : memberOf(node),
-          facts: { member: name, by: names(missedBy) },
+          subject: node === null ? { kind: "object", object: told.hostId, member: name } : toMemberSubject(node),
+          facts: { member: name, by: joinNodeNames(missedBy) },
           evidence: missedBy.flatMap(({ readings: { gossip, outbound } }) => [
             gossip.evidence.id,
             outbound.evidence.id,
@@ -153,14 +153,14 @@ export const cassandraHealth: readonly Rule[] = [
     code: "cassandra/NodeNotRead",
     level: "unknown",
     find: ({ nodes }) =>
-      unknownAmong(nodes).map((node) => ({
-        subject: memberOf(node),
+      listUnknownMembers(nodes).map((node) => ({
+        subject: toMemberSubject(node),
         facts: { member: node.member },
         evidence: [node.local.evidence.id],
-        cannotTell: "reason" in node.standing ? node.standing.reason : sentence("probe/not-told"),
+        cannotTell: "reason" in node.standing ? node.standing.reason : createMessage("probe/not-told"),
       })),
   },
-  wherePartlyRead("cassandra/NodePartlyRead", ({ nodes }) =>
+  createPartialReadRule("cassandra/NodePartlyRead", ({ nodes }) =>
     nodes.filter(isServing).map(({ member, readings }) => ({
       member,
       readings: [
@@ -178,7 +178,7 @@ export const cassandraHealth: readonly Rule[] = [
         readings.liveness,
         // Inaccessible JMX is already shown with the JMX metrics. A JMX timeout is reported here, because it may hide a
         // full heap.
-        ...(readings.jvm.kind === "failed" && isSilence(readings.jvm.reason) ? [readings.jvm] : []),
+        ...(readings.jvm.kind === "failed" && isTimeoutReason(readings.jvm.reason) ? [readings.jvm] : []),
       ],
     })),
   ),
@@ -195,7 +195,7 @@ export const cassandraHealth: readonly Rule[] = [
         })),
   }),
   // A schema change takes time to propagate, so report a disagreement only if it appears in two consecutive polls.
-  whereAnswersDiffer("cassandra/SchemasDiffer", "degraded", ({ nodes }) => {
+  createDisagreementRule("cassandra/SchemasDiffer", "degraded", ({ nodes }) => {
     const told = nodes.flatMap(({ member, local, previous }) => {
       const before = previous?.local;
       return local.kind === "value" && local.value.schema !== null && before?.kind === "value"
@@ -204,7 +204,7 @@ export const cassandraHealth: readonly Rule[] = [
     });
     return new Set(told.map(({ before }) => before)).size > 1 ? told : [];
   }),
-  whereAnswersDiffer("cassandra/VersionsDiffer", "watch", ({ nodes }) =>
+  createDisagreementRule("cassandra/VersionsDiffer", "watch", ({ nodes }) =>
     nodes.flatMap(({ member, local }) =>
       local.kind === "value" ? [{ member, says: local.value.release, evidence: local.evidence.id }] : [],
     ),
@@ -213,7 +213,7 @@ export const cassandraHealth: readonly Rule[] = [
     code: "cassandra/HintsOld",
     level: "watch",
     find: ({ nodes, places, options }) => {
-      const windowMs = options?.hintWindowMs ?? standardHintWindowMs;
+      const windowMs = options?.hintWindowMs ?? defaultHintWindowMs;
       return nodes.flatMap((node) => {
         const { hints } = node.readings;
         if (hints.kind !== "value") return [];
@@ -239,14 +239,14 @@ export const cassandraHealth: readonly Rule[] = [
     code: "cassandra/RepairOverdue",
     level: "degraded",
     find: (snapshot) =>
-      judgedTables(snapshot).flatMap((table): readonly DoubtfulDetection[] => {
+      listRepairableTables(snapshot).flatMap((table): readonly TentativeDetection[] => {
         const { keyspace, table: name, graceMs, createdAt } = table;
         const [history] = snapshot.nodes.flatMap(({ readings: { repairHistory } }) =>
           repairHistory.kind === "value" ? [repairHistory.evidence] : [],
         );
         const nowMs = history?.takenAt ?? snapshot.nodes[0]?.local.evidence.takenAt ?? 0;
         if (createdAt !== null && nowMs - createdAt <= graceMs) return [];
-        const repaired = lastRepaired(snapshot, table);
+        const repaired = getLastRepairTime(snapshot, table);
         if (typeof repaired === "number" && nowMs - repaired <= graceMs) return [];
         const seen = {
           subject: { kind: "object", object: `${keyspace}.${name}`, member: "" } as const,
@@ -254,8 +254,8 @@ export const cassandraHealth: readonly Rule[] = [
           evidence: history === undefined ? [] : [history.id],
         };
         if (typeof repaired === "object" && repaired !== null) return [{ ...seen, cannotTell: repaired }];
-        return repaired === null && graceMs > historyMs
-          ? [{ ...seen, cannotTell: sentence("cassandra/history-too-short") }]
+        return repaired === null && graceMs > repairHistoryTtlMs
+          ? [{ ...seen, cannotTell: createMessage("cassandra/history-too-short") }]
           : [seen];
       }),
   },
@@ -265,8 +265,8 @@ export const cassandraHealth: readonly Rule[] = [
     find: (snapshot) =>
       snapshot.places.length < 2
         ? []
-        : servedKeyspaces(snapshot)
-            .filter(({ replication }) => copiesOf(replication) === 1)
+        : listClientKeyspaces(snapshot)
+            .filter(({ replication }) => getReplicationFactor(replication) === 1)
             .map(({ name }) => ({
               subject: { kind: "object", object: name, member: "" },
               facts: { keyspace: name },
@@ -277,10 +277,10 @@ export const cassandraHealth: readonly Rule[] = [
     code: "cassandra/TooFewNodes",
     level: "watch",
     find: (snapshot) =>
-      servedKeyspaces(snapshot)
+      listClientKeyspaces(snapshot)
         .filter((keyspace) => listUnknownDataCentres(snapshot, keyspace).length === 0)
         .flatMap(({ name, replication, replicas }) => {
-          const [copies, kept] = [copiesOf(replication), replicas[0]?.length ?? 0];
+          const [copies, kept] = [getReplicationFactor(replication), replicas[0]?.length ?? 0];
           if (replicas.length === 0 || kept >= copies) return [];
           return [
             {
@@ -291,9 +291,9 @@ export const cassandraHealth: readonly Rule[] = [
           ];
         }),
   },
-  each("cassandra/KeepsRestarting", "degraded", ({ keepsRestarting }) => (keepsRestarting ? { of: "liveness" } : null)),
+  defineNodeRule("cassandra/KeepsRestarting", "degraded", ({ keepsRestarting }) => (keepsRestarting ? { of: "liveness" } : null)),
 ];
 
-function memberOf({ member }: Node): Subject {
+function toMemberSubject({ member }: CassandraNode): FindingSubject {
   return { kind: "member", member };
 }

@@ -1,21 +1,21 @@
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere, ParseError, type Probe } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
-import type { Hints } from "./answers";
-import type { CassandraSite } from "./settings";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
+import { quoteShellArgs } from "../../ssh/quote";
+import type { PendingHints } from "./answers";
+import type { CassandraMemberConfig } from "./settings";
 
 /**
  * Reads a node's pending hints from the names of its hint files. `system_views.pending_hints` omits the file currently
  * being written (4.1, 5.0), which is usually the only file for a node that stays down.
  */
-export function hintFilesProbe({ member, settings: { hintsDirectory } }: CassandraSite): Probe<readonly Hints[]> {
-  const directory = quote([hintsDirectory]);
+export function createHintFilesProbe({ member, settings: { hintsDirectory } }: CassandraMemberConfig): Probe<readonly PendingHints[]> {
+  const directory = quoteShellArgs([hintsDirectory]);
   const list = `for file in ${directory}/*.hints; do [ -e "$file" ] && echo "\${file##*/}"; done; echo end`;
   return {
     ask: { kind: "read", script: `if [ -r ${directory} ] && [ -x ${directory} ]; then ${list}; else echo closed; fi` },
     parse: (text) => {
       if (/^closed$/m.test(text))
-        throw new NotThere(sentence("cassandra/hints-closed", { member, path: hintsDirectory }));
+        throw new ValueUnavailableError(createMessage("cassandra/hints-closed", { member, path: hintsDirectory }));
       return parseHintFiles(text);
     },
   };
@@ -28,16 +28,16 @@ export function hintFilesProbe({ member, settings: { hintsDirectory } }: Cassand
  * end
  * ```
  */
-function parseHintFiles(text: string): readonly Hints[] {
+function parseHintFiles(text: string): readonly PendingHints[] {
   const lines = text.split("\n").filter((line) => line !== "");
   if (lines.pop() !== "end") throw new ParseError("the files of hints", text);
-  const byHost = new Map<string, Hints>();
+  const byHost = new Map<string, PendingHints>();
   for (const line of lines) {
     const [, hostId, since] = /^([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})-(\d+)-\d+\.hints$/.exec(line) ?? [];
     if (hostId === undefined) throw new ParseError("a file of hints", line);
     const { files, oldest } = byHost.get(hostId) ?? { files: 0, oldest: null };
-    const begun = Number(since);
-    byHost.set(hostId, { hostId, address: "", files: files + 1, oldest: Math.min(begun, oldest ?? begun) });
+    const createdAtMs = Number(since);
+    byHost.set(hostId, { hostId, address: "", files: files + 1, oldest: Math.min(createdAtMs, oldest ?? createdAtMs) });
   }
   return [...byHost.values()];
 }

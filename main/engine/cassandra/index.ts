@@ -1,29 +1,29 @@
-import { checkBy, defineEngine } from "../engine";
+import { createConditionEvaluator, defineEngine } from "../engine";
 import { withSharedMessages } from "../shared/messages";
-import { cassandraBalance } from "./balance";
-import { cassandraConsistency } from "./consistency";
+import { assessCassandraBalance } from "./balance";
+import { assessCassandraConsistency } from "./consistency";
 import { cassandraDiscovery } from "./discovery";
-import { cassandraDrawing } from "./drawing";
-import { cassandraHealth } from "./health";
+import { buildCassandraDiagram } from "./drawing";
+import { cassandraHealthRules } from "./health";
 import { cassandraLogs } from "./logs";
-import { cassandraMembers } from "./members";
+import { listCassandraMembers } from "./members";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { cassandraPreflight } from "./preflight";
-import { cassandraProbes } from "./probes";
+import { createCassandraProbes } from "./probes";
 import { cleanUp } from "./recovery/clean-up";
 import { decommissionNode } from "./recovery/decommission";
-import { endHungNode } from "./recovery/end-hung";
-import { cassandraJudges } from "./recovery/judges";
+import { killHungNode } from "./recovery/end-hung";
+import { cassandraEvaluators } from "./recovery/judges";
 import { removeNode } from "./recovery/remove-node";
 import { repairKeyspace } from "./recovery/repair";
 import { replaceNode } from "./recovery/replace-node";
 import { restartNode } from "./recovery/restart";
 import { rollingRestart, rollingRestartByRack } from "./recovery/rolling-restart";
 import { cassandraSettings } from "./settings";
-import { snapshotCassandra } from "./snapshot";
-import { cassandraIfGone } from "./if-gone";
-import { cassandraTolerance } from "./tolerance";
+import { buildCassandraSnapshot } from "./snapshot";
+import { assessCassandraFailureImpact } from "./if-gone";
+import { assessCassandraTolerance } from "./tolerance";
 import { cassandraVersions } from "./versions";
 
 /**
@@ -36,19 +36,19 @@ export const cassandra = defineEngine({
   messages: withSharedMessages("cassandra", { en, "zh-CN": zhCN }),
   discovery: cassandraDiscovery,
   versions: cassandraVersions,
-  probes: cassandraProbes,
-  snapshot: snapshotCassandra,
-  members: cassandraMembers,
-  drawing: cassandraDrawing,
-  health: cassandraHealth,
-  balance: cassandraBalance,
-  consistency: cassandraConsistency,
-  tolerance: cassandraTolerance,
-  ifGone: cassandraIfGone,
+  probes: createCassandraProbes,
+  snapshot: buildCassandraSnapshot,
+  members: listCassandraMembers,
+  drawing: buildCassandraDiagram,
+  health: cassandraHealthRules,
+  balance: assessCassandraBalance,
+  consistency: assessCassandraConsistency,
+  tolerance: assessCassandraTolerance,
+  ifGone: assessCassandraFailureImpact,
   logs: cassandraLogs,
   recoveries: [
     restartNode,
-    endHungNode,
+    killHungNode,
     rollingRestart,
     rollingRestartByRack,
     repairKeyspace,
@@ -58,5 +58,5 @@ export const cassandra = defineEngine({
     cleanUp,
   ],
   preflight: cassandraPreflight,
-  judge: checkBy(cassandraJudges),
+  judge: createConditionEvaluator(cassandraEvaluators),
 });

@@ -1,12 +1,12 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
-import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
-import { dialAddress } from "../shared/control/container";
-import { controlOf } from "../shared/service-control";
-import type { CassandraSite } from "./settings";
+import { ValueUnavailableError, ParseError, type Probe, type Reading } from "../../probe/probe";
+import { toDialAddress } from "../shared/control/container";
+import { parseServiceControl } from "../shared/service-control";
+import type { CassandraMemberConfig } from "./settings";
 
 /** JVM and compaction statistics that are read over JMX, because no virtual table provides them (4.1, 5.0). */
-export interface Jvm {
+export interface JvmStats {
   readonly uptimeMs: number;
   /** The fraction of the heap in use (0 to 1), including garbage. */
   readonly heapShare: number;
@@ -29,12 +29,12 @@ const beans = {
   "org.apache.cassandra.metrics:type=Compaction,name=PendingTasks": ["Value"],
 };
 
-export function jvmProbe({ member, settings: { jmxPort, control } }: CassandraSite): Probe<Jvm> {
+export function createJvmProbe({ member, settings: { jmxPort, control } }: CassandraMemberConfig): Probe<JvmStats> {
   return {
     ask: {
       kind: "jmx",
       service: "Cassandra JMX",
-      target: { kind: "tcp", ...dialAddress(controlOf(control), "127.0.0.1", jmxPort) },
+      target: { kind: "tcp", ...toDialAddress(parseServiceControl(control), "127.0.0.1", jmxPort) },
       beans,
     },
     parse: (text) => parseJvm(text, member),
@@ -51,34 +51,34 @@ export function jvmProbe({ member, settings: { jmxPort, control } }: CassandraSi
  * ```
  * The old generation is called `Tenured Gen`, `G1 Old Gen` or the like.
  */
-function parseJvm(text: string, member: string): Jvm {
+function parseJvm(text: string, member: string): JvmStats {
   const what = "what the JVM tells of itself";
-  const answer = parseJsonObject(what, text);
-  if (answer.has("error"))
-    throw new NotThere(sentence("cassandra/jmx-refused", { member, problem: answer.text("error") }));
-  const all = (attribute: string): readonly JsonObject[] => answer.objects("beans").filter((one) => one.has(attribute));
+  const response = parseJsonObject(what, text);
+  if (response.has("error"))
+    throw new ValueUnavailableError(createMessage("cassandra/jmx-refused", { member, problem: response.text("error") }));
+  const findBeansWith = (attribute: string): readonly JsonObject[] => response.objects("beans").filter((one) => one.has(attribute));
   const [[runtime], [memory], [compaction], [old]] = [
-    all("Uptime"),
-    all("HeapMemoryUsage"),
-    all("Value"),
-    all("Usage"),
+    findBeansWith("Uptime"),
+    findBeansWith("HeapMemoryUsage"),
+    findBeansWith("Value"),
+    findBeansWith("Usage"),
   ];
   // Exclude the cycle beans of ZGC and Shenandoah, because those cycles run concurrently. Their pauses are reported by
   // a separate bean.
-  const pauses = all("CollectionTime").filter((one) => !one.text("name").includes("Cycles"));
-  const heapShare = memory === undefined ? null : shareOf(memory, "HeapMemoryUsage");
+  const pauses = findBeansWith("CollectionTime").filter((one) => !one.text("name").includes("Cycles"));
+  const heapShare = memory === undefined ? null : computeUsedShare(memory, "HeapMemoryUsage");
   if (runtime === undefined || compaction === undefined || heapShare === null || pauses.length === 0)
     throw new ParseError(what, text);
   return {
     uptimeMs: runtime.count("Uptime"),
     heapShare,
-    keptShare: old === undefined ? null : keptShareOf(old),
+    keptShare: old === undefined ? null : computeRetainedShare(old),
     pausedMs: pauses.reduce((sum, one) => sum + one.count("CollectionTime"), 0),
     pendingCompactions: compaction.count("Value"),
   };
 }
 
-function shareOf(bean: JsonObject, attribute: string): number | null {
+function computeUsedShare(bean: JsonObject, attribute: string): number | null {
   const usage = bean.objectOrNull(attribute);
   return usage === null || usage.number("max") <= 0 ? null : usage.count("used") / usage.number("max");
 }
@@ -87,15 +87,15 @@ function shareOf(bean: JsonObject, attribute: string): number | null {
  * Returns the old generation's usage after garbage collection. Uses the current usage if it is lower, because G1 also
  * frees old regions without counting an old collection.
  */
-function keptShareOf(pool: JsonObject): number | null {
-  const [now, collected] = [shareOf(pool, "Usage"), shareOf(pool, "CollectionUsage")];
+function computeRetainedShare(pool: JsonObject): number | null {
+  const [now, collected] = [computeUsedShare(pool, "Usage"), computeUsedShare(pool, "CollectionUsage")];
   return now === null || collected === null || collected === 0 ? null : Math.min(now, collected);
 }
 
 /**
  * Returns the fraction of JVM uptime spent in GC pauses between two readings, or null if the JVM restarted in between.
  */
-export function pausedShare(before: Reading<Jvm> | undefined, now: Reading<Jvm>): number | null {
+export function computeGcPauseShare(before: Reading<JvmStats> | undefined, now: Reading<JvmStats>): number | null {
   if (before?.kind !== "value" || now.kind !== "value") return null;
   const [pausedMs, spanMs] = [now.value.pausedMs - before.value.pausedMs, now.value.uptimeMs - before.value.uptimeMs];
   const isStartedSince = now.value.uptimeMs < now.evidence.takenAt - before.evidence.takenAt;

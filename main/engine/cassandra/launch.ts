@@ -1,5 +1,5 @@
 import type { HostProcess } from "../engine";
-import { scriptControl } from "../shared/control/launch";
+import { createScriptControl } from "../shared/control/launch";
 import { findSystemProperty, omitVariables } from "../shared/java-process";
 import type { ServiceControl } from "../shared/service-control";
 
@@ -7,7 +7,7 @@ import type { ServiceControl } from "../shared/service-control";
  * Properties that are not passed on restart: those that bin/cassandra sets itself, and `replace_address`, which
  * prevents an already joined node from starting.
  */
-const notRepeated = /^-Dcassandra(?:-|\.(?:logdir|replace_address)=)/;
+const excludedProperties = /^-Dcassandra(?:-|\.(?:logdir|replace_address)=)/;
 
 /**
  * Determines how to restart the node. A node started by bin/cassandra is restarted with that script. If JVM_OPTS was
@@ -20,9 +20,9 @@ export function findCassandraControl(process: HostProcess, script: string): Serv
   const pidFile = findSystemProperty(process, "cassandra-pidfile");
   // Keep the options from the script's command line. They follow those of cassandra-env.sh and select the instance's
   // files and ports.
-  const properties = process.argv.filter((word) => word.startsWith("-Dcassandra") && !notRepeated.test(word));
+  const properties = process.argv.filter((word) => word.startsWith("-Dcassandra") && !excludedProperties.test(word));
   const configuration = findSystemProperty(process, "cassandra.config");
-  return scriptControl(process, {
+  return createScriptControl(process, {
     start: [
       script,
       ...(process.account === "root" ? ["-R"] : []),

@@ -1,6 +1,6 @@
 import type { EngineLogs } from "../engine";
-import { controlLogSources } from "../shared/control/logs";
-import { hostTimeBy } from "../shared/log-time";
+import { listServiceLogSources } from "../shared/control/logs";
+import { createLocalTimeParser } from "../shared/log-time";
 
 import type { cassandraSettings } from "./settings";
 
@@ -13,9 +13,9 @@ import type { cassandraSettings } from "./settings";
 export const cassandraLogs: EngineLogs<typeof cassandraSettings> = {
   sources: ({ settings: { logDirectory, control } }) => [
     ...(logDirectory === "" ? [] : [{ kind: "file", path: `${logDirectory}/system.log` } as const]),
-    ...controlLogSources(control),
+    ...listServiceLogSources(control),
   ],
-  timeOf: hostTimeBy(/(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})/),
+  timeOf: createLocalTimeParser(/(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})/),
   patterns: [
     {
       code: "cassandra/log.start-refused",

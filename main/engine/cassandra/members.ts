@@ -1,23 +1,23 @@
-import type { Figure } from "../../../contract/model/figure";
-import type { NamedFigure } from "../../../contract/model/health";
-import { sentence } from "../../../contract/i18n/message";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import type { NamedMetric } from "../../../contract/model/health";
+import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { figureOf, known, missing, nothing } from "../shared/figure-of";
-import { notableRise } from "../shared/notable-rise";
-import { pausedShare } from "./jvm";
-import { noRing, type CassandraSnapshot, type Node } from "./snapshot";
+import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/figure-of";
+import { anomalyThresholds } from "../shared/notable-rise";
+import { computeGcPauseShare } from "./jvm";
+import { ringUnknownMessage, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 
 /** Returns one entry per node, with the metrics shown in the members table. */
-export function cassandraMembers(snapshot: CassandraSnapshot): readonly EngineMember[] {
+export function listCassandraMembers(snapshot: CassandraSnapshot): readonly EngineMember[] {
   return snapshot.nodes.map((node) => ({
     member: node.member,
     node: node.node,
-    role: roleOf(node),
-    figures: figuresOf(snapshot, node),
+    role: getRoleMetric(node),
+    figures: listNodeMetrics(snapshot, node),
   }));
 }
 
-export function roleOf({ standing, local, liveness }: Node): Figure {
+export function getRoleMetric({ standing, local, liveness }: CassandraNode): ObservedMetric {
   switch (standing.kind) {
     case "normal":
     case "joining":
@@ -25,46 +25,46 @@ export function roleOf({ standing, local, liveness }: Node): Figure {
     case "moving":
     case "left":
     case "withdrawn":
-      return known(`cassandra/role.${standing.kind}`, "text", local.evidence.id);
+      return createKnownMetric(`cassandra/role.${standing.kind}`, "text", local.evidence.id);
     case "stopped":
     case "hung":
-      return known(`cassandra/role.${standing.kind}`, "text", liveness.evidence.id);
+      return createKnownMetric(`cassandra/role.${standing.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
-      return missing(standing.reason, local.evidence.id);
+      return createMissingMetric(standing.reason, local.evidence.id);
   }
 }
 
-function figuresOf({ ring }: CassandraSnapshot, node: Node): readonly NamedFigure[] {
+function listNodeMetrics({ ring }: CassandraSnapshot, node: CassandraNode): readonly NamedMetric[] {
   const { local, pools, hints, tasks } = node.readings;
-  const figure = (name: string, value: Figure): NamedFigure => ({ name: `cassandra/figure.${name}`, figure: value });
-  const waiting = (name: string, pool: string): NamedFigure => ({
+  const figure = (name: string, value: ObservedMetric): NamedMetric => ({ name: `cassandra/figure.${name}`, figure: value });
+  const waiting = (name: string, pool: string): NamedMetric => ({
     ...figure(
       name,
-      figureOf(
+      extractMetric(
         pools,
         "count",
-        (all) => all.find((one) => one.name === pool)?.waiting ?? nothing(sentence("cassandra/pool-unused")),
+        (all) => all.find((one) => one.name === pool)?.waiting ?? markNotApplicable(createMessage("cassandra/pool-unused")),
       ),
     ),
-    notableRise: notableRise.waiting,
+    notableRise: anomalyThresholds.waiting,
   });
   return [
     figure(
       "dataCentre",
-      figureOf(local, "text", ({ dataCentre }) => dataCentre),
+      extractMetric(local, "text", ({ dataCentre }) => dataCentre),
     ),
     figure(
       "rack",
-      figureOf(local, "text", ({ rack }) => rack),
+      extractMetric(local, "text", ({ rack }) => rack),
     ),
-    figure("load", loadOf(node)),
+    figure("load", getLoadMetric(node)),
     figure(
       "ringShare",
-      figureOf(local, "ratio", ({ hostId }) =>
+      extractMetric(local, "ratio", ({ hostId }) =>
         ring === null
-          ? noRing
+          ? ringUnknownMessage
           : ring.ranges.reduce(
               (sum, { owner, share }) => (ring.nodes[owner]?.hostId === hostId ? sum + share : sum),
               0,
@@ -73,60 +73,60 @@ function figuresOf({ ring }: CassandraSnapshot, node: Node): readonly NamedFigur
     ),
     figure(
       "tokens",
-      figureOf(local, "count", ({ tokens }) => tokens.length),
+      extractMetric(local, "count", ({ tokens }) => tokens.length),
     ),
-    figure("requests", requestRate(node)),
+    figure("requests", computeRequestRate(node)),
     waiting("readsWaiting", "ReadStage"),
     waiting("writesWaiting", "MutationStage"),
     waiting("compactionsWaiting", "CompactionExecutor"),
     figure(
       "compactionsRunning",
-      figureOf(tasks, "count", (all) => all.length),
+      extractMetric(tasks, "count", (all) => all.length),
     ),
-    ...jvmFigures(node),
+    ...listJvmMetrics(node),
     figure(
       "hintFiles",
-      figureOf(hints, "count", (all) => all.reduce((sum, { files }) => sum + files, 0)),
+      extractMetric(hints, "count", (all) => all.reduce((sum, { files }) => sum + files, 0)),
     ),
     figure(
       "version",
-      figureOf(local, "text", ({ release }) => release),
+      extractMetric(local, "text", ({ release }) => release),
     ),
   ];
 }
 
-function jvmFigures({ readings: { jvm }, previous }: Node): readonly NamedFigure[] {
+function listJvmMetrics({ readings: { jvm }, previous }: CassandraNode): readonly NamedMetric[] {
   return [
     {
       name: "cassandra/figure.compactionsPending",
-      figure: figureOf(jvm, "count", ({ pendingCompactions }) => pendingCompactions),
+      figure: extractMetric(jvm, "count", ({ pendingCompactions }) => pendingCompactions),
     },
-    { name: "cassandra/figure.heap", figure: figureOf(jvm, "ratio", ({ heapShare }) => heapShare) },
+    { name: "cassandra/figure.heap", figure: extractMetric(jvm, "ratio", ({ heapShare }) => heapShare) },
     {
       name: "cassandra/figure.paused",
-      figure: figureOf(jvm, "ratio", () => pausedShare(previous?.jvm, jvm) ?? sentence("cassandra/needs-two-readings")),
+      figure: extractMetric(jvm, "ratio", () => computeGcPauseShare(previous?.jvm, jvm) ?? createMessage("cassandra/needs-two-readings")),
     },
   ];
 }
 
 /** Returns the size of the node's data on disk in bytes, as the node reports it through gossip. */
-export function loadOf({ readings: { gossip }, address }: Node): Figure {
-  return figureOf(
+export function getLoadMetric({ readings: { gossip }, address }: CassandraNode): ObservedMetric {
+  return extractMetric(
     gossip,
     "bytes",
-    (all) => all.find((one) => one.address === address)?.loadBytes ?? sentence("cassandra/load-untold"),
+    (all) => all.find((one) => one.address === address)?.loadBytes ?? createMessage("cassandra/load-untold"),
   );
 }
 
-export function requestRate({ readings: { pools }, previous }: Node): Figure {
-  return figureOf(pools, "per-second", (now) => {
+export function computeRequestRate({ readings: { pools }, previous }: CassandraNode): ObservedMetric {
+  return extractMetric(pools, "per-second", (now) => {
     const before = previous?.pools;
     const done = (all: typeof now): number | undefined =>
       all.find(({ name }) => name === "Native-Transport-Requests")?.done;
     const [from, to] = [before?.kind === "value" ? done(before.value) : undefined, done(now)];
     const seconds = (pools.evidence.takenAt - (before?.evidence.takenAt ?? 0)) / 1000;
     return from === undefined || to === undefined || to < from || seconds <= 0
-      ? sentence("cassandra/needs-two-readings")
+      ? createMessage("cassandra/needs-two-readings")
       : (to - from) / seconds;
   });
 }

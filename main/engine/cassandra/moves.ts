@@ -1,10 +1,10 @@
-import { levelsOf, levelText, spareAt } from "./availability";
-import { replicasOf, ringOf } from "./ring";
-import { servedKeyspaces, type CassandraSnapshot, type Place } from "./snapshot";
+import { listConsistencyLevels, formatConsistencyLevel, computeLevelTolerance } from "./availability";
+import { computeReplicas, buildRing } from "./ring";
+import { listClientKeyspaces, type CassandraSnapshot, type RingMember } from "./snapshot";
 
 /** Returns a snapshot of the ring without the given node. All ring calculations can be run on the result. */
-export function withoutPlace(snapshot: CassandraSnapshot, place: Place): CassandraSnapshot {
-  const ring = snapshot.ring === null ? null : ringOf(snapshot.ring.nodes.filter((node) => node !== place.told));
+export function simulateNodeRemoval(snapshot: CassandraSnapshot, place: RingMember): CassandraSnapshot {
+  const ring = snapshot.ring === null ? null : buildRing(snapshot.ring.nodes.filter((node) => node !== place.told));
   return {
     ...snapshot,
     nodes: snapshot.nodes.filter((node) => node !== place.node),
@@ -12,13 +12,13 @@ export function withoutPlace(snapshot: CassandraSnapshot, place: Place): Cassand
     places: snapshot.places.filter((one) => one !== place),
     keyspaces: snapshot.keyspaces.map((keyspace) => ({
       ...keyspace,
-      replicas: ring === null ? [] : replicasOf(ring, keyspace.replication),
+      replicas: ring === null ? [] : computeReplicas(ring, keyspace.replication),
     })),
   };
 }
 
 /** An estimate of the data that is streamed when a node leaves the ring. */
-export interface Moves {
+export interface StreamingEstimate {
   /** The number of token ranges that get a new replica, counted once per keyspace. */
   readonly rangeCount: number;
   /** The bytes that each node receives, largest first. `bytes` is null if the load of the leaving node is unknown. */
@@ -31,7 +31,7 @@ export interface Moves {
  * Estimates the streaming caused by a node leaving. Each of its replicas moves to the next node in the ring that does
  * not have one yet. `after` is the ring without the node.
  */
-export function movesFrom(snapshot: CassandraSnapshot, place: Place, after: CassandraSnapshot): Moves {
+export function estimateStreaming(snapshot: CassandraSnapshot, place: RingMember, after: CassandraSnapshot): StreamingEstimate {
   const leaving = snapshot.places.indexOf(place);
   const gained = after.places.map(() => 0);
   let [rangeCount, ownedShare] = [0, 0];
@@ -50,8 +50,8 @@ export function movesFrom(snapshot: CassandraSnapshot, place: Place, after: Cass
       for (const node of fresh) gained[node] = (gained[node] ?? 0) + share;
     });
   });
-  const loadBytes = loadToldOf(snapshot, place);
-  const bytesOf = (share: number): number | null =>
+  const loadBytes = findGossipedLoadBytes(snapshot, place);
+  const estimateBytes = (share: number): number | null =>
     loadBytes === null || ownedShare === 0 ? null : Math.round((loadBytes * share) / ownedShare);
   const receivers = after.places
     .map(({ name }, at) => ({ name, share: gained[at] ?? 0 }))
@@ -59,16 +59,16 @@ export function movesFrom(snapshot: CassandraSnapshot, place: Place, after: Cass
     .sort((one, other) => other.share - one.share);
   return {
     rangeCount,
-    receivers: receivers.map(({ name, share }) => ({ name, bytes: bytesOf(share) })),
-    bytes: bytesOf(receivers.reduce((sum, { share }) => sum + share, 0)),
+    receivers: receivers.map(({ name, share }) => ({ name, bytes: estimateBytes(share) })),
+    bytes: estimateBytes(receivers.reduce((sum, { share }) => sum + share, 0)),
   };
 }
 
 /** Returns the node's data size as last reported through gossip. This also works for a dead node. */
-export function loadToldOf({ nodes }: CassandraSnapshot, { told }: Place): number | null {
+export function findGossipedLoadBytes({ nodes }: CassandraSnapshot, { told }: RingMember): number | null {
   for (const { gossip } of nodes.map(({ readings }) => readings)) {
-    const heard = gossip.kind === "value" ? gossip.value.find(({ address }) => address === told.address) : undefined;
-    if (heard?.loadBytes != null) return heard.loadBytes;
+    const gossipState = gossip.kind === "value" ? gossip.value.find(({ address }) => address === told.address) : undefined;
+    if (gossipState?.loadBytes != null) return gossipState.loadBytes;
   }
   return null;
 }
@@ -77,18 +77,18 @@ export function loadToldOf({ nodes }: CassandraSnapshot, { told }: Place): numbe
  * Lists the keyspaces and consistency levels that tolerate fewer node failures after the ring change, for example `shop
  * QUORUM: 1 → 0`.
  */
-export function levelsWeakened(before: CassandraSnapshot, after: CassandraSnapshot): readonly string[] {
+export function listWeakenedLevels(before: CassandraSnapshot, after: CassandraSnapshot): readonly string[] {
   const later = new Map(after.keyspaces.map((keyspace) => [keyspace.name, keyspace]));
-  return servedKeyspaces(before).flatMap((keyspace) => {
+  return listClientKeyspaces(before).flatMap((keyspace) => {
     const changed = later.get(keyspace.name);
     if (changed === undefined || keyspace.replicas.length === 0) return [];
-    return levelsOf(keyspace.replication).flatMap((level) => {
+    return listConsistencyLevels(keyspace.replication).flatMap((level) => {
       const [now, then] = [
-        spareAt(before, keyspace, level, "node").tolerates,
-        spareAt(after, changed, level, "node").tolerates,
+        computeLevelTolerance(before, keyspace, level, "node").tolerates,
+        computeLevelTolerance(after, changed, level, "node").tolerates,
       ];
-      const text = (count: number): string => (count < 0 ? "✗" : String(count));
-      return then < now ? [`${keyspace.name} ${levelText(level)}: ${text(now)} → ${text(then)}`] : [];
+      const formatTolerance = (count: number): string => (count < 0 ? "✗" : String(count));
+      return then < now ? [`${keyspace.name} ${formatConsistencyLevel(level)}: ${formatTolerance(now)} → ${formatTolerance(then)}`] : [];
     });
   });
 }

@@ -1,29 +1,29 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { PreflightSupport } from "../shared/preflight";
-import { isServing, type CassandraSnapshot, type Place } from "./snapshot";
+import { isServing, type CassandraSnapshot, type RingMember } from "./snapshot";
 
 /**
  * Limits the simulations, because each builds a snapshot of the whole ring. The limit is one above the preflight
  * check's own, so that the check reports the truncation.
  */
-const maxSimulated = 41;
+const maxSimulatedOutages = 41;
 
 export const cassandraPreflight: PreflightSupport<CassandraSnapshot> = {
   routine: ["cassandra/restart-node", "cassandra/rolling-restart"],
   outages: (simulator) =>
     simulator.now.nodes
       .filter(isServing)
-      .slice(0, maxSimulated)
+      .slice(0, maxSimulatedOutages)
       .map(({ member }) => {
         const killed = simulator.kill([member]);
         // Simulate that gossip has marked the node down on every other node.
-        const places = killed.places.map((place): Place =>
+        const places = killed.places.map((place): RingMember =>
           place.node?.member === member
             ? { ...place, state: "down", heardBy: [], missedBy: killed.nodes.filter(isServing) }
             : place,
         );
         return {
-          scenario: sentence("discover/scenario.member-down"),
+          scenario: createMessage("discover/scenario.member-down"),
           snapshot: { ...killed, places },
           recoveries: [{ action: "cassandra/replace-node", targets: [member] }],
         };

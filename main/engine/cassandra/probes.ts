@@ -1,33 +1,33 @@
 import type { Probe, Readings } from "../../probe/probe";
-import { keeperProbe, type Keeper } from "../shared/keeper";
-import { activityProbe, type Activity } from "../shared/process-activity";
-import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
-import { cleanupsProbe, type Cleanups } from "./cleanups";
-import { hintFilesProbe } from "./hint-files";
-import { jvmProbe, type Jvm } from "./jvm";
+import { createServiceManagerProbe, type ServiceManagerState } from "../shared/keeper";
+import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
+import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { createCleanupsProbe, type CleanupTimes } from "./cleanups";
+import { createHintFilesProbe } from "./hint-files";
+import { createJvmProbe, type JvmStats } from "./jvm";
 import { parseRepairHistory, type RepairHistory } from "./repair-history";
-import { cqlCall, type CassandraSite } from "./settings";
-import { storageProbe, type Storage } from "./storage";
-import { parseStreams, streamsStatement, type Stream } from "./streams";
-import { isOpen } from "./views";
+import { buildCqlCall, type CassandraMemberConfig } from "./settings";
+import { createStorageProbe, type NodeStorage } from "./storage";
+import { parseStreams, streamsStatement, type StreamSession } from "./streams";
+import { hasOpenConnection } from "./views";
 import {
-  type ToldNode,
+  type ReportedNode,
   type LocalNode,
   localStatement,
   peersStatement,
   parseLocal,
   parsePeers,
-  type Gossip,
+  type GossipState,
   parseGossip,
-  type Link,
+  type OutboundConnection,
   parseOutbound,
-  type Inbound,
+  type InboundConnection,
   parseInbound,
-  type Pool,
+  type ThreadPoolStats,
   parsePools,
-  type Hints,
+  type PendingHints,
   parseHints,
-  type Task,
+  type CompactionTask,
   parseTasks,
   type Keyspace,
   parseKeyspaces,
@@ -35,117 +35,117 @@ import {
   parseTables,
   type Repair,
   parseRepairs,
-  type Options,
+  type NodeOptions,
   parseOptions,
 } from "./answers";
 
 export interface CassandraProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly local: Probe<LocalNode>;
-  readonly peers: Probe<readonly ToldNode[]>;
-  readonly gossip: Probe<readonly Gossip[]>;
-  readonly outbound: Probe<readonly Link[]>;
-  readonly inbound: Probe<readonly Inbound[]>;
-  readonly pools: Probe<readonly Pool[]>;
-  readonly hints: Probe<readonly Hints[]>;
-  readonly hintFiles: Probe<readonly Hints[]>;
-  readonly tasks: Probe<readonly Task[]>;
-  readonly streams: Probe<readonly Stream[]>;
+  readonly peers: Probe<readonly ReportedNode[]>;
+  readonly gossip: Probe<readonly GossipState[]>;
+  readonly outbound: Probe<readonly OutboundConnection[]>;
+  readonly inbound: Probe<readonly InboundConnection[]>;
+  readonly pools: Probe<readonly ThreadPoolStats[]>;
+  readonly hints: Probe<readonly PendingHints[]>;
+  readonly hintFiles: Probe<readonly PendingHints[]>;
+  readonly tasks: Probe<readonly CompactionTask[]>;
+  readonly streams: Probe<readonly StreamSession[]>;
   readonly keyspaces: Probe<readonly Keyspace[]>;
   readonly tables: Probe<readonly Table[]>;
   readonly repairs: Probe<readonly Repair[]>;
   readonly repairHistory: Probe<RepairHistory>;
-  readonly options: Probe<Options>;
-  readonly jvm: Probe<Jvm>;
+  readonly options: Probe<NodeOptions>;
+  readonly jvm: Probe<JvmStats>;
   readonly liveness: Probe<Liveness>;
-  readonly activity: Probe<Activity>;
-  readonly keeper: Probe<Keeper>;
-  readonly storage: Probe<Storage>;
-  readonly cleanups: Probe<Cleanups>;
+  readonly activity: Probe<ProcessActivityStats>;
+  readonly keeper: Probe<ServiceManagerState>;
+  readonly storage: Probe<NodeStorage>;
+  readonly cleanups: Probe<CleanupTimes>;
 }
 
-const seldomMs = 30_000;
+const slowPollIntervalMs = 30_000;
 
-const rarelyMs = 300_000;
+const verySlowPollIntervalMs = 300_000;
 
-const historyReaders = 3;
+const historyReadersPerDataCentre = 3;
 
 /**
  * Returns true for the first few live nodes of each data centre, ordered by address. The repair history is a
  * distributed table, so every query loads all nodes and returns the same result.
  */
-function isAmongFirst({ local, peers, outbound }: Readings<CassandraProbes>): boolean {
+function shouldReadRepairHistory({ local, peers, outbound }: Readings<CassandraProbes>): boolean {
   if (local.kind !== "value") return false;
   const own = local.value;
   const before = (peers.kind === "value" ? peers.value : []).filter(
-    ({ address, dataCentre }) => dataCentre === own.dataCentre && address < own.address && isOpen(address, outbound),
+    ({ address, dataCentre }) => dataCentre === own.dataCentre && address < own.address && hasOpenConnection(address, outbound),
   );
-  return before.length < historyReaders;
+  return before.length < historyReadersPerDataCentre;
 }
 
-export function cassandraProbes(site: CassandraSite): CassandraProbes {
-  const table = <T>(statement: string, parse: (text: string) => T, everyMs = 0): Probe<T> => ({
-    ask: cqlCall(site, statement),
+export function createCassandraProbes(site: CassandraMemberConfig): CassandraProbes {
+  const createTableProbe = <T>(statement: string, parse: (text: string) => T, everyMs = 0): Probe<T> => ({
+    ask: buildCqlCall(site, statement),
     parse,
     everyMs,
   });
   const { control, port } = site.settings;
   const process = { name: "java", words: ["org.apache.cassandra.service.CassandraDaemon"], control };
   return {
-    local: table(localStatement, parseLocal),
-    peers: table(peersStatement, parsePeers, seldomMs),
-    gossip: table(
+    local: createTableProbe(localStatement, parseLocal),
+    peers: createTableProbe(peersStatement, parsePeers, slowPollIntervalMs),
+    gossip: createTableProbe(
       'SELECT JSON address, port, generation, heartbeat, status, status_with_port, host_id, "schema", load FROM system_views.gossip_info',
       parseGossip,
     ),
-    outbound: table(
+    outbound: createTableProbe(
       "SELECT JSON address, port, active_connections, expired_count, overload_count FROM system_views.internode_outbound",
       parseOutbound,
     ),
-    inbound: table("SELECT JSON address, port, expired_count FROM system_views.internode_inbound", parseInbound),
-    pools: table(
+    inbound: createTableProbe("SELECT JSON address, port, expired_count FROM system_views.internode_inbound", parseInbound),
+    pools: createTableProbe(
       "SELECT JSON name, active_tasks, active_tasks_limit, pending_tasks, blocked_tasks_all_time, completed_tasks FROM system_views.thread_pools",
       parsePools,
     ),
-    hintFiles: hintFilesProbe(site),
-    hints: table("SELECT JSON host_id, address, port, files, oldest FROM system_views.pending_hints", parseHints),
-    tasks: table(
+    hintFiles: createHintFilesProbe(site),
+    hints: createTableProbe("SELECT JSON host_id, address, port, files, oldest FROM system_views.pending_hints", parseHints),
+    tasks: createTableProbe(
       "SELECT JSON keyspace_name, table_name, kind, progress, total FROM system_views.sstable_tasks",
       parseTasks,
     ),
-    streams: { ...table(streamsStatement, parseStreams), asked: "for-recoveries" },
-    keyspaces: table("SELECT JSON keyspace_name, replication FROM system_schema.keyspaces", parseKeyspaces, seldomMs),
-    tables: table(
+    streams: { ...createTableProbe(streamsStatement, parseStreams), asked: "for-recoveries" },
+    keyspaces: createTableProbe("SELECT JSON keyspace_name, replication FROM system_schema.keyspaces", parseKeyspaces, slowPollIntervalMs),
+    tables: createTableProbe(
       "SELECT JSON keyspace_name, table_name, id, gc_grace_seconds FROM system_schema.tables",
       parseTables,
-      seldomMs,
+      slowPollIntervalMs,
     ),
-    repairs: table(
+    repairs: createTableProbe(
       "SELECT JSON keyspace_name, table_names, status, completed, failure_cause, state_init_timestamp, options_preview_kind, options_ranges, type, participants, options_force_repair, options_data_centers, options_hosts FROM system_views.repairs",
       parseRepairs,
-      seldomMs,
+      slowPollIntervalMs,
     ),
     repairHistory: {
-      ...table(
+      ...createTableProbe(
         "SELECT JSON keyspace_name, columnfamily_names, started_at, successful_ranges, options FROM system_distributed.parent_repair_history",
         parseRepairHistory,
-        rarelyMs,
+        verySlowPollIntervalMs,
       ),
       // The history holds about 500 bytes for each subrange repaired in the last 30 days.
       maxBytes: 32 << 20,
       deadlineMs: 15_000,
       asked: "in-cycles",
-      isNeeded: isAmongFirst,
+      isNeeded: shouldReadRepairHistory,
     },
-    options: table(
+    options: createTableProbe(
       "SELECT JSON name, value FROM system_views.settings WHERE name IN ('max_hint_window', 'authenticator', 'authenticator.class_name')",
       parseOptions,
-      rarelyMs,
+      verySlowPollIntervalMs,
     ),
-    jvm: jvmProbe(site),
-    liveness: { ask: { kind: "read", script: livenessScript(process) }, parse: parseLiveness },
-    activity: activityProbe(process, port),
-    keeper: keeperProbe(control),
-    storage: storageProbe(site),
-    cleanups: cleanupsProbe(site),
+    jvm: createJvmProbe(site),
+    liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
+    activity: createActivityProbe(process, port),
+    keeper: createServiceManagerProbe(control),
+    storage: createStorageProbe(site),
+    cleanups: createCleanupsProbe(site),
   };
 }

@@ -1,5 +1,5 @@
 import { parseJsonObject } from "../../probe/parse/json";
-import { spanOf, type TokenSpan } from "./subranges";
+import { parseTokenSpan, type TokenSpan } from "./subranges";
 
 /**
  * For each `keyspace.table`, the time since which every row has been repaired, or null if part of the ring was never
@@ -8,9 +8,9 @@ import { spanOf, type TokenSpan } from "./subranges";
 export type RepairHistory = ReadonlyMap<string, number | null>;
 
 /** How long Cassandra keeps entries in its repair history. */
-export const historyMs = 30 * 24 * 3_600_000;
+export const repairHistoryTtlMs = 30 * 24 * 3_600_000;
 
-interface Repaired {
+interface RepairRecord {
   readonly startedAt: number;
   readonly ranges: readonly TokenSpan[];
 }
@@ -23,7 +23,7 @@ interface Repaired {
  */
 export function parseRepairHistory(text: string): RepairHistory {
   const what = "the history of repairs";
-  const byTable = new Map<string, Repaired[]>();
+  const byTable = new Map<string, RepairRecord[]>();
   for (const row of parseJsonObject(what, `{"rows":${text}}`).objects("rows")) {
     const keyspace = row.textOrNull("keyspace_name");
     // Skip partly expired rows: the columns written at the start of a repair expire before those written at its end.
@@ -35,7 +35,7 @@ export function parseRepairHistory(text: string): RepairHistory {
     // Skip forced repairs, which ignore down nodes, and Paxos-only repairs, which compare no rows.
     if (["forceRepair", "paxosOnly"].some((name) => options.textOrNull(name) === "true")) continue;
     const startedAt = Date.parse((row.textOrNull("started_at") ?? "").replace(" ", "T"));
-    const ranges = row.texts("successful_ranges").map(spanOf);
+    const ranges = row.texts("successful_ranges").map(parseTokenSpan);
     if (Number.isNaN(startedAt) || ranges.length === 0) continue;
     for (const table of row.texts("columnfamily_names")) {
       const key = `${keyspace}.${table} ${dataCentre}`.trimEnd();
@@ -44,25 +44,25 @@ export function parseRepairHistory(text: string): RepairHistory {
       else known.push({ startedAt, ranges });
     }
   }
-  const listUnlimited = (key: string): readonly Repaired[] =>
+  const listUnlimited = (key: string): readonly RepairRecord[] =>
     key.includes(" ") ? (byTable.get(key.slice(0, key.indexOf(" "))) ?? []) : [];
-  return new Map([...byTable].map(([key, repairs]) => [key, wholeSince([...repairs, ...listUnlimited(key)])]));
+  return new Map([...byTable].map(([key, repairs]) => [key, findFullCoverageTime([...repairs, ...listUnlimited(key)])]));
 }
 
 /**
  * Returns the time since which the whole ring has been repaired, or null. Applies the repairs newest first and returns
  * the start time of the repair that closes the last gap.
  */
-export function wholeSince(repairs: readonly Repaired[]): number | null {
+export function findFullCoverageTime(repairs: readonly RepairRecord[]): number | null {
   const bounds = [...new Set(repairs.flatMap(({ ranges }) => ranges.flatMap(({ from, to }) => [from, to])))].sort(
     (one, other) => (one < other ? -1 : 1),
   );
-  const placeOf = new Map(bounds.map((bound, place) => [bound, place]));
+  const indexByBound = new Map(bounds.map((bound, place) => [bound, place]));
   // Segment `n` lies between bound `n` and the following bound. `next` points to the first uncovered segment at or
   // after each index.
   const next = bounds.map((_, place) => place);
   next.push(bounds.length);
-  const openFrom = (place: number): number => {
+  const findNextUncovered = (place: number): number => {
     let at = place;
     while (next[at] !== at) {
       next[at] = next[next[at] ?? at] ?? at;
@@ -72,14 +72,14 @@ export function wholeSince(repairs: readonly Repaired[]): number | null {
   };
   let open = bounds.length;
   const fill = (from: number, to: number): void => {
-    for (let at = openFrom(from); at < to; at = openFrom(at)) {
+    for (let at = findNextUncovered(from); at < to; at = findNextUncovered(at)) {
       next[at] = at + 1;
       open -= 1;
     }
   };
   for (const { startedAt, ranges } of [...repairs].sort((one, other) => other.startedAt - one.startedAt)) {
     for (const { from, to } of ranges) {
-      const [first, last] = [placeOf.get(from) ?? 0, placeOf.get(to) ?? 0];
+      const [first, last] = [indexByBound.get(from) ?? 0, indexByBound.get(to) ?? 0];
       if (first < last) fill(first, last);
       else {
         fill(first, bounds.length);

@@ -1,15 +1,15 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Repair, Table } from "./answers";
-import { wholeSince } from "./repair-history";
-import { copiesOf } from "./ring";
-import type { CassandraSnapshot, Node } from "./snapshot";
+import { findFullCoverageTime } from "./repair-history";
+import { getReplicationFactor } from "./ring";
+import type { CassandraSnapshot, CassandraNode } from "./snapshot";
 
 /**
  * Lists the tables in which a replica could miss a deletion: replicated user tables with a non-zero `gc_grace_seconds`.
  */
-export function judgedTables({ tables, keyspaces }: CassandraSnapshot): readonly Table[] {
+export function listRepairableTables({ tables, keyspaces }: CassandraSnapshot): readonly Table[] {
   const copied = new Set(
-    keyspaces.filter(({ isOwn, replication }) => !isOwn && copiesOf(replication) > 1).map(({ name }) => name),
+    keyspaces.filter(({ isOwn, replication }) => !isOwn && getReplicationFactor(replication) > 1).map(({ name }) => name),
   );
   return tables.filter(({ keyspace, graceMs }) => copied.has(keyspace) && graceMs > 0);
 }
@@ -18,12 +18,12 @@ export function judgedTables({ tables, keyspaces }: CassandraSnapshot): readonly
  * Returns the time since which every row of the table has been repaired, null if it was never repaired, or a message if
  * the time is unknown.
  */
-export function lastRepaired(snapshot: CassandraSnapshot, table: Table): number | null | Sentence {
+export function getLastRepairTime(snapshot: CassandraSnapshot, table: Table): number | null | Message {
   const [history] = snapshot.nodes.flatMap(({ readings: { repairHistory } }) =>
     repairHistory.kind === "value" ? [repairHistory.value] : [],
   );
-  const recent = repairedLately(snapshot, table);
-  if (history === undefined) return recent ?? sentence("cassandra/history-unread");
+  const recent = getRecentRepairTime(snapshot, table);
+  if (history === undefined) return recent ?? createMessage("cassandra/history-unread");
   const key = `${table.keyspace}.${table.table}`;
   const replication = snapshot.keyspaces.find(({ name }) => name === table.keyspace)?.replication;
   const [dataCentre, ...others] = new Set(
@@ -37,26 +37,26 @@ export function lastRepaired(snapshot: CassandraSnapshot, table: Table): number 
 }
 
 /** Lists the successful repairs that this node coordinated and that covered all replicas of their ranges. */
-export function goodRepairs({ readings: { repairs } }: Node, keyspace: string): readonly Repair[] {
+export function listSuccessfulRepairs({ readings: { repairs } }: CassandraNode, keyspace: string): readonly Repair[] {
   return repairs.kind === "value"
     ? repairs.value.filter((one) => one.isWhole && one.hasSucceeded && one.keyspace === keyspace)
     : [];
 }
 
 /** Caches the ring coverage per set of repairs, because the tables of a keyspace usually share the same repairs. */
-const known = new WeakMap<CassandraSnapshot, Map<string, number | null>>();
+const coverageCache = new WeakMap<CassandraSnapshot, Map<string, number | null>>();
 
 /**
  * Computes the last repair time from the nodes' own repair records, which are polled more often than the repair
  * history.
  */
-function repairedLately(snapshot: CassandraSnapshot, { keyspace, table }: Table): number | null {
-  const repairs = snapshot.nodes.flatMap((node) => goodRepairs(node, keyspace));
+function getRecentRepairTime(snapshot: CassandraSnapshot, { keyspace, table }: Table): number | null {
+  const repairs = snapshot.nodes.flatMap((node) => listSuccessfulRepairs(node, keyspace));
   const isOwn = repairs.map(({ tables }) => tables.includes(table));
   const key = `${keyspace} ${isOwn.map(Number).join("")}`;
-  const since = known.get(snapshot) ?? new Map<string, number | null>();
-  known.set(snapshot, since);
+  const since = coverageCache.get(snapshot) ?? new Map<string, number | null>();
+  coverageCache.set(snapshot, since);
   if (!since.has(key))
-    since.set(key, wholeSince(repairs.filter(({ ranges }, at) => isOwn[at] === true && ranges.length > 0)));
+    since.set(key, findFullCoverageTime(repairs.filter(({ ranges }, at) => isOwn[at] === true && ranges.length > 0)));
   return since.get(key) ?? null;
 }

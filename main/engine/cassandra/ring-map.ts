@@ -1,30 +1,30 @@
 import type { SlotMap } from "../../../contract/model/consistency";
-import { sentence } from "../../../contract/i18n/message";
-import { loadToldOf } from "./moves";
-import { copiesOf, ownedShares, type Ring } from "./ring";
-import { servedKeyspaces, type CassandraSnapshot, type Place, type Spread } from "./snapshot";
+import { createMessage } from "../../../contract/i18n/message";
+import { findGossipedLoadBytes } from "./moves";
+import { getReplicationFactor, computeEffectiveOwnership, type Ring } from "./ring";
+import { listClientKeyspaces, type CassandraSnapshot, type RingMember, type DistributedKeyspace } from "./snapshot";
 
 /** The number of slots into which the ring is divided for drawing. */
-const parts = 10_000;
+const ringSlotCount = 10_000;
 /** Above this count the ranges are too thin to draw, so each node's ranges are merged into one segment. */
-const mostRanges = 360;
+const maxDrawnRanges = 360;
 
 /**
  * Builds the map of primary token ownership, with previews of how much data would move if a node joined, left or was
  * replaced.
  */
-export function ringMap(snapshot: CassandraSnapshot, ring: Ring): SlotMap {
+export function buildRingMap(snapshot: CassandraSnapshot, ring: Ring): SlotMap {
   const { places, nodes } = snapshot;
   return {
     name: "cassandra/map.ring",
     isShare: true,
-    slotCount: parts,
-    owners: (ring.ranges.length > mostRanges ? folded(ring) : drawn(ring)).map((ranges, at) => ({
+    slotCount: ringSlotCount,
+    owners: (ring.ranges.length > maxDrawnRanges ? layOutByNode(ring) : layOutByToken(ring)).map((ranges, at) => ({
       owner: places[at]?.name ?? "",
       ranges,
     })),
     marks: [],
-    whatIf: whatIf(snapshot, ring),
+    whatIf: previewTopologyChanges(snapshot, ring),
     complete: nodes.some(({ local }) => local.kind === "value"),
     evidence: nodes.map(({ readings: { peers } }) => peers.evidence.id),
   };
@@ -32,24 +32,24 @@ export function ringMap(snapshot: CassandraSnapshot, ring: Ring): SlotMap {
 
 type Ranges = SlotMap["owners"][number]["ranges"];
 
-function drawn({ nodes, ranges }: Ring): readonly Ranges[] {
+function layOutByToken({ nodes, ranges }: Ring): readonly Ranges[] {
   const owned: Ranges[] = nodes.map(() => []);
   // The drawing starts at the highest token, where the first range begins.
   let from = 0;
   for (const { owner, share } of ranges) {
-    const to = from + share * parts;
+    const to = from + share * ringSlotCount;
     if (Math.round(to) > Math.round(from)) owned[owner]?.push({ from: Math.round(from), to: Math.round(to) - 1 });
     from = to;
   }
   return owned;
 }
 
-function folded({ nodes, ranges }: Ring): readonly Ranges[] {
+function layOutByNode({ nodes, ranges }: Ring): readonly Ranges[] {
   const shares = nodes.map(() => 0);
   for (const { owner, share } of ranges) shares[owner] = (shares[owner] ?? 0) + share;
   let from = 0;
   return shares.map((share) => {
-    const to = from + share * parts;
+    const to = from + share * ringSlotCount;
     const range = { from: Math.round(from), to: Math.max(Math.round(from), Math.round(to) - 1) };
     from = to;
     return [range];
@@ -57,15 +57,15 @@ function folded({ nodes, ranges }: Ring): readonly Ranges[] {
 }
 
 /** The nodes across which a keyspace's replicas are distributed: one data centre or the whole ring. */
-interface Sharers {
+interface ReplicaGroup {
   /** The keyspace name, such as `shop`, or `shop (dc1)` if the keyspace spans several data centres. */
   readonly keyspace: string;
-  readonly places: readonly Place[];
+  readonly places: readonly RingMember[];
   readonly copies: number;
 }
 
-function sharersOf({ places }: CassandraSnapshot, { name, replication }: Spread): readonly Sharers[] {
-  if (replication.kind !== "by-data-centre") return [{ keyspace: name, places, copies: copiesOf(replication) }];
+function listReplicaGroups({ places }: CassandraSnapshot, { name, replication }: DistributedKeyspace): readonly ReplicaGroup[] {
+  if (replication.kind !== "by-data-centre") return [{ keyspace: name, places, copies: getReplicationFactor(replication) }];
   return [...replication.copies]
     .map(([centre, copies]) => ({
       keyspace: replication.copies.size > 1 ? `${name} (${centre})` : name,
@@ -80,16 +80,16 @@ type Preview = SlotMap["whatIf"][number];
 /**
  * Previews adding a node. Assumes that the node gets an even share, because its tokens are chosen only when it joins.
  */
-function joining(snapshot: CassandraSnapshot, ring: Ring, { keyspace, places, copies }: Sharers): Preview {
+function previewJoin(snapshot: CassandraSnapshot, ring: Ring, { keyspace, places, copies }: ReplicaGroup): Preview {
   const nodes = places.length + 1;
   const share = Math.min(copies, nodes) / nodes;
-  const slotCount = Math.round(parts * share);
-  const loads = places.flatMap((place) => loadToldOf(snapshot, place) ?? []);
+  const slotCount = Math.round(ringSlotCount * share);
+  const loads = places.flatMap((place) => findGossipedLoadBytes(snapshot, place) ?? []);
   const tokens = places[0]?.told.tokens.length ?? 0;
   const facts = { keyspace, nodes, ranges: Math.round((ring.ranges.length + tokens) * share) };
-  if (loads.length < places.length) return { change: sentence("cassandra/what-if.joins", facts), slotCount };
+  if (loads.length < places.length) return { change: createMessage("cassandra/what-if.joins", facts), slotCount };
   const bytes = Math.round((loads.reduce((sum, load) => sum + load, 0) * share) / Math.min(copies, places.length));
-  return { change: sentence("cassandra/what-if.joins-with", { ...facts, bytes }), slotCount };
+  return { change: createMessage("cassandra/what-if.joins-with", { ...facts, bytes }), slotCount };
 }
 
 /**
@@ -97,30 +97,30 @@ function joining(snapshot: CassandraSnapshot, ring: Ring, { keyspace, places, co
  * again, to the other nodes or to its replacement. If every node already holds all rows, only a replacement is
  * previewed.
  */
-function whatIf(snapshot: CassandraSnapshot, ring: Ring): SlotMap["whatIf"] {
-  const [widest] = servedKeyspaces(snapshot)
+function previewTopologyChanges(snapshot: CassandraSnapshot, ring: Ring): SlotMap["whatIf"] {
+  const [widest] = listClientKeyspaces(snapshot)
     .filter(({ replicas }) => replicas.length > 0)
-    .sort((one, other) => copiesOf(other.replication) - copiesOf(one.replication));
+    .sort((one, other) => getReplicationFactor(other.replication) - getReplicationFactor(one.replication));
   if (widest === undefined) return [];
-  const shares = ownedShares(ring, widest.replicas);
+  const shares = computeEffectiveOwnership(ring, widest.replicas);
   const rangeCounts = ring.nodes.map(() => 0);
   for (const holder of widest.replicas.flat()) rangeCounts[holder] = (rangeCounts[holder] ?? 0) + 1;
-  const going = (place: Place, how: "leaves" | "replaced"): Preview => {
-    const [at, bytes] = [snapshot.places.indexOf(place), loadToldOf(snapshot, place)];
+  const previewDeparture = (place: RingMember, how: "leaves" | "replaced"): Preview => {
+    const [at, bytes] = [snapshot.places.indexOf(place), findGossipedLoadBytes(snapshot, place)];
     const facts = { keyspace: widest.name, member: place.name, ranges: rangeCounts[at] ?? 0 };
     return {
       change:
         bytes === null
-          ? sentence(`cassandra/what-if.${how}`, facts)
-          : sentence(`cassandra/what-if.${how}-with`, { ...facts, bytes }),
-      slotCount: Math.round((shares[at] ?? 0) * parts),
+          ? createMessage(`cassandra/what-if.${how}`, facts)
+          : createMessage(`cassandra/what-if.${how}-with`, { ...facts, bytes }),
+      slotCount: Math.round((shares[at] ?? 0) * ringSlotCount),
     };
   };
-  const all = sharersOf(snapshot, widest);
+  const all = listReplicaGroups(snapshot, widest);
   return [
-    ...all.map((sharers) => joining(snapshot, ring, sharers)),
+    ...all.map((sharers) => previewJoin(snapshot, ring, sharers)),
     ...all.flatMap(({ places, copies }) =>
-      places.map((place) => going(place, places.length > copies ? "leaves" : "replaced")),
+      places.map((place) => previewDeparture(place, places.length > copies ? "leaves" : "replaced")),
     ),
   ];
 }

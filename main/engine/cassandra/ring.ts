@@ -23,19 +23,19 @@ export interface Ring {
   readonly ranges: readonly TokenRange[];
 }
 
-const lowest = -(2n ** 63n);
-const whole = 2n ** 64n;
+const minToken = -(2n ** 63n);
+const tokenSpaceSize = 2n ** 64n;
 
-export function ringOf(nodes: readonly RingNode[]): Ring {
+export function buildRing(nodes: readonly RingNode[]): Ring {
   const tokens = nodes
     .flatMap(({ tokens: own }, owner) => own.map((token) => ({ token: BigInt(token), owner })))
     .sort((one, other) => (one.token < other.token ? -1 : one.token > other.token ? 1 : 0));
-  const last = tokens.at(-1)?.token ?? lowest;
+  const last = tokens.at(-1)?.token ?? minToken;
   return {
     nodes,
     ranges: tokens.map(({ token, owner }, at) => {
-      const before = tokens[at - 1]?.token ?? last - whole;
-      return { token, owner, share: Number(token - before) / Number(whole) };
+      const before = tokens[at - 1]?.token ?? last - tokenSpaceSize;
+      return { token, owner, share: Number(token - before) / Number(tokenSpaceSize) };
     }),
   };
 }
@@ -48,7 +48,7 @@ export type Replication =
   | { readonly kind: "local" }
   | { readonly kind: "other"; readonly name: string };
 
-export function copiesOf(replication: Replication): number {
+export function getReplicationFactor(replication: Replication): number {
   if (replication.kind === "simple") return replication.copies;
   if (replication.kind !== "by-data-centre") return 0;
   return [...replication.copies.values()].reduce((sum, copies) => sum + copies, 0);
@@ -58,16 +58,16 @@ export function copiesOf(replication: Replication): number {
  * For each token range, the indexes of its replica nodes, with the primary owner first. Empty if the placement cannot
  * be computed.
  */
-export type Replicas = readonly (readonly number[])[];
+export type ReplicasByRange = readonly (readonly number[])[];
 
-export function replicasOf(ring: Ring, replication: Replication): Replicas {
-  if (replication.kind === "simple") return ring.ranges.map((_, at) => nextNodes(ring, at, replication.copies));
+export function computeReplicas(ring: Ring, replication: Replication): ReplicasByRange {
+  if (replication.kind === "simple") return ring.ranges.map((_, at) => findNextNodes(ring, at, replication.copies));
   if (replication.kind === "by-data-centre") return placeByRacks(ring, replication.copies);
   return [];
 }
 
 /** Implements SimpleStrategy: picks the next nodes around the ring, ignoring racks. */
-function nextNodes({ nodes, ranges }: Ring, from: number, copies: number): readonly number[] {
+function findNextNodes({ nodes, ranges }: Ring, from: number, copies: number): readonly number[] {
   const found = new Set<number>();
   const wanted = Math.min(copies, nodes.length);
   for (let step = 0; step < ranges.length && found.size < wanted; step += 1)
@@ -79,7 +79,7 @@ function nextNodes({ nodes, ranges }: Ring, from: number, copies: number): reado
  * Implements NetworkTopologyStrategy (4.1, 5.0): walks the ring and picks the first node of each rack in each data
  * centre. Racks are reused only as far as there are more replicas than racks.
  */
-function placeByRacks({ nodes, ranges }: Ring, copies: ReadonlyMap<string, number>): Replicas {
+function placeByRacks({ nodes, ranges }: Ring, copies: ReadonlyMap<string, number>): ReplicasByRange {
   const centres = [...copies].map(([name, wanted]) => {
     const own = nodes.filter(({ dataCentre }) => dataCentre === name);
     const racks = new Set(own.map(({ rack }) => rack)).size;
@@ -110,7 +110,7 @@ function placeByRacks({ nodes, ranges }: Ring, copies: ReadonlyMap<string, numbe
 }
 
 /** How many failures the ring tolerates before some reads or writes become unavailable. */
-export interface Spare {
+export interface FailureMargin {
   /** The smallest number of live replicas of any range. */
   readonly has: number;
   /** The number of failure domains that can fail in the worst case, or -1 if too few replicas are already live. */
@@ -121,20 +121,20 @@ export interface Spare {
  * Computes the worst-case failure margin. For each range, removes the domains with the most live replicas until too few
  * remain. Returns the minimum over all ranges, because the failures may hit exactly the weakest range.
  */
-export function spareOf(
-  replicas: Replicas,
+export function computeFailureMargin(
+  replicas: ReplicasByRange,
   needs: number,
   isLive: (node: number) => boolean,
-  domainOf: (node: number) => string,
-): Spare {
-  let spare: Spare = { has: Infinity, tolerates: Infinity };
+  getDomain: (node: number) => string,
+): FailureMargin {
+  let spare: FailureMargin = { has: Infinity, tolerates: Infinity };
   for (const nodes of replicas) {
     const counts = new Map<string, number>();
     let live = 0;
     for (const node of nodes) {
       if (!isLive(node)) continue;
       live += 1;
-      counts.set(domainOf(node), (counts.get(domainOf(node)) ?? 0) + 1);
+      counts.set(getDomain(node), (counts.get(getDomain(node)) ?? 0) + 1);
     }
     let left = live;
     let tolerates = left < needs ? -1 : 0;
@@ -153,31 +153,31 @@ export function spareOf(
  * Finds the nodes whose loss, together with the `ended` nodes, would leave a range with fewer live replicas than
  * required. Ranges that already have too few are ignored.
  */
-export function neededNodes(
-  replicas: Replicas,
+export function findCriticalNodes(
+  replicas: ReplicasByRange,
   needs: number,
   isLive: (node: number) => boolean,
-  ended: ReadonlySet<number>,
+  downNodes: ReadonlySet<number>,
 ): ReadonlySet<number> {
   const needed = new Set<number>();
   for (const nodes of replicas) {
     const live = nodes.filter(isLive);
     if (live.length < needs) continue;
-    const left = live.filter((node) => !ended.has(node)).length;
-    for (const node of live) if (left - Number(!ended.has(node)) < needs) needed.add(node);
+    const left = live.filter((node) => !downNodes.has(node)).length;
+    for (const node of live) if (left - Number(!downNodes.has(node)) < needs) needed.add(node);
   }
   return needed;
 }
 
 /** Returns the fraction of the ring (0 to 1) whose replicas satisfy `isSo`. */
-export function shareWhere(ring: Ring, replicas: Replicas, isSo: (nodes: readonly number[]) => boolean): number {
-  return ring.ranges.reduce((sum, { share }, at) => (isSo(replicas[at] ?? []) ? sum + share : sum), 0);
+export function computeMatchingShare(ring: Ring, replicas: ReplicasByRange, predicate: (nodes: readonly number[]) => boolean): number {
+  return ring.ranges.reduce((sum, { share }, at) => (predicate(replicas[at] ?? []) ? sum + share : sum), 0);
 }
 
 /**
  * Returns the fraction of the ring that each node holds a replica of: "Owns (effective)" in `nodetool status KEYSPACE`.
  */
-export function ownedShares(ring: Ring, replicas: Replicas): readonly number[] {
+export function computeEffectiveOwnership(ring: Ring, replicas: ReplicasByRange): readonly number[] {
   const shares = ring.nodes.map(() => 0);
   ring.ranges.forEach(({ share }, at) => {
     for (const node of replicas[at] ?? []) shares[node] = (shares[node] ?? 0) + share;

@@ -1,6 +1,6 @@
 import type { CqlCall } from "../../probe/probe";
-import type { SettingFields, Site } from "../engine";
-import { tlsOf, tlsSettings } from "../shared/tls";
+import type { SettingFields, MemberConfig } from "../engine";
+import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The settings of one Cassandra node, filled in by discovery. */
 export const cassandraSettings = {
@@ -26,10 +26,10 @@ export const cassandraSettings = {
   nodetool: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
-export type CassandraSite = Site<typeof cassandraSettings>;
+export type CassandraMemberConfig = MemberConfig<typeof cassandraSettings>;
 
-export function cqlCall({ settings }: Pick<CassandraSite, "settings">, statement: string): CqlCall {
+export function buildCqlCall({ settings }: Pick<CassandraMemberConfig, "settings">, statement: string): CqlCall {
   const { host, port, user } = settings;
-  const tls = tlsOf(settings);
+  const tls = getTlsOptions(settings);
   return { kind: "cql", login: { target: { kind: "tcp", host, port }, user, ...(tls !== null && { tls }) }, statement };
 }

@@ -1,9 +1,9 @@
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere, ParseError, type Probe } from "../../probe/probe";
-import type { CassandraSite } from "./settings";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
+import type { CassandraMemberConfig } from "./settings";
 
 /** A data directory that must be empty before the node can bootstrap again. */
-export interface StoredDirectory {
+export interface StorageDirectory {
   readonly path: string;
   /** The directory's contents. `closed` means that this login cannot read it or that it is a broken symlink. */
   readonly holds: "nothing" | "files" | "closed";
@@ -20,13 +20,13 @@ export interface StoredDirectory {
  * A configuration line that blocks startup. Cassandra refuses to start with an unknown property and names it in the
  * error (4.1, 5.0).
  */
-export const barringLine = "removed_from_the_ring_do_not_start_with_old_data: true";
+export const startupBlockLine = "removed_from_the_ring_do_not_start_with_old_data: true";
 
 /** The state of a node's data directories and the seed list in its configuration. */
-export interface Storage {
+export interface NodeStorage {
   /** The node's directories. The first is the data directory that holds the SSTables. */
-  readonly directories: readonly StoredDirectory[];
-  readonly seeds: Seeds | null;
+  readonly directories: readonly StorageDirectory[];
+  readonly seeds: SeedList | null;
   /** The highest suffix number of directories that were moved aside earlier, or 0 if there are none. */
   readonly lastKept: number;
   /**
@@ -38,7 +38,7 @@ export interface Storage {
   readonly isBarred: boolean;
 }
 
-export interface Seeds {
+export interface SeedList {
   /** The `seeds` line exactly as it appears in the file. */
   readonly line: string;
   /** The same line without this node. Null if the node is not in the list or is the only seed. */
@@ -90,7 +90,7 @@ done
 log=$(place commitlog_directory commitlog)
 last=$(stat -c %Y "$log" "$log"/* | sort -n | tail -n 1)
 [ "$last" ] && echo "idle $(($(date +%s) - last))"
-grep -qx '${barringLine}' "$file" && echo barred
+grep -qx '${startupBlockLine}' "$file" && echo barred
 line=$(grep -m 1 -E '^ *-? *seeds *:' "$file") || exit 0
 echo "seeds $line"
 echo "$line" | sed 's/^[^:]*://; s/#.*//' | tr -d "\\"' " | tr , '\\n' | while read -r seed; do
@@ -98,7 +98,7 @@ echo "$line" | sed 's/^[^:]*://; s/#.*//' | tr -d "\\"' " | tr , '\\n' | while r
  getent ahosts "$host" | awk -v seed="$seed" '!seen[$1]++ { print "seed", seed, $1 }'
 done`.trim();
 
-export function storageProbe({ settings }: CassandraSite): Probe<Storage> {
+export function createStorageProbe({ settings }: CassandraMemberConfig): Probe<NodeStorage> {
   const { configFile, storageDirectory, dataDirectory, address } = settings;
   const argv = ["/bin/sh", "-c", storageScript, "sh", configFile, storageDirectory, dataDirectory] as const;
   return {
@@ -117,22 +117,22 @@ export function storageProbe({ settings }: CassandraSite): Probe<Storage> {
  * seed 10.0.0.31 10.0.0.31
  * ```
  */
-export function parseStorage(text: string, ownAddress: string): Storage {
-  if (/^closed$/m.test(text)) throw new NotThere(sentence("cassandra/configuration-not-read"));
+export function parseStorage(text: string, ownAddress: string): NodeStorage {
+  if (/^closed$/m.test(text)) throw new ValueUnavailableError(createMessage("cassandra/configuration-not-read"));
   const directories = [...text.matchAll(/^directory .*$/gm)].map(([line]) => parseDirectory(line));
   if (directories.length === 0) throw new ParseError("the directories of the node", text);
   const own = [...text.matchAll(/^seed (\S+) (\S+)$/gm)].flatMap(([, seed, address]) =>
     address === ownAddress ? [seed ?? ""] : [],
   );
   const line = /^seeds (.*)$/m.exec(text)?.[1];
-  const kept = [...text.matchAll(/^kept (\d+)$/gm)].map(([, number]) => Number(number));
+  const backupNumbers = [...text.matchAll(/^kept (\d+)$/gm)].map(([, number]) => Number(number));
   const idle = /^idle (\d+)$/m.exec(text)?.[1];
   return {
     directories,
-    lastKept: Math.max(0, ...kept),
+    lastKept: Math.max(0, ...backupNumbers),
     idleMs: idle === undefined ? null : Number(idle) * 1000,
     isBarred: /^barred$/m.test(text),
-    seeds: line === undefined ? null : seedsIn(line, own),
+    seeds: line === undefined ? null : parseSeeds(line, own),
   };
 }
 
@@ -140,19 +140,19 @@ export function parseStorage(text: string, ownAddress: string): Storage {
  * Parses one directory line. Throws instead of skipping a bad line, because a directory that is not moved aside would
  * make the node start with its old data.
  */
-function parseDirectory(line: string): StoredDirectory {
+function parseDirectory(line: string): StorageDirectory {
   const found = /^directory (nothing|files|closed) (yes|no) (\d+|-) (.+)$/.exec(line);
   if (found === null) throw new ParseError("a directory of the node", line);
   const [, holds, own, kilobytes, path = ""] = found;
   return {
     path,
-    holds: holds as StoredDirectory["holds"],
+    holds: holds as StorageDirectory["holds"],
     isDiskOrLink: own === "yes",
     availableBytes: kilobytes === "-" ? null : Number(kilobytes) * 1024,
   };
 }
 
-function seedsIn(line: string, own: readonly string[]): Seeds {
+function parseSeeds(line: string, own: readonly string[]): SeedList {
   const [, before = "", list = "", after = ""] = /^([^:]*:\s*["']?)([^"'#]*?)(\s*(?:["'#].*)?)$/.exec(line) ?? [];
   const others = list.split(",").filter((seed) => !own.includes(seed.trim()));
   const namesItself = own.length > 0;

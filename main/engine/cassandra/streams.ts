@@ -1,10 +1,10 @@
-import { rowsOf } from "./answers";
+import { parseJsonRows } from "./answers";
 
 /**
  * A streaming session as one node reports it. Streaming occurs during repairs and when a node joins, leaves or is
  * replaced.
  */
-export interface Stream {
+export interface StreamSession {
   readonly isOver: boolean;
   readonly sentBytes: number;
   readonly toSendBytes: number;
@@ -21,8 +21,8 @@ export const streamsStatement =
  * `[{"id": "0f6c…", "operation": "Unbootstrap", "status": "start", "bytes_sent": 1048576, "bytes_to_send": 9437184,
  * …}]`
  */
-export function parseStreams(text: string): readonly Stream[] {
-  return rowsOf("the data on its way", text).map((row) => ({
+export function parseStreams(text: string): readonly StreamSession[] {
+  return parseJsonRows("the data on its way", text).map((row) => ({
     isOver: ["success", "failure"].includes(row.text("status")),
     sentBytes: row.countOrNull("bytes_sent") ?? 0,
     toSendBytes: row.countOrNull("bytes_to_send") ?? 0,

@@ -1,23 +1,23 @@
-import { sentence } from "../../../contract/i18n/message";
-import type { Tolerance } from "../../../contract/model/tolerance";
-import { isHidden, levelsOf, levelText, provenRefusedShare, spareAt, type Level } from "./availability";
-import { servedKeyspaces, type CassandraSnapshot, type Spread } from "./snapshot";
+import { createMessage } from "../../../contract/i18n/message";
+import type { FaultTolerance } from "../../../contract/model/tolerance";
+import { isPossiblyPartitioned, listConsistencyLevels, formatConsistencyLevel, computeConfirmedUnavailableShare, computeLevelTolerance, type ConsistencyLevel } from "./availability";
+import { listClientKeyspaces, type CassandraSnapshot, type DistributedKeyspace } from "./snapshot";
 
 /** Computes how many more hosts and racks can fail, for each keyspace and consistency level. */
-export function cassandraTolerance(snapshot: CassandraSnapshot): readonly Tolerance[] {
+export function assessCassandraTolerance(snapshot: CassandraSnapshot): readonly FaultTolerance[] {
   const evidence = snapshot.nodes.flatMap(({ readings: { local, gossip, outbound } }) => [
     local.evidence.id,
     gossip.evidence.id,
     outbound.evidence.id,
   ]);
-  const isPartHidden = snapshot.places.some(isHidden);
-  const told = (names: string, keyspace: Spread, level: Level, domain: "host" | "rack"): Tolerance => {
-    const facts = { keyspaces: names, level: levelText(level) };
-    const spare = spareAt(snapshot, keyspace, level, domain);
-    const mayBeServed = (): boolean => isPartHidden && provenRefusedShare(snapshot, keyspace, level) === 0;
+  const isPartHidden = snapshot.places.some(isPossiblyPartitioned);
+  const buildTolerance = (names: string, keyspace: DistributedKeyspace, level: ConsistencyLevel, domain: "host" | "rack"): FaultTolerance => {
+    const facts = { keyspaces: names, level: formatConsistencyLevel(level) };
+    const spare = computeLevelTolerance(snapshot, keyspace, level, domain);
+    const mayBeServed = (): boolean => isPartHidden && computeConfirmedUnavailableShare(snapshot, keyspace, level) === 0;
     const isKnown = keyspace.replicas.length > 0 && (spare.tolerates >= 0 || !mayBeServed());
     return {
-      object: sentence(domain === "host" ? "cassandra/tolerance.hosts" : "cassandra/tolerance.racks", facts),
+      object: createMessage(domain === "host" ? "cassandra/tolerance.hosts" : "cassandra/tolerance.racks", facts),
       needs: level.needs,
       has: isKnown ? spare.has : null,
       tolerates: isKnown ? spare.tolerates : null,
@@ -26,15 +26,15 @@ export function cassandraTolerance(snapshot: CassandraSnapshot): readonly Tolera
       ...(level.name === "ALL" && { isAside: true }),
     };
   };
-  return alike(servedKeyspaces(snapshot)).flatMap(([names, keyspace]) => [
-    ...levelsOf(keyspace.replication).map((level) => told(names, keyspace, level, "host")),
-    ...levelsOf(keyspace.replication).map((level) => told(names, keyspace, level, "rack")),
+  return groupByReplication(listClientKeyspaces(snapshot)).flatMap(([names, keyspace]) => [
+    ...listConsistencyLevels(keyspace.replication).map((level) => buildTolerance(names, keyspace, level, "host")),
+    ...listConsistencyLevels(keyspace.replication).map((level) => buildTolerance(names, keyspace, level, "rack")),
   ]);
 }
 
 /** Groups keyspaces with identical replication settings, because they have the same fault tolerance. */
-function alike(keyspaces: readonly Spread[]): readonly (readonly [string, Spread])[] {
-  const groups = new Map<string, Spread[]>();
+function groupByReplication(keyspaces: readonly DistributedKeyspace[]): readonly (readonly [string, DistributedKeyspace])[] {
+  const groups = new Map<string, DistributedKeyspace[]>();
   for (const keyspace of keyspaces) {
     const { replication } = keyspace;
     const key = JSON.stringify(

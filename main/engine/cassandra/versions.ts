@@ -1,5 +1,5 @@
 import type { VersionSupport } from "../shared/versions";
-import { nodeIn, type CassandraSnapshot } from "./snapshot";
+import { findNode, type CassandraSnapshot } from "./snapshot";
 
 /**
  * Only 4.1 and 5.0 are supported. 4.0 lacks the virtual tables for gossip, hints and repairs, and 3.11 has no virtual
@@ -15,5 +15,5 @@ export const cassandraVersions: VersionSupport<CassandraSnapshot> = {
     ),
   isVersionIndependent: (action, target, snapshot) =>
     ["cassandra/restart-node", "cassandra/end-hung-node"].includes(action) &&
-    ["stopped", "hung"].includes(nodeIn(snapshot, target)?.standing.kind ?? ""),
+    ["stopped", "hung"].includes(findNode(snapshot, target)?.standing.kind ?? ""),
 };

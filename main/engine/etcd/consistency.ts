@@ -1,44 +1,44 @@
-import type { Consistency, FactTable, WitnessTable } from "../../../contract/model/consistency";
-import type { Figure } from "../../../contract/model/figure";
-import { sentence } from "../../../contract/i18n/message";
-import { factTable } from "../shared/fact-table";
-import { figureOf } from "../shared/figure-of";
-import { toldByMajority } from "../shared/told-by-most";
-import { compareWitnesses } from "../shared/witnesses";
+import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import { createMessage } from "../../../contract/i18n/message";
+import { buildDetailTable } from "../shared/fact-table";
+import { extractMetric } from "../shared/figure-of";
+import { findMajorityValue } from "../shared/told-by-most";
+import { compareMemberValues } from "../shared/witnesses";
 import type { KeyHash } from "./probes";
-import { alarmsOf, answering, leaderOf, nameOf, type Answering, type EtcdMember, type EtcdSnapshot } from "./snapshot";
+import { listAlarms, listRespondingMembers, findEtcdLeader, getMemberNameById, type RespondingMember, type EtcdMember, type EtcdSnapshot } from "./snapshot";
 
-export function etcdConsistency(snapshot: EtcdSnapshot): Consistency {
+export function assessEtcdConsistency(snapshot: EtcdSnapshot): Consistency {
   const { members } = snapshot;
-  const claim = (name: string, says: (member: EtcdMember) => Figure): WitnessTable =>
-    compareWitnesses(`etcd/claim.${name}`, members, says);
+  const compareAcrossMembers = (name: string, getValue: (member: EtcdMember) => ObservedMetric): MemberAgreement =>
+    compareMemberValues(`etcd/claim.${name}`, members, getValue);
   return {
     witnesses: [
-      claim("leader", ({ status }) =>
-        figureOf(status, "text", ({ leaderId }) =>
-          leaderId === null ? sentence("etcd/knows-no-leader") : nameOf(snapshot, leaderId),
+      compareAcrossMembers("leader", ({ status }) =>
+        extractMetric(status, "text", ({ leaderId }) =>
+          leaderId === null ? createMessage("etcd/knows-no-leader") : getMemberNameById(snapshot, leaderId),
         ),
       ),
-      claim("term", ({ status }) => figureOf(status, "text", ({ term }) => String(term))),
-      claim("members", ({ members: list }) =>
-        figureOf(list, "text", (all) => all.map(({ id, isLearner }) => (isLearner ? `${id} (learner)` : id)).join(" ")),
+      compareAcrossMembers("term", ({ status }) => extractMetric(status, "text", ({ term }) => String(term))),
+      compareAcrossMembers("members", ({ members: list }) =>
+        extractMetric(list, "text", (all) => all.map(({ id, isLearner }) => (isLearner ? `${id} (learner)` : id)).join(" ")),
       ),
-      claim("clusterId", ({ status }) => figureOf(status, "text", ({ clusterId }) => clusterId)),
-      claim("alarms", ({ status }) =>
-        figureOf(status, "text", ({ alarms }) =>
+      compareAcrossMembers("clusterId", ({ status }) => extractMetric(status, "text", ({ clusterId }) => clusterId)),
+      compareAcrossMembers("alarms", ({ status }) =>
+        extractMetric(status, "text", ({ alarms }) =>
           alarms.length === 0
             ? "assess/none"
-            : alarms.map(({ kind, memberId }) => `${kind} ${nameOf(snapshot, memberId)}`).join(", "),
+            : alarms.map(({ kind, memberId }) => `${kind} ${getMemberNameById(snapshot, memberId)}`).join(", "),
         ),
       ),
-      claim("keys", (member) => hashSaid(snapshot, member)),
+      compareAcrossMembers("keys", (member) => getHashMetric(snapshot, member)),
     ],
-    tables: [memberTable(snapshot), raftTable(snapshot), alarmTable(snapshot)],
+    tables: [buildMemberTable(snapshot), buildRaftTable(snapshot), buildAlarmTable(snapshot)],
     maps: [],
   };
 }
 
-interface Hashed {
+interface MemberHash {
   readonly member: EtcdMember;
   readonly hash: KeyHash;
 }
@@ -47,88 +47,88 @@ interface Hashed {
  * Returns hashes taken at the same revision, because hashes of different revisions cannot be compared. If several
  * revisions have more than one hash, prefers one at which the hashes differ, then the one with the most members.
  */
-export function hashesAtOneRevision(snapshot: EtcdSnapshot): readonly Hashed[] | null {
-  const told = answering(snapshot).flatMap((member): readonly Hashed[] =>
+export function findComparableHashes(snapshot: EtcdSnapshot): readonly MemberHash[] | null {
+  const reported = listRespondingMembers(snapshot).flatMap((member): readonly MemberHash[] =>
     member.hash.kind === "value" ? [{ member, hash: member.hash.value }] : [],
   );
-  const moments = new Map<string, Hashed[]>();
-  for (const one of told) {
-    const moment = `${one.hash.revision} ${one.hash.compactRevision}`;
-    moments.set(moment, [...(moments.get(moment) ?? []), one]);
+  const byRevision = new Map<string, MemberHash[]>();
+  for (const one of reported) {
+    const revisionKey = `${one.hash.revision} ${one.hash.compactRevision}`;
+    byRevision.set(revisionKey, [...(byRevision.get(revisionKey) ?? []), one]);
   }
-  if (moments.size <= 1) return told.length === 0 ? null : told;
-  const [first] = [...moments.values()]
+  if (byRevision.size <= 1) return reported.length === 0 ? null : reported;
+  const [first] = [...byRevision.values()]
     .filter(({ length }) => length > 1)
-    .sort((one, other) => hashCount(other) - hashCount(one) || other.length - one.length);
+    .sort((one, other) => countDistinctHashes(other) - countDistinctHashes(one) || other.length - one.length);
   return first ?? null;
 }
 
 /** The revision and the applied index in one status response may be a few writes apart. */
-const revisionPlay = 100;
+const revisionTolerance = 100;
 
 /**
  * Each write takes one log entry and raises the revision by one, so two members cannot differ more in revision than in
  * applied index. A corrupted member (3.5.0 to 3.5.2 after a crash) keeps applying entries at a permanently different
  * revision, so a hash comparison never detects it. Returns null if all members are consistent.
  */
-export function oddRevisions(snapshot: EtcdSnapshot): { readonly odd: readonly string[] } | null {
-  const told = answering(snapshot);
-  const fits = ({ standing: { status: one } }: Answering, { standing: { status: other } }: Answering): boolean => {
+export function findRevisionMismatch(snapshot: EtcdSnapshot): { readonly odd: readonly string[] } | null {
+  const reported = listRespondingMembers(snapshot);
+  const areConsistent = ({ standing: { status: one } }: RespondingMember, { standing: { status: other } }: RespondingMember): boolean => {
     const applied = one.appliedIndex - other.appliedIndex;
-    return Math.abs(applied - (one.revision - other.revision)) <= Math.abs(applied) + revisionPlay;
+    return Math.abs(applied - (one.revision - other.revision)) <= Math.abs(applied) + revisionTolerance;
   };
-  const groups = told.map((one) => told.filter((other) => fits(one, other)));
-  if (groups.every(({ length }) => length === told.length)) return null;
-  const most = groups.find(({ length }) => length * 2 > told.length);
-  return { odd: most === undefined ? [] : told.filter((one) => !most.includes(one)).map(({ member }) => member) };
+  const groups = reported.map((one) => reported.filter((other) => areConsistent(one, other)));
+  if (groups.every(({ length }) => length === reported.length)) return null;
+  const majority = groups.find(({ length }) => length * 2 > reported.length);
+  return { odd: majority === undefined ? [] : reported.filter((one) => !majority.includes(one)).map(({ member }) => member) };
 }
 
 /** Lists members whose keys or revision differ from the majority's; empty if no majority agrees. */
-export function oddMembers(snapshot: EtcdSnapshot): readonly string[] {
-  return [...new Set([...oddlyHashed(snapshot), ...(oddRevisions(snapshot)?.odd ?? [])])];
+export function listDivergentMembers(snapshot: EtcdSnapshot): readonly string[] {
+  return [...new Set([...listHashMismatches(snapshot), ...(findRevisionMismatch(snapshot)?.odd ?? [])])];
 }
 
-export function oddlyHashed(snapshot: EtcdSnapshot): readonly string[] {
-  const compared = hashesAtOneRevision(snapshot) ?? [];
-  const most = toldByMajority(compared.map(({ hash }) => String(hash.hash)));
-  return most === null
+export function listHashMismatches(snapshot: EtcdSnapshot): readonly string[] {
+  const compared = findComparableHashes(snapshot) ?? [];
+  const majority = findMajorityValue(compared.map(({ hash }) => String(hash.hash)));
+  return majority === null
     ? []
-    : compared.filter(({ hash }) => String(hash.hash) !== most).map(({ member }) => member.member);
+    : compared.filter(({ hash }) => String(hash.hash) !== majority).map(({ member }) => member.member);
 }
 
-function hashCount(hashed: readonly Hashed[]): number {
+function countDistinctHashes(hashed: readonly MemberHash[]): number {
   return new Set(hashed.map(({ hash }) => hash.hash)).size;
 }
 
-function hashSaid(snapshot: EtcdSnapshot, { hash, member: name }: EtcdMember): Figure {
-  const isComparable = hashesAtOneRevision(snapshot)?.some(({ member }) => member.member === name) ?? false;
-  return figureOf(hash, "text", (told) =>
-    isComparable ? `${told.revision}: ${told.hash.toString(16)}` : sentence("etcd/hash-moments-differ"),
+function getHashMetric(snapshot: EtcdSnapshot, { hash, member: name }: EtcdMember): ObservedMetric {
+  const isComparable = findComparableHashes(snapshot)?.some(({ member }) => member.member === name) ?? false;
+  return extractMetric(hash, "text", (reported) =>
+    isComparable ? `${reported.revision}: ${reported.hash.toString(16)}` : createMessage("etcd/hash-moments-differ"),
   );
 }
 
-function memberTable(snapshot: EtcdSnapshot): FactTable {
+function buildMemberTable(snapshot: EtcdSnapshot): DetailTableData {
   const { members, listed } = snapshot;
   const from = members.find((member) => member.members.kind === "value")?.members.evidence.id ?? "";
-  return factTable({
+  return buildDetailTable({
     name: "etcd/table.members",
-    rows: (listed ?? []).map((of) => ({ subject: nameOf(snapshot, of.id), from, of })),
+    rows: (listed ?? []).map((of) => ({ subject: getMemberNameById(snapshot, of.id), from, of })),
     columns: [
       ["etcd/column.id", "text", ({ id }) => id],
       ["etcd/column.votes", "flag", ({ isLearner }) => !isLearner],
       ["etcd/column.peerUrls", "text", ({ peerUrls }) => peerUrls.join(" ")],
-      ["etcd/column.clientUrls", "text", ({ clientUrls }) => clientUrls.join(" ") || sentence("etcd/never-started")],
+      ["etcd/column.clientUrls", "text", ({ clientUrls }) => clientUrls.join(" ") || createMessage("etcd/never-started")],
     ],
     complete: listed !== null,
     evidence: members.map((member) => member.members.evidence.id),
   });
 }
 
-function raftTable(snapshot: EtcdSnapshot): FactTable {
-  const leader = leaderOf(snapshot);
-  return factTable({
+function buildRaftTable(snapshot: EtcdSnapshot): DetailTableData {
+  const leader = findEtcdLeader(snapshot);
+  return buildDetailTable({
     name: "etcd/table.raft",
-    rows: answering(snapshot).map(({ member, standing, status }) => ({
+    rows: listRespondingMembers(snapshot).map(({ member, standing, status }) => ({
       subject: member,
       from: status.evidence.id,
       of: standing.status,
@@ -140,23 +140,23 @@ function raftTable(snapshot: EtcdSnapshot): FactTable {
         "count",
         // The leader was read at a slightly different time, so clamp the lag at zero.
         ({ index }) =>
-          leader === null ? sentence("etcd/knows-no-leader") : Math.max(0, leader.standing.status.index - index),
+          leader === null ? createMessage("etcd/knows-no-leader") : Math.max(0, leader.standing.status.index - index),
       ],
       ["etcd/column.unapplied", "count", ({ index, appliedIndex }) => index - appliedIndex],
       ["etcd/column.revision", "count", ({ revision }) => revision],
     ],
-    complete: answering(snapshot).length === snapshot.members.length,
+    complete: listRespondingMembers(snapshot).length === snapshot.members.length,
     evidence: snapshot.members.map(({ status }) => status.evidence.id),
   });
 }
 
-function alarmTable(snapshot: EtcdSnapshot): FactTable {
+function buildAlarmTable(snapshot: EtcdSnapshot): DetailTableData {
   const evidence = snapshot.members.map(({ status }) => status.evidence.id);
-  return factTable({
+  return buildDetailTable({
     name: "etcd/table.alarms",
-    rows: alarmsOf(snapshot).map((of) => ({ subject: nameOf(snapshot, of.memberId), from: evidence[0] ?? "", of })),
+    rows: listAlarms(snapshot).map((of) => ({ subject: getMemberNameById(snapshot, of.memberId), from: evidence[0] ?? "", of })),
     columns: [["etcd/column.alarm", "text", ({ kind }) => kind]],
-    complete: answering(snapshot).some(({ standing }) => standing.kind !== "leaderless"),
+    complete: listRespondingMembers(snapshot).some(({ standing }) => standing.kind !== "leaderless"),
     evidence,
   });
 }

@@ -1,8 +1,8 @@
-import { sentence } from "../../../contract/i18n/message";
-import { availableBytesIn } from "../../probe/parse/free-space";
-import { NotThere, ParseError, type Probe } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
-import { dataDirectoryOf, type EtcdSite } from "./settings";
+import { createMessage } from "../../../contract/i18n/message";
+import { parseAvailableBytes } from "../../probe/parse/free-space";
+import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
+import { quoteShellArgs } from "../../ssh/quote";
+import { getEtcdDataDirectory, type EtcdMemberConfig } from "./settings";
 
 /**
  * The state of the data directory, as seen from its parent directory. The login user need not be able to read its
@@ -15,8 +15,8 @@ export interface DataDirectory {
 }
 
 /** Uses only shell builtins. A dangling symlink counts as existing, because it would block creating the directory. */
-function directoryScript(directory: string): string {
-  return `directory=${quote([directory])}
+function buildDirectoryScript(directory: string): string {
+  return `directory=${quoteShellArgs([directory])}
 if [ -r "\${directory%/*}/" ] && [ -x "\${directory%/*}/" ]; then
  echo open
  if [ -e "$directory" ] || [ -L "$directory" ]; then echo there; fi
@@ -33,7 +33,7 @@ else echo closed; fi`;
  */
 export function parseDirectory(text: string): DataDirectory {
   const [first, ...lines] = text.trim().split("\n");
-  if (first === "closed") throw new NotThere(sentence("etcd/directory-closed"));
+  if (first === "closed") throw new ValueUnavailableError(createMessage("etcd/directory-closed"));
   if (first !== "open") throw new ParseError("the data directory", text);
   return {
     isThere: lines.includes("there"),
@@ -42,7 +42,7 @@ export function parseDirectory(text: string): DataDirectory {
 }
 
 /** The free space available for the data directory. */
-export interface Room {
+export interface DataDirectorySpace {
   readonly availableBytes: number;
   /** The free space on the file system that contains the data, which may differ from the parent directory's. */
   readonly insideBytes: number;
@@ -54,23 +54,23 @@ export interface Room {
 const processEveryMs = 60_000;
 
 /** Parses `df` output. The parent directory comes first, followed by the data directory if it exists. */
-export function parseRoom(text: string, directory: string): Room {
+export function parseFreeSpace(text: string, directory: string): DataDirectorySpace {
   const lines = text.trimEnd().split("\n");
   return {
-    availableBytes: availableBytesIn("the free space beside the data directory", text),
-    insideBytes: availableBytesIn("the free space of the data directory", `${lines.at(-1) ?? ""}\n`),
+    availableBytes: parseAvailableBytes("the free space beside the data directory", text),
+    insideBytes: parseAvailableBytes("the free space of the data directory", `${lines.at(-1) ?? ""}\n`),
     isMountPoint: text.split("\n").some((line) => line.endsWith(`% ${directory}`)),
   };
 }
 
 /** Whether the data directory can be renamed. */
-export interface FolderRights {
+export interface RenamePermission {
   /** True if the member's account, which performs the rename during a replacement, has permission to do so. */
   readonly mayRename: boolean;
 }
 
 /** Starts processes, like the free space probe. If the parent directory is a symlink, its target is examined. */
-const rightsScript = `stat -c 'folder %u %g %a' "$1"
+const permissionsScript = `stat -c 'folder %u %g %a' "$1"
 [ ! -e "$2" ] || stat -c 'directory %u' "$2"
 echo "account $(id -u "$3") $(id -G "$3")"`;
 
@@ -84,7 +84,7 @@ echo "account $(id -u "$3") $(id -G "$3")"`;
  * account 107 112 4
  * ```
  */
-export function parseRights(text: string): FolderRights {
+export function parseRenamePermission(text: string): RenamePermission {
   const numbers = (word: string, base = 10): readonly number[] =>
     (new RegExp(`^${word} ([\\d ]+)$`, "m").exec(text)?.[1] ?? "")
       .trim()
@@ -97,41 +97,41 @@ export function parseRights(text: string): FolderRights {
   if ([owner, group, mode, account].some(Number.isNaN)) throw new ParseError("who may rename the data directory", text);
   const shift = account === owner ? 6 : groups.includes(group) ? 3 : 0;
   const mayWrite = ((mode >> shift) & 3) === 3;
-  const isHeld = (mode & 0o1000) !== 0 && account !== owner && account !== directoryOwner;
-  return { mayRename: account === 0 || (mayWrite && !isHeld) };
+  const isStickyProtected = (mode & 0o1000) !== 0 && account !== owner && account !== directoryOwner;
+  return { mayRename: account === 0 || (mayWrite && !isStickyProtected) };
 }
 
 export interface DirectoryProbes {
   readonly directory: Probe<DataDirectory>;
-  readonly room: Probe<Room>;
-  readonly rights: Probe<FolderRights>;
+  readonly room: Probe<DataDirectorySpace>;
+  readonly rights: Probe<RenamePermission>;
 }
 
-export function directoryProbes(site: EtcdSite): DirectoryProbes {
-  const directory = dataDirectoryOf(site);
+export function createDirectoryProbes(site: EtcdMemberConfig): DirectoryProbes {
+  const directory = getEtcdDataDirectory(site);
   if (directory === "") {
     const unknown: Probe<never> = {
       ask: { kind: "read", script: ":" },
       parse: () => {
-        throw new NotThere(sentence("etcd/directory-unknown", { member: site.member }));
+        throw new ValueUnavailableError(createMessage("etcd/directory-unknown", { member: site.member }));
       },
     };
     return { directory: unknown, room: unknown, rights: unknown };
   }
   const parent = directory.slice(0, directory.lastIndexOf("/") + 1);
   return {
-    directory: { ask: { kind: "read", script: directoryScript(directory) }, parse: parseDirectory },
+    directory: { ask: { kind: "read", script: buildDirectoryScript(directory) }, parse: parseDirectory },
     room: {
       ask: { kind: "run", command: { argv: ["df", "-Pk", parent, directory] } },
-      parse: (text) => parseRoom(text, directory),
+      parse: (text) => parseFreeSpace(text, directory),
       everyMs: processEveryMs,
     },
     rights: {
       ask: {
         kind: "run",
-        command: { argv: ["/bin/sh", "-c", rightsScript, "sh", parent, directory, site.settings.account] },
+        command: { argv: ["/bin/sh", "-c", permissionsScript, "sh", parent, directory, site.settings.account] },
       },
-      parse: parseRights,
+      parse: parseRenamePermission,
       everyMs: processEveryMs,
     },
   };

@@ -1,18 +1,18 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { urlOf } from "../../probe/parse/url";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { tryParseUrl } from "../../probe/parse/url";
 import type { NodeAccess } from "../../ssh/access";
-import type { Discovery, DiscoveryAsk, HostProcess, Discovered } from "../engine";
+import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../engine";
 import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
-import { dialAddress, hostPath } from "../shared/control/container";
-import { processPath, runElevated } from "../shared/control/host-access";
-import { plainControl } from "../shared/control/launch";
-import { foundTogether } from "../shared/found-together";
+import { toDialAddress, mapPathToHost } from "../shared/control/container";
+import { toProcessFilePath, runElevated } from "../shared/control/host-access";
+import { createPlainControl } from "../shared/control/launch";
+import { mergeDiscoveryResults } from "../shared/found-together";
 import { isLoopback } from "../shared/loopback";
-import { controlText, type ServiceControl } from "../shared/service-control";
-import { givenTls, type TlsSettings } from "../shared/tls";
+import { serializeControl, type ServiceControl } from "../shared/service-control";
+import { getInitialTlsSettings, type TlsSettings } from "../shared/tls";
 import { parseMembers, parseStatus, type ListedMember } from "./probes";
-import { gateway, loginOf, type EtcdSite } from "./settings";
+import { buildGatewayCall, getEtcdLogin, type EtcdMemberConfig } from "./settings";
 
 const wantedKeys = {
   values: [
@@ -40,7 +40,7 @@ const wantedVariables = wantedKeys.values.map((name) => name.toUpperCase().repla
  * Prints a process's settings other than its arguments: its environment (or its unit's, if that is unreadable) and the
  * configuration file named on its command line.
  */
-const configureScript = `
+const readConfigScript = `
 pid=$1 unit=$2 file=$3
 { if [ -r "/proc/$pid/environ" ]; then tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n 's/^ETCD_/environment ETCD_/p'
 elif [ "$unit" ]; then
@@ -54,7 +54,7 @@ exit 0
 `.trim();
 
 /** The settings of one process by their long names, such as `listen-client-urls`. */
-export interface Configured {
+export interface EtcdProcessConfig {
   readonly by: "arguments" | "environment" | "file";
   readonly isWhole: boolean;
   setting(name: string): string | null;
@@ -68,7 +68,7 @@ export interface Configured {
  * file data-dir: /var/lib/etcd
  * ```
  */
-export function parseConfigured(argv: readonly string[], text: string): Configured {
+export function parseProcessConfig(argv: readonly string[], text: string): EtcdProcessConfig {
   const lines = text.split("\n");
   const pairs = (word: string): Map<string, string> =>
     new Map(
@@ -77,23 +77,23 @@ export function parseConfigured(argv: readonly string[], text: string): Configur
         .map((line) => line.slice(word.length + 1))
         .map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]),
     );
-  const given = argumentsOf(argv);
+  const given = parseEtcdFlags(argv);
   const environment = pairs("environment");
   const file = parseFilteredYaml("file", text);
   const isFile = given.has("config-file");
-  const named = (name: string): string => `ETCD_${name.toUpperCase().replaceAll("-", "_")}`;
+  const toVariableName = (name: string): string => `ETCD_${name.toUpperCase().replaceAll("-", "_")}`;
   return {
     by: isFile ? "file" : given.size > 0 ? "arguments" : "environment",
     isWhole: !lines.includes("closed") && !lines.includes("unread") && file.isValid,
     setting: (name) =>
       isFile
         ? (file.text(name) ?? file.text("client-transport-security", name))
-        : (given.get(name) ?? environment.get(named(name)) ?? null),
+        : (given.get(name) ?? environment.get(toVariableName(name)) ?? null),
   };
 }
 
 /** `--name e1`, `--name=e1` and `-name e1` are the same. */
-function argumentsOf(argv: readonly string[]): ReadonlyMap<string, string> {
+function parseEtcdFlags(argv: readonly string[]): ReadonlyMap<string, string> {
   const given = new Map<string, string>();
   argv.forEach((word, at) => {
     const [, name, , value] = /^--?([a-z][a-z0-9-]*)(=(.*))?$/.exec(word) ?? [];
@@ -104,31 +104,31 @@ function argumentsOf(argv: readonly string[]): ReadonlyMap<string, string> {
   return given;
 }
 
-export const etcdDiscovery: Discovery = {
+export const etcdDiscovery: EngineDiscovery = {
   processNames: ["etcd"],
   look: async (access, ask) => {
     const processes = (await ask.processes()).filter(({ name }) => name === "etcd");
-    const sighted = await Promise.all(processes.map((process) => lookAt(access, ask, process)));
-    return foundTogether(sighted);
+    const results = await Promise.all(processes.map((process) => discoverMember(access, ask, process)));
+    return mergeDiscoveryResults(results);
   },
 };
 
 /** Reads the configuration as the login user, falling back to sudo. */
-async function readConfigured(
+async function readProcessConfig(
   access: NodeAccess,
   process: HostProcess,
-): Promise<{ readonly configured: Configured; readonly problems: Sentence[] }> {
+): Promise<{ readonly configured: EtcdProcessConfig; readonly problems: Message[] }> {
   const { service, pid } = process;
-  const file = processPath(process, argumentsOf(process.argv).get("config-file") ?? "");
+  const file = toProcessFilePath(process, parseEtcdFlags(process.argv).get("config-file") ?? "");
   const unit = service.kind === "systemd" && service.user === undefined ? service.unit : "";
-  const argv = ["/bin/sh", "-c", configureScript, "sh", String(pid), unit, file] as const;
+  const argv = ["/bin/sh", "-c", readConfigScript, "sh", String(pid), unit, file] as const;
   const limits = { deadlineMs: 15_000, maxBytes: 1 << 18 };
   const asLogin = await access.run({ argv }, limits);
-  const first = parseConfigured(process.argv, asLogin.stdout);
+  const first = parseProcessConfig(process.argv, asLogin.stdout);
   if (first.isWhole && !asLogin.stderr.includes("Permission denied")) return { configured: first, problems: [] };
   const { output, problem } = await runElevated(access, argv, limits);
-  const configured = parseConfigured(process.argv, output.stdout);
-  const closed = [sentence("etcd/settings-closed", { node: access.node }), ...(problem === null ? [] : [problem])];
+  const configured = parseProcessConfig(process.argv, output.stdout);
+  const closed = [createMessage("etcd/settings-closed", { node: access.node }), ...(problem === null ? [] : [problem])];
   return { configured, problems: configured.isWhole ? [] : closed };
 }
 
@@ -137,7 +137,7 @@ function findControl(process: HostProcess): ServiceControl {
   const isToken = (word: string): boolean => /^--?(initial-cluster|auth)-token=/.test(word);
   const [program = "etcd", ...words] = process.argv;
   if (!words.some(isToken)) return process.service;
-  return plainControl(process, {
+  return createPlainControl(process, {
     argv: [program, ...words.flatMap((word) => (isToken(word) ? word.split(/=(.*)/s, 2) : word))],
     match: words
       .map((word) => (isToken(word) ? "\0" : word))
@@ -147,23 +147,23 @@ function findControl(process: HostProcess): ServiceControl {
   });
 }
 
-async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProcess): Promise<Discovered> {
-  const { configured, problems } = await readConfigured(access, process);
-  const settings = settingsOf(ask, process, configured, access.node);
-  const site: EtcdSite = { member: "", node: access.node, settings };
+async function discoverMember(access: NodeAccess, ask: DiscoveryContext, process: HostProcess): Promise<HostDiscoveryResult> {
+  const { configured, problems } = await readProcessConfig(access, process);
+  const settings = buildMemberSettings(ask, process, configured, access.node);
+  const site: EtcdMemberConfig = { member: "", node: access.node, settings };
   const cluster = configured.setting("initial-cluster") ?? "";
   const member = { node: access.node, settings };
   try {
-    const login = loginOf(site);
-    const status = parseStatus(await ask.call({ ...gateway(login, "/v3/maintenance/status"), reads: true }));
-    const listed = parseMembers(await ask.call({ ...gateway(login, "/v3/cluster/member/list"), reads: true }));
+    const login = getEtcdLogin(site);
+    const status = parseStatus(await ask.call({ ...buildGatewayCall(login, "/v3/maintenance/status"), reads: true }));
+    const listed = parseMembers(await ask.call({ ...buildGatewayCall(login, "/v3/cluster/member/list"), reads: true }));
     const own = listed.find(({ id }) => id === status.memberId);
-    const found = { ...member, settings: { ...settings, ...(own !== undefined && ownSettings(own)) } };
+    const found = { ...member, settings: { ...settings, ...(own !== undefined && getListedSettings(own)) } };
     return {
       members: [{ clusterKeys: [status.clusterId], clusterName: "etcd", member: found }],
       peers: listed
         .filter(({ id }) => id !== status.memberId)
-        .map(({ name, clientUrls, peerUrls }) => namesOf(name, [...clientUrls, ...peerUrls]))
+        .map(({ name, clientUrls, peerUrls }) => listPeerNames(name, [...clientUrls, ...peerUrls]))
         .map((names) => ({ names })),
       problems,
     };
@@ -173,13 +173,13 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
     // identify its cluster.
     if (cluster === "") return { members: [], peers: [], problems };
     const clusterKey = [...cluster.split(",")].sort().join(",");
-    const peers = cluster.split(",").map((entry) => ({ names: namesOf(...initialPeer(entry)) }));
+    const peers = cluster.split(",").map((entry) => ({ names: listPeerNames(...parseInitialPeer(entry)) }));
     return { members: [{ clusterKeys: [clusterKey], clusterName: "etcd", member }], peers, problems };
   }
 }
 
 /** The name and peer URL in the cluster's member list take precedence over the startup settings. */
-function ownSettings({ name, peerUrls }: ListedMember): { readonly name: string; readonly peerUrl: string } {
+function getListedSettings({ name, peerUrls }: ListedMember): { readonly name: string; readonly peerUrl: string } {
   return { name, peerUrl: peerUrls[0] ?? "" };
 }
 
@@ -187,76 +187,76 @@ function ownSettings({ name, peerUrls }: ListedMember): { readonly name: string;
  * If the user supplied no certificate and the member requires one, uses the member's server certificate. That works
  * because etcd's own gateway also uses it as a client certificate.
  */
-function certificateOf(ask: DiscoveryAsk, configured: Configured, process: HostProcess): TlsSettings {
-  const given = givenTls(ask);
+function chooseClientCertificate(ask: DiscoveryContext, configured: EtcdProcessConfig, process: HostProcess): TlsSettings {
+  const given = getInitialTlsSettings(ask);
   const isWanted = configured.setting("client-cert-auth") === "true" || configured.setting("trusted-ca-file") !== null;
   const [certFile, keyFile] = ["cert-file", "key-file"].map((name) => configured.setting(name) ?? "");
   if (given.certFile !== "" || !isWanted || !certFile || !keyFile) return given;
   // A file that is not on a volume can be read only through /proc, and that path is valid only until the container
   // restarts.
   const locate = (file: string): string =>
-    `host:${hostPath(process.service, absolute(file, process)) ?? processPath(process, file)}`;
+    `host:${mapPathToHost(process.service, resolveAbsolutePath(file, process)) ?? toProcessFilePath(process, file)}`;
   return { ...given, certFile: locate(certFile), keyFile: locate(keyFile) };
 }
 
-function settingsOf(
-  ask: DiscoveryAsk,
+function buildMemberSettings(
+  ask: DiscoveryContext,
   process: HostProcess,
-  configured: Configured,
+  configured: EtcdProcessConfig,
   node: string,
-): EtcdSite["settings"] {
-  const listens = urlsOf(configured.setting("listen-client-urls") ?? "http://localhost:2379");
+): EtcdMemberConfig["settings"] {
+  const listens = parseUrlList(configured.setting("listen-client-urls") ?? "http://localhost:2379");
   // The host cannot reach the loopback of a container that has its own network.
   const hasOwnNetwork = (process.container?.address ?? "") !== "";
   const chosen = listens.find(({ hostname }) => isLoopback(hostname) !== hasOwnNetwork) ?? listens[0];
-  const client = dialAddress(process.service, dialled(chosen?.hostname ?? "127.0.0.1"), Number(chosen?.port || "2379"));
-  const metrics = urlsOf(configured.setting("listen-metrics-urls") ?? "").find(({ protocol }) => protocol === "http:");
+  const client = toDialAddress(process.service, toConnectableHost(chosen?.hostname ?? "127.0.0.1"), Number(chosen?.port || "2379"));
+  const metrics = parseUrlList(configured.setting("listen-metrics-urls") ?? "").find(({ protocol }) => protocol === "http:");
   const name = configured.setting("name") ?? "default";
-  const measured = dialAddress(process.service, dialled(metrics?.hostname ?? ""), Number(metrics?.port || "0"));
+  const measured = toDialAddress(process.service, toConnectableHost(metrics?.hostname ?? ""), Number(metrics?.port || "0"));
   const isMeasurable = !hasOwnNetwork || (measured.host === client.host && !isLoopback(metrics?.hostname ?? ""));
   return {
     ...client,
-    ...certificateOf(ask, configured, process),
+    ...chooseClientCertificate(ask, configured, process),
     tls: chosen?.protocol === "https:",
     user: ask.given.user,
     metricsPort: isMeasurable ? measured.port : 0,
     name: name === "%H" ? node : name,
     peerUrl: configured.setting("initial-advertise-peer-urls")?.split(",")[0] ?? "",
-    dataDirectory: absolute(configured.setting("data-dir") ?? `${name}.etcd`, process),
-    walDirectory: absolute(configured.setting("wal-dir") ?? "", process),
+    dataDirectory: resolveAbsolutePath(configured.setting("data-dir") ?? `${name}.etcd`, process),
+    walDirectory: resolveAbsolutePath(configured.setting("wal-dir") ?? "", process),
     account: process.account === "" ? "etcd" : process.account,
-    control: controlText(findControl(process)),
+    control: serializeControl(findControl(process)),
     configuredBy: configured.by,
     hasClusterArguments: ["initial-cluster", "initial-cluster-state"].some((flag) =>
-      argumentsOf(process.argv).has(flag),
+      parseEtcdFlags(process.argv).has(flag),
     ),
     logFile: process.outputFile,
   };
 }
 
-function urlsOf(list: string): readonly URL[] {
-  return list.split(",").flatMap((text) => urlOf(text.trim()) ?? []);
+function parseUrlList(list: string): readonly URL[] {
+  return list.split(",").flatMap((text) => tryParseUrl(text.trim()) ?? []);
 }
 
 /** Maps a wildcard listen address to the host's loopback address. */
-function dialled(host: string): string {
+function toConnectableHost(host: string): string {
   if (host === "0.0.0.0" || host === "localhost") return "127.0.0.1";
   return host === "[::]" ? "::1" : host.replace(/^\[|\]$/g, "");
 }
 
 /** Returns the names by which another member's host may be known: the member name first, then its addresses. */
-function namesOf(name: string, urls: readonly string[]): readonly string[] {
-  const hosts = urlsOf(urls.join(",")).map(({ hostname }) => hostname.replace(/^\[|\]$/g, ""));
+function listPeerNames(name: string, urls: readonly string[]): readonly string[] {
+  const hosts = parseUrlList(urls.join(",")).map(({ hostname }) => hostname.replace(/^\[|\]$/g, ""));
   return [...new Set([name, ...hosts])].filter((one) => one !== "" && !isLoopback(one));
 }
 
 /** Parses an `--initial-cluster` entry such as `e1=http://10.0.0.61:2380`. */
-function initialPeer(entry: string): readonly [string, readonly string[]] {
+function parseInitialPeer(entry: string): readonly [string, readonly string[]] {
   const at = entry.indexOf("=");
   return [entry.slice(0, at), [entry.slice(at + 1)]];
 }
 
-function absolute(path: string, { workingDirectory }: HostProcess): string {
+function resolveAbsolutePath(path: string, { workingDirectory }: HostProcess): string {
   if (path === "" || path.startsWith("/")) return path;
   return `${workingDirectory === "/" || workingDirectory === "" ? "" : workingDirectory}/${path}`;
 }

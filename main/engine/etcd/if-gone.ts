@@ -1,7 +1,7 @@
-import type { IfGone } from "../../../contract/model/tolerance";
-import { votingIfGone } from "../shared/voting";
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { assessQuorumFailureImpact } from "../shared/voting";
 import { etcdVoting, type EtcdSnapshot } from "./snapshot";
 
-export function etcdIfGone(snapshot: EtcdSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
-  return votingIfGone("etcd", etcdVoting, snapshot, ended);
+export function assessEtcdFailureImpact(snapshot: EtcdSnapshot, ended: ReadonlySet<string>): readonly FailureImpact[] {
+  return assessQuorumFailureImpact("etcd", etcdVoting, snapshot, ended);
 }

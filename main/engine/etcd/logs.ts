@@ -1,7 +1,7 @@
 import type { EngineLogs } from "../engine";
-import { hostPath } from "../shared/control/container";
-import { controlLogSources } from "../shared/control/logs";
-import { controlOf } from "../shared/service-control";
+import { mapPathToHost } from "../shared/control/container";
+import { listServiceLogSources } from "../shared/control/logs";
+import { parseServiceControl } from "../shared/service-control";
 import type { etcdSettings } from "./settings";
 
 /**
@@ -13,8 +13,8 @@ import type { etcdSettings } from "./settings";
  */
 export const etcdLogs: EngineLogs<typeof etcdSettings> = {
   sources: ({ settings }) => {
-    const path = settings.logFile === "" ? null : hostPath(controlOf(settings.control), settings.logFile);
-    return [...controlLogSources(settings.control), ...(path === null ? [] : [{ kind: "file", path } as const])];
+    const path = settings.logFile === "" ? null : mapPathToHost(parseServiceControl(settings.control), settings.logFile);
+    return [...listServiceLogSources(settings.control), ...(path === null ? [] : [{ kind: "file", path } as const])];
   },
   timeOf: (line) => {
     const found = /"ts":"([^"]+)"|^(\d{4}-\d\d-\d\d[ T][\d:.]+(?:Z|[+-]\d\d:?\d\d)?)/.exec(line);

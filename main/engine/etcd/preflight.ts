@@ -1,13 +1,13 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
-import { answering, leaderOf, type EtcdSnapshot } from "./snapshot";
+import { listRespondingMembers, findEtcdLeader, type EtcdSnapshot } from "./snapshot";
 
 export const etcdPreflight: PreflightSupport<EtcdSnapshot> = {
   routine: ["etcd/move-leader", "etcd/restart-member", "etcd/rolling-restart"],
   // The leader is skipped: once killed, it would be replaced under a new leader, whose readings cannot be simulated.
   outages: (simulator) =>
-    answering(simulator.now)
-      .filter(({ member }) => member !== leaderOf(simulator.now)?.member)
+    listRespondingMembers(simulator.now)
+      .filter(({ member }) => member !== findEtcdLeader(simulator.now)?.member)
       .map(({ member, standing }) => {
         const killed = simulator.kill([member]);
         const members = killed.members.map((other) => ({
@@ -18,7 +18,7 @@ export const etcdPreflight: PreflightSupport<EtcdSnapshot> = {
           })),
         }));
         return {
-          scenario: sentence("discover/scenario.member-down"),
+          scenario: createMessage("discover/scenario.member-down"),
           snapshot: { ...killed, members },
           recoveries: [{ action: "etcd/replace-member", targets: [member] }],
         };

@@ -1,14 +1,14 @@
-import { sentence } from "../../../contract/i18n/message";
-import { activityProbe, type Activity } from "../shared/process-activity";
-import { parseHttpAnswer } from "../../probe/parse/http-answer";
+import { createMessage } from "../../../contract/i18n/message";
+import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
+import { parseHttpResponse } from "../../probe/parse/http-answer";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
-import { parseMetrics, type Bucket, type Metrics } from "../../probe/parse/metrics";
-import { NotThere, ParseError, type Probe } from "../../probe/probe";
-import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
-import { directoryProbes, type DirectoryProbes } from "./directory";
-import { gateway, loginOf, metricsLoginOf, type EtcdSite } from "./settings";
+import { parsePrometheusMetrics, type HistogramBucket, type PrometheusMetrics } from "../../probe/parse/metrics";
+import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
+import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { createDirectoryProbes, type DirectoryProbes } from "./directory";
+import { buildGatewayCall, getEtcdLogin, getMetricsLogin, type EtcdMemberConfig } from "./settings";
 
-export interface Alarm {
+export interface EtcdAlarm {
   /** The hexadecimal ID of the member that raised the alarm. */
   readonly memberId: string;
   /** `NOSPACE` or `CORRUPT`. */
@@ -29,13 +29,13 @@ export interface MemberStatus {
   readonly dbBytes: number;
   readonly dbInUseBytes: number;
   readonly isLearner: boolean;
-  readonly alarms: readonly Alarm[];
+  readonly alarms: readonly EtcdAlarm[];
 }
 
 /** Parses the gateway's JSON response. Any status other than 200 throws NotThere with etcd's error text. */
-function bodyOf(what: string, text: string): JsonObject {
-  const { status, body } = parseHttpAnswer(what, text);
-  if (status !== 200) throw new NotThere(sentence("etcd/answered-error", { status, said: saidIn(body) }));
+function parseGatewayBody(what: string, text: string): JsonObject {
+  const { status, body } = parseHttpResponse(what, text);
+  if (status !== 200) throw new ValueUnavailableError(createMessage("etcd/answered-error", { status, said: extractErrorText(body) }));
   return parseJsonObject(what, body);
 }
 
@@ -43,18 +43,18 @@ function bodyOf(what: string, text: string): JsonObject {
  * Extracts the error from `{"error":"etcdserver: request timed out","message":"…","code":14}`. Other bodies, such as a
  * proxy's error page, are truncated.
  */
-export function saidIn(body: string): string {
+export function extractErrorText(body: string): string {
   return /"(?:error|message)": ?"([^"]*)"/.exec(body)?.[1] ?? body.trim().slice(0, 200);
 }
 
 /** IDs are 64-bit decimal strings, which would lose precision as JavaScript numbers. */
-function hexId(what: string, decimal: string): string {
+function toHexMemberId(what: string, decimal: string): string {
   if (!/^\d{1,20}$/.test(decimal)) throw new ParseError(what, decimal);
   return BigInt(decimal).toString(16);
 }
 
 /** Converts an ID to the decimal form that the gateway expects. */
-export function decimalId(hex: string): string {
+export function toDecimalMemberId(hex: string): string {
   return BigInt(`0x${hex}`).toString();
 }
 
@@ -68,13 +68,13 @@ export function decimalId(hex: string): string {
  */
 export function parseStatus(text: string): MemberStatus {
   const what = "the member's status";
-  const body = bodyOf(what, text);
+  const body = parseGatewayBody(what, text);
   const header = body.object("header");
   const leader = body.textOrNull("leader");
   return {
-    clusterId: hexId(what, header.text("cluster_id")),
-    memberId: hexId(what, header.text("member_id")),
-    leaderId: leader === null || leader === "0" ? null : hexId(what, leader),
+    clusterId: toHexMemberId(what, header.text("cluster_id")),
+    memberId: toHexMemberId(what, header.text("member_id")),
+    leaderId: leader === null || leader === "0" ? null : toHexMemberId(what, leader),
     term: body.countOrZero("raftTerm"),
     index: body.countOrZero("raftIndex"),
     appliedIndex: body.countOrZero("raftAppliedIndex"),
@@ -83,10 +83,10 @@ export function parseStatus(text: string): MemberStatus {
     dbBytes: body.count("dbSize"),
     dbInUseBytes: body.countOrZero("dbSizeInUse"),
     isLearner: body.flag("isLearner"),
-    alarms: body.texts("errors").flatMap((error): readonly Alarm[] => {
+    alarms: body.texts("errors").flatMap((error): readonly EtcdAlarm[] => {
       // From 3.7 on, protobuf prints one or two spaces, depending on the build. It omits a member ID of 0.
       const [, id = "0", kind] = /^\s*(?:memberID:\s*(\d+)\s+)?alarm:\s*(\w+)/.exec(error) ?? [];
-      if (kind !== undefined) return [{ memberId: hexId(what, id), kind }];
+      if (kind !== undefined) return [{ memberId: toHexMemberId(what, id), kind }];
       // An error that is not understood may be an alarm, so the member must not count as healthy.
       if (!error.includes("no leader")) throw new ParseError("an error in the member's status", error);
       return [];
@@ -109,11 +109,11 @@ export interface ListedMember {
  */
 export function parseMembers(text: string): readonly ListedMember[] {
   const what = "the member list";
-  const members = bodyOf(what, text).objects("members");
+  const members = parseGatewayBody(what, text).objects("members");
   if (members.length === 0) throw new ParseError(what, text);
   return members
     .map((member) => ({
-      id: hexId(what, member.text("ID")),
+      id: toHexMemberId(what, member.text("ID")),
       name: member.textOrNull("name") ?? "",
       peerUrls: member.texts("peerURLs"),
       clientUrls: member.texts("clientURLs"),
@@ -131,9 +131,9 @@ export function parseMembers(text: string): readonly ListedMember[] {
  */
 export function parseQuorumRead(text: string): true {
   const what = "a read that a majority confirms";
-  const { status, body } = parseHttpAnswer(what, text);
+  const { status, body } = parseHttpResponse(what, text);
   if (/etcdserver: (user name is empty|permission denied|invalid auth token)/.test(body)) return true;
-  if (status !== 200) throw new NotThere(sentence("etcd/answered-error", { status, said: saidIn(body) }));
+  if (status !== 200) throw new ValueUnavailableError(createMessage("etcd/answered-error", { status, said: extractErrorText(body) }));
   parseJsonObject(what, body).object("header");
   return true;
 }
@@ -147,7 +147,7 @@ export interface KeyHash {
 
 /** `{"header":{…,"revision":"51"},"hash":2972205870,"compact_revision":"40"}` */
 export function parseHash(text: string): KeyHash {
-  const body = bodyOf("the hash of all keys", text);
+  const body = parseGatewayBody("the hash of all keys", text);
   return {
     revision: body.has("hash_revision") ? body.count("hash_revision") : body.object("header").countOrZero("revision"),
     // This is -1 before the first compaction. The backend hash has no compact revision.
@@ -171,10 +171,10 @@ export interface MemberMetrics {
   readonly compactRevision: number | null;
   readonly openReadTransactions: number | null;
   readonly slowReads: number | null;
-  readonly fsync: readonly Bucket[];
-  readonly commit: readonly Bucket[];
+  readonly fsync: readonly HistogramBucket[];
+  readonly commit: readonly HistogramBucket[];
   /** The round-trip times to the other members, which etcd probes twice a minute. */
-  readonly roundTrip: readonly Bucket[];
+  readonly roundTrip: readonly HistogramBucket[];
   /** The connections to the other members, keyed by hexadecimal member ID. */
   readonly links: ReadonlyMap<string, PeerLink>;
 }
@@ -192,7 +192,7 @@ export interface PeerLink {
  * etcd_network_disconnected_peers_total{Local="a5134f8e27bebc40",Remote="cba386141b5073f0"} 2
  * ```
  */
-function linksIn(metrics: Metrics): ReadonlyMap<string, PeerLink> {
+function parsePeerLinks(metrics: PrometheusMetrics): ReadonlyMap<string, PeerLink> {
   const breaks = metrics.by("etcd_network_disconnected_peers_total", "Remote");
   return new Map(
     [...metrics.by("etcd_network_active_peers", "Remote")].map(([id, up]) => [
@@ -204,9 +204,9 @@ function linksIn(metrics: Metrics): ReadonlyMap<string, PeerLink> {
 
 export function parseMemberMetrics(text: string): MemberMetrics {
   const what = "the member's metrics";
-  const { status, body } = parseHttpAnswer(what, text);
-  if (status !== 200) throw new NotThere(sentence("etcd/answered-error", { status, said: saidIn(body) }));
-  const metrics = parseMetrics(what, body);
+  const { status, body } = parseHttpResponse(what, text);
+  if (status !== 200) throw new ValueUnavailableError(createMessage("etcd/answered-error", { status, said: extractErrorText(body) }));
+  const metrics = parsePrometheusMetrics(what, body);
   const started = metrics.sum("process_start_time_seconds");
   if (started === null) throw new ParseError(what, body);
   return {
@@ -226,7 +226,7 @@ export function parseMemberMetrics(text: string): MemberMetrics {
     fsync: metrics.histogram("etcd_disk_wal_fsync_duration_seconds"),
     commit: metrics.histogram("etcd_disk_backend_commit_duration_seconds"),
     roundTrip: metrics.histogram("etcd_network_peer_round_trip_time_seconds"),
-    links: linksIn(metrics),
+    links: parsePeerLinks(metrics),
   };
 }
 
@@ -251,7 +251,7 @@ export interface EtcdProbes extends DirectoryProbes, Readonly<Record<string, Pro
   /** The hash of the whole backend, for older versions. A lease or a running compaction changes it without a new revision. */
   readonly hash: Probe<KeyHash>;
   readonly liveness: Probe<Liveness>;
-  readonly activity: Probe<Activity>;
+  readonly activity: Probe<ProcessActivityStats>;
 }
 
 /** Half of the 15-minute window in which leader changes are counted. */
@@ -260,23 +260,23 @@ export const electionsEveryMs = 450_000;
 /** Hashing scans all keys, which takes seconds on a database of several gigabytes. */
 const hashEveryMs = 30 * 60_000;
 
-export function etcdProbes(site: EtcdSite): EtcdProbes {
-  const login = loginOf(site);
+export function createEtcdProbes(site: EtcdMemberConfig): EtcdProbes {
+  const login = getEtcdLogin(site);
   const post = <T>(path: string, parse: (text: string) => T, body = {}): Probe<T> => ({
-    ask: { ...gateway(login, path, body), reads: true },
+    ask: { ...buildGatewayCall(login, path, body), reads: true },
     parse,
     deadlineMs: 3_000,
   });
-  const measured = { kind: "http", login: metricsLoginOf(site), method: "GET", path: "/metrics" } as const;
+  const metricsRequest = { kind: "http", login: getMetricsLogin(site), method: "GET", path: "/metrics" } as const;
   const process = { name: "etcd", words: [], control: site.settings.control };
   return {
     status: post("/v3/maintenance/status", parseStatus),
     members: post("/v3/cluster/member/list", parseMembers),
     // The key is "health" in base64, which `etcdctl endpoint health` also reads. It need not exist.
     quorumRead: post("/v3/kv/range", parseQuorumRead, { key: "aGVhbHRo", keys_only: true }),
-    metrics: { ask: measured, parse: parseMemberMetrics, deadlineMs: 4_000 },
+    metrics: { ask: metricsRequest, parse: parseMemberMetrics, deadlineMs: 4_000 },
     electionCount: {
-      ask: measured,
+      ask: metricsRequest,
       parse: (text) => {
         const { startedAt, leaderChanges, roundTrip } = parseMemberMetrics(text);
         return { startedAt, leaderChanges, roundTrip };
@@ -298,8 +298,8 @@ export function etcdProbes(site: EtcdSite): EtcdProbes {
       asked: "in-cycles",
       isNeeded: ({ keyHash }) => keyHash?.kind === "not-there",
     },
-    liveness: { ask: { kind: "read", script: livenessScript(process) }, parse: parseLiveness },
-    activity: activityProbe(process, site.settings.port),
-    ...directoryProbes(site),
+    liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
+    activity: createActivityProbe(process, site.settings.port),
+    ...createDirectoryProbes(site),
   };
 }

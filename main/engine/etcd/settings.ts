@@ -1,8 +1,8 @@
 import type { HttpCall, HttpLogin } from "../../probe/probe";
-import type { SettingFields, Site } from "../engine";
-import { hostPath } from "../shared/control/container";
-import { controlOf } from "../shared/service-control";
-import { tlsOf, tlsSettings } from "../shared/tls";
+import type { SettingFields, MemberConfig } from "../engine";
+import { mapPathToHost } from "../shared/control/container";
+import { parseServiceControl } from "../shared/service-control";
+import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The settings of one member, filled in by discovery. */
 export const etcdSettings = {
@@ -34,47 +34,47 @@ export const etcdSettings = {
   logFile: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
-export type EtcdSite = Site<typeof etcdSettings>;
+export type EtcdMemberConfig = MemberConfig<typeof etcdSettings>;
 
 /**
  * Returns the data directory's path on the host, without a trailing slash. Empty if it is unknown, or inside a
  * container and not on a volume.
  */
-export function dataDirectoryOf({ settings }: EtcdSite): string {
+export function getEtcdDataDirectory({ settings }: EtcdMemberConfig): string {
   const directory = settings.dataDirectory.replace(/\/+$/, "");
-  return directory === "" ? "" : (hostPath(controlOf(settings.control), directory) ?? "");
+  return directory === "" ? "" : (mapPathToHost(parseServiceControl(settings.control), directory) ?? "");
 }
 
 /**
  * Returns the WAL directory if it is outside the data directory. Returns null if it is inside and would be renamed
  * along with it.
  */
-export function walDirectoryElsewhere(site: EtcdSite): string | null {
+export function findExternalWalDirectory(site: EtcdMemberConfig): string | null {
   const wal = site.settings.walDirectory.replace(/\/+$/, "");
   const data = site.settings.dataDirectory.replace(/\/+$/, "");
   const isInside = wal === data || (wal.startsWith(`${data}/`) && !wal.includes("/.."));
   return wal === "" || isInside ? null : wal;
 }
 
-export function loginOf({ settings }: EtcdSite): HttpLogin {
+export function getEtcdLogin({ settings }: EtcdMemberConfig): HttpLogin {
   const { host, port, user } = settings;
   return {
     service: "etcd",
     target: { kind: "tcp", host, port },
-    tls: tlsOf(settings),
+    tls: getTlsOptions(settings),
     // `user` is undefined for members that were saved before this setting existed.
     ...(user && { account: { user, by: "etcd-token" } }),
   };
 }
 
-export function metricsLoginOf(site: EtcdSite): HttpLogin {
+export function getMetricsLogin(site: EtcdMemberConfig): HttpLogin {
   const { host, metricsPort } = site.settings;
   return metricsPort === 0
-    ? loginOf(site)
+    ? getEtcdLogin(site)
     : { service: "etcd", target: { kind: "tcp", host, port: metricsPort }, tls: null };
 }
 
 /** Builds a request to etcd's JSON gateway. */
-export function gateway(login: HttpLogin, path: string, body: Readonly<Record<string, unknown>> = {}): HttpCall {
+export function buildGatewayCall(login: HttpLogin, path: string, body: Readonly<Record<string, unknown>> = {}): HttpCall {
   return { kind: "http", login, method: "POST", path, body: JSON.stringify(body) };
 }

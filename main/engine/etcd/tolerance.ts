@@ -1,8 +1,8 @@
-import type { Tolerance } from "../../../contract/model/tolerance";
-import { votingTolerance } from "../shared/voting";
+import type { FaultTolerance } from "../../../contract/model/tolerance";
+import { computeQuorumTolerance } from "../shared/voting";
 import { etcdVoting, type EtcdSnapshot } from "./snapshot";
 
-export function etcdTolerance(snapshot: EtcdSnapshot): readonly Tolerance[] {
+export function computeEtcdTolerance(snapshot: EtcdSnapshot): readonly FaultTolerance[] {
   const evidence = snapshot.members.flatMap(({ status, members }) => [status.evidence.id, members.evidence.id]);
-  return votingTolerance("etcd", etcdVoting, snapshot, evidence);
+  return computeQuorumTolerance("etcd", etcdVoting, snapshot, evidence);
 }

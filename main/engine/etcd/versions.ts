@@ -1,5 +1,5 @@
 import type { VersionSupport } from "../shared/versions";
-import { memberIn, type EtcdSnapshot } from "./snapshot";
+import { findEtcdMember, type EtcdSnapshot } from "./snapshot";
 
 /** The `/v3/` gateway paths and learners exist since 3.4. */
 export const etcdVersions: VersionSupport<EtcdSnapshot> = {
@@ -11,5 +11,5 @@ export const etcdVersions: VersionSupport<EtcdSnapshot> = {
         : [],
     ),
   isVersionIndependent: (action, target, snapshot) =>
-    action === "etcd/restart-member" && ["stopped", "hung"].includes(memberIn(snapshot, target)?.standing.kind ?? ""),
+    action === "etcd/restart-member" && ["stopped", "hung"].includes(findEtcdMember(snapshot, target)?.standing.kind ?? ""),
 };

@@ -1,10 +1,10 @@
 import type { ListedDataNode } from "./name-node";
-import { activeOf, dataNodeMember, fileSystemOf, silentWatchMs, type HdfsSnapshot, type DataNode } from "./snapshot";
+import { findActiveNameNode, findDataNodeMember, getFileSystemView, heartbeatWarningMs, type HdfsSnapshot, type DataNode } from "./snapshot";
 
 /**
  * DataNodes whose replicas cannot be read. Decommissioned DataNodes are excluded, because they are safe to shut down.
  */
-interface Away {
+interface OfflineDataNodes {
   /** All offline DataNodes, including those that the NameNode has not yet declared dead. */
   readonly all: readonly string[];
   /**
@@ -14,26 +14,26 @@ interface Away {
   readonly counted: readonly string[];
 }
 
-const found = new WeakMap<HdfsSnapshot, Away>();
+const offlineCache = new WeakMap<HdfsSnapshot, OfflineDataNodes>();
 
-export function dataNodesAway(snapshot: HdfsSnapshot): Away {
+export function getOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
   // The result is cached because the restart check of every DataNode needs it.
-  const away = found.get(snapshot) ?? findAway(snapshot);
-  found.set(snapshot, away);
+  const away = offlineCache.get(snapshot) ?? findOfflineDataNodes(snapshot);
+  offlineCache.set(snapshot, away);
   return away;
 }
 
-function findAway(snapshot: HdfsSnapshot): Away {
-  const named = (is: (one: ListedDataNode) => boolean): ReadonlySet<string> =>
+function findOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
+  const collectNames = (is: (one: ListedDataNode) => boolean): ReadonlySet<string> =>
     new Set(
-      (fileSystemOf(snapshot)?.dataNodes ?? []).filter(is).map((one) => dataNodeMember(snapshot, one) ?? one.name),
+      (getFileSystemView(snapshot)?.dataNodes ?? []).filter(is).map((one) => findDataNodeMember(snapshot, one) ?? one.name),
     );
-  const silent = named(({ isDead, silentMs }) => isDead || silentMs >= silentWatchMs);
-  const emptied = named(({ state }) => state === "Decommissioned");
-  const writtenOff = named((one) => isWrittenOff(snapshot, one));
-  const gone = snapshot.dataNodes.filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung");
-  const all = [...new Set([...silent, ...gone.map(({ member }) => member)])].filter((one) => !emptied.has(one));
-  return { all, counted: all.filter((one) => !writtenOff.has(one)) };
+  const unresponsive = collectNames(({ isDead, silentMs }) => isDead || silentMs >= heartbeatWarningMs);
+  const decommissioned = collectNames(({ state }) => state === "Decommissioned");
+  const discounted = collectNames((one) => areReplicasDiscounted(snapshot, one));
+  const down = snapshot.dataNodes.filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung");
+  const all = [...new Set([...unresponsive, ...down.map(({ member }) => member)])].filter((one) => !decommissioned.has(one));
+  return { all, counted: all.filter((one) => !discounted.has(one)) };
 }
 
 /**
@@ -41,8 +41,8 @@ function findAway(snapshot: HdfsSnapshot): Away {
  * it times out, but its replicas are removed only at the NameNode's next heartbeat check, up to half the timeout later.
  * Replicas of a DataNode in maintenance are never removed.
  */
-function isWrittenOff(snapshot: HdfsSnapshot, { isDead, silentMs, state }: ListedDataNode): boolean {
-  const [active, view] = [activeOf(snapshot), fileSystemOf(snapshot)];
+function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state }: ListedDataNode): boolean {
+  const [active, view] = [findActiveNameNode(snapshot), getFileSystemView(snapshot)];
   if (active === null || view === null || !isDead || state.includes("Maintenance")) return false;
   return view.blocks.lowRedundancy > 0 || silentMs > 2 * active.site.settings.deadAfterMs;
 }
@@ -50,13 +50,13 @@ function isWrittenOff(snapshot: HdfsSnapshot, { isDead, silentMs, state }: Liste
 /** DataNodes that the active NameNode lists as live and whose hosts do not show them to be stopped or hung. */
 export function listServingDataNodes(snapshot: HdfsSnapshot): readonly ListedDataNode[] {
   const isDown = (one: ListedDataNode): boolean =>
-    ["stopped", "hung"].includes(snapshot.byMember.get(dataNodeMember(snapshot, one) ?? "")?.standing.kind ?? "");
-  return (fileSystemOf(snapshot)?.dataNodes ?? []).filter((one) => !one.isDead && !isDown(one));
+    ["stopped", "hung"].includes(snapshot.byMember.get(findDataNodeMember(snapshot, one) ?? "")?.standing.kind ?? "");
+  return (getFileSystemView(snapshot)?.dataNodes ?? []).filter((one) => !one.isDead && !isDown(one));
 }
 
 /** The cluster ID in a stopped DataNode's directories, if none of them belongs to the active NameNode's cluster. */
 export function findForeignClusterId(snapshot: HdfsSnapshot, { standing, storedIds }: DataNode): string | null {
-  const clusterId = fileSystemOf(snapshot)?.clusterId;
+  const clusterId = getFileSystemView(snapshot)?.clusterId;
   if (clusterId === undefined || standing.kind !== "stopped" || storedIds?.kind !== "value") return null;
   return storedIds.value.includes(clusterId) ? null : (storedIds.value[0] ?? null);
 }

@@ -1,50 +1,50 @@
 import type { Balance, BalancePlan } from "../../../contract/model/balance";
 import type { EvidenceId } from "../../../contract/model/figure";
-import { sentence } from "../../../contract/i18n/message";
-import { known, missing } from "../shared/figure-of";
-import { shareOut } from "../shared/shares";
+import { createMessage } from "../../../contract/i18n/message";
+import { createKnownMetric, createMissingMetric } from "../shared/figure-of";
+import { computeBalance } from "../shared/shares";
 import {
-  allowedPoints,
-  fullness,
-  movesAmong,
-  pointsOff,
-  storesOf,
-  together,
-  volumesOf,
-  type Move,
-  type Store,
+  balanceThresholdPercent,
+  getUtilization,
+  planBlockMoves,
+  computeMaxDeviation,
+  listDataNodeStores,
+  combineStores,
+  listVolumeStores,
+  type BlockMove,
+  type StorageUnit,
 } from "./fullness";
-import { gentlest, startBalancer } from "./recovery/balancer";
+import { lowestBandwidth, startBalancer } from "./recovery/balancer";
 import { startDiskBalancer } from "./recovery/disk-balancer";
-import { activeOf, type HdfsSnapshot } from "./snapshot";
+import { findActiveNameNode, type HdfsSnapshot } from "./snapshot";
 
-type Way = Pick<BalancePlan, "action" | "target">;
+type BalanceAction = Pick<BalancePlan, "action" | "target">;
 
-export function hdfsBalance(snapshot: HdfsSnapshot): readonly Balance[] {
-  return [...ofDataNodes(snapshot), ...ofVolumes(snapshot)];
+export function assessHdfsBalance(snapshot: HdfsSnapshot): readonly Balance[] {
+  return [...assessDataNodeBalance(snapshot), ...assessVolumeBalance(snapshot)];
 }
 
-function ofDataNodes(snapshot: HdfsSnapshot): readonly Balance[] {
-  const answer = activeOf(snapshot)?.answer;
+function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly Balance[] {
+  const answer = findActiveNameNode(snapshot)?.answer;
   if (answer?.kind !== "value") {
-    const unread = missing(sentence("hdfs/no-one-active"), answer?.evidence.id ?? null);
-    return [shareOut("hdfs/balance.used", "ratio", [{ member: "HDFS" }], () => unread)];
+    const unread = createMissingMetric(createMessage("hdfs/no-one-active"), answer?.evidence.id ?? null);
+    return [computeBalance("hdfs/balance.used", "ratio", [{ member: "HDFS" }], () => unread)];
   }
   const { id } = answer.evidence;
-  const stores = storesOf(snapshot);
+  const stores = listDataNodeStores(snapshot);
   const names = [...new Set(stores.map(({ rack }) => rack))].sort();
   const racks = names.map((name) =>
-    together(
+    combineStores(
       name,
       stores.filter(({ rack }) => rack === name),
     ),
   );
   return [
-    judged("hdfs/balance.used", stores, id, { action: startBalancer.action, target: gentlest }),
+    assessStoreBalance("hdfs/balance.used", stores, id, { action: startBalancer.action, target: lowestBandwidth }),
     // Racks have no balance target: a small rack is expected to be fuller, because every block needs a replica in a
     // second rack.
     ...(racks.length > 1
-      ? [shareOut("hdfs/balance.racks", "ratio", racks, (one) => known(fullness(one), "ratio", id))]
+      ? [computeBalance("hdfs/balance.racks", "ratio", racks, (one) => createKnownMetric(getUtilization(one), "ratio", id))]
       : []),
   ];
 }
@@ -53,76 +53,76 @@ function ofDataNodes(snapshot: HdfsSnapshot): readonly Balance[] {
  * Assesses only the volumes of the most unbalanced DataNode, because a large cluster has tens of thousands of volumes.
  * Every DataNode also has its own imbalance metric.
  */
-function ofVolumes({ dataNodes }: HdfsSnapshot): readonly Balance[] {
+function assessVolumeBalance({ dataNodes }: HdfsSnapshot): readonly Balance[] {
   const uneven = dataNodes
     .flatMap((dataNode) => {
-      const volumes = volumesOf(dataNode);
-      return volumes.length > 1 ? [{ dataNode, volumes, points: pointsOff(volumes) }] : [];
+      const volumes = listVolumeStores(dataNode);
+      return volumes.length > 1 ? [{ dataNode, volumes, points: computeMaxDeviation(volumes) }] : [];
     })
     .sort((one, other) => other.points - one.points);
   const [worst] = uneven;
   if (worst === undefined) return [];
   const { member, answer } = worst.dataNode;
-  const balance = judged("hdfs/balance.volumes", worst.volumes, answer.evidence.id, {
+  const balance = assessStoreBalance("hdfs/balance.volumes", worst.volumes, answer.evidence.id, {
     action: startDiskBalancer.action,
     target: member,
   });
   // A DataNode that could not be read may be more unbalanced than this one.
-  const isOpen = balance.verdict === "balanced" && dataNodes.some((one) => one.answer.kind !== "value");
+  const isUnconfirmed = balance.verdict === "balanced" && dataNodes.some((one) => one.answer.kind !== "value");
   const disks = uneven.slice(0, maxDiskRows).map(({ dataNode, volumes }) => {
-    const mean = fullness(together("", volumes));
+    const mean = getUtilization(combineStores("", volumes));
     return {
       member: dataNode.member,
       disks: volumes.map((volume) => ({
         path: volume.member.slice(dataNode.member.length + 1),
-        used: fullness(volume),
-        isOutside: Math.abs(fullness(volume) - mean) > allowedPoints / 100,
+        used: getUtilization(volume),
+        isOutside: Math.abs(getUtilization(volume) - mean) > balanceThresholdPercent / 100,
       })),
     };
   });
-  return [{ ...balance, disks, ...(isOpen && { verdict: "unknown" }) }];
+  return [{ ...balance, disks, ...(isUnconfirmed && { verdict: "unknown" }) }];
 }
 
 const maxDiskRows = 24;
 
-function judged(
+function assessStoreBalance(
   measure: string,
-  stores: readonly (Store & { readonly rack?: string })[],
+  stores: readonly (StorageUnit & { readonly rack?: string })[],
   id: EvidenceId,
-  way: Way,
+  balanceAction: BalanceAction,
 ): Balance {
-  const moves = movesAmong(stores, allowedPoints);
-  const most = 1 + allowedPoints / 100 / fullness(together("", stores));
+  const moves = planBlockMoves(stores, balanceThresholdPercent);
+  const maxSkew = 1 + balanceThresholdPercent / 100 / getUtilization(combineStores("", stores));
   // With very little data, even a store that holds all of it stays within the threshold, so no tolerance applies.
-  const tolerance = moves.length > 0 || most < stores.length ? most : null;
-  const shared = shareOut(measure, "ratio", stores, (one) => known(fullness(one), "ratio", id), { tolerance });
-  const mean = fullness(together("", stores));
-  const margin = allowedPoints / 100;
+  const tolerance = moves.length > 0 || maxSkew < stores.length ? maxSkew : null;
+  const shared = computeBalance(measure, "ratio", stores, (one) => createKnownMetric(getUtilization(one), "ratio", id), { tolerance });
+  const mean = getUtilization(combineStores("", stores));
+  const margin = balanceThresholdPercent / 100;
   const predict = predictFullness(moves);
   const balance: Balance = {
     ...shared,
     shares: stores.map((store) => ({
       member: store.member,
-      amount: known(fullness(store), "ratio", id),
+      amount: createKnownMetric(getUtilization(store), "ratio", id),
       ...(store.rack !== undefined && { group: store.rack }),
       ...(moves.length > 0 && { after: predict(store) }),
     })),
     ...(stores.length > 0 && { limits: { mean, low: Math.max(0, mean - margin), high: Math.min(1, mean + margin) } }),
   };
   // Uses the rule of Hadoop's balancer, which also flags under-utilized stores such as a newly added DataNode.
-  if (moves.length > 0) return { ...balance, verdict: "skewed", plan: { ...previewOf(stores, moves, id), ...way } };
+  if (moves.length > 0) return { ...balance, verdict: "skewed", plan: { ...buildPlanPreview(stores, moves, id), ...balanceAction } };
   return tolerance === null ? balance : { ...balance, verdict: "balanced" };
 }
 
-function predictFullness(moves: readonly Move[]): (store: Store) => number {
-  const gained = new Map<Store, number>();
+function predictFullness(moves: readonly BlockMove[]): (store: StorageUnit) => number {
+  const gained = new Map<StorageUnit, number>();
   for (const { from, to, bytes } of moves)
     gained.set(from, (gained.get(from) ?? 0) - bytes).set(to, (gained.get(to) ?? 0) + bytes);
   return (store) => (store.usedBytes + (gained.get(store) ?? 0)) / store.capacityBytes;
 }
 
-function previewOf(stores: readonly Store[], moves: readonly Move[], id: EvidenceId): Omit<BalancePlan, keyof Way> {
-  const skew = (all: readonly number[]): number =>
+function buildPlanPreview(stores: readonly StorageUnit[], moves: readonly BlockMove[], id: EvidenceId): Omit<BalancePlan, keyof BalanceAction> {
+  const computeSkew = (all: readonly number[]): number =>
     (Math.max(...all) * all.length) / all.reduce((one, other) => one + other);
   return {
     moves: moves.map(({ from, to, bytes }) => ({
@@ -130,9 +130,9 @@ function previewOf(stores: readonly Store[], moves: readonly Move[], id: Evidenc
       to: to.member,
       what: "hdfs/balance.blocks",
       count: Math.ceil((from.blocks * bytes) / from.usedBytes),
-      bytes: known(bytes, "bytes", id),
+      bytes: createKnownMetric(bytes, "bytes", id),
     })),
-    skewBefore: skew(stores.map(fullness)),
-    skewAfter: skew(stores.map(predictFullness(moves))),
+    skewBefore: computeSkew(stores.map(getUtilization)),
+    skewAfter: computeSkew(stores.map(predictFullness(moves))),
   };
 }

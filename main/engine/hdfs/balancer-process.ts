@@ -1,12 +1,12 @@
 import type { Probe } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
-import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { quoteShellArgs } from "../../ssh/quote";
+import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 
 /**
  * Two arguments that identify the wrapper shell. The probe sees a process's arguments concatenated, so it matches the
  * wrapper but not a shell that only quotes them.
  */
-const mark = ["hdfs-balancer", "rounds"];
+const processMarker = ["hdfs-balancer", "rounds"];
 
 /**
  * Limits the rounds, because client writes could unbalance the cluster as fast as the balancer fixes it. By default a
@@ -22,7 +22,7 @@ export const mostRounds = 200;
  * org.apache.hadoop.metrics2.MetricsException: Metrics source Balancer-BP-1179706568-127.0.0.1-1798158863341 already exists!
  * ```
  */
-export const rounds = [
+export const balancerLoopScript = [
   `log=$2 left=${mostRounds}; shift 2`,
   'trap "kill \\$!; wait; exit 143" TERM',
   'while :; do "$@" >"$log" 2>&1 & wait $!; code=$?',
@@ -37,8 +37,8 @@ export const rounds = [
  * Starts the balancer in the background; `$0` is the `hdfs` command. If a balancer is already running on any host, the
  * new one exits within seconds, and the script returns its output and exit code.
  */
-export const startDetached = `log=$(mktemp /var/tmp/hdfs-balancer.XXXXXX) || exit 1
-setsid ${quote(["/bin/sh", "-c", rounds, ...mark])} "$log" "$0" "$@" </dev/null >/dev/null 2>&1 &
+export const startBalancerScript = `log=$(mktemp /var/tmp/hdfs-balancer.XXXXXX) || exit 1
+setsid ${quoteShellArgs(["/bin/sh", "-c", balancerLoopScript, ...processMarker])} "$log" "$0" "$@" </dev/null >/dev/null 2>&1 &
 echo "log: $log"
 for second in 1 2 3 4 5 6 7 8 9 10; do
  sleep 1
@@ -53,8 +53,8 @@ export const balancerProbe: Probe<Liveness> = {
   ask: {
     kind: "read",
     script: [
-      livenessScript({ name: "sh", words: [mark.join("")], control: "" }),
-      livenessScript({ name: "java", words: ["org.apache.hadoop.hdfs.server.balancer.Balancer"], control: "" }),
+      buildLivenessScript({ name: "sh", words: [processMarker.join("")], control: "" }),
+      buildLivenessScript({ name: "java", words: ["org.apache.hadoop.hdfs.server.balancer.Balancer"], control: "" }),
     ].join("\n"),
   },
   parse: parseLiveness,

@@ -1,45 +1,45 @@
-import type { Consistency, DataStates, FactTable } from "../../../contract/model/consistency";
-import type { Figure } from "../../../contract/model/figure";
-import type { Level } from "../../../contract/model/health";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { factTable } from "../shared/fact-table";
-import { figureOf, known, missing, none } from "../shared/figure-of";
-import { compareWitnesses } from "../shared/witnesses";
+import type { Consistency, DataStates, DetailTableData } from "../../../contract/model/consistency";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import type { HealthLevel } from "../../../contract/model/health";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { buildDetailTable } from "../shared/fact-table";
+import { extractMetric, createKnownMetric, createMissingMetric, createNotApplicableMetric } from "../shared/figure-of";
+import { compareMemberValues } from "../shared/witnesses";
 import type { NameNodeView } from "./name-node";
 import {
-  activeAmong,
-  activeOf,
-  dataNodeMember,
-  fileSystemOf,
-  isAt,
-  silentWatchMs,
+  listActiveNameNodes,
+  findActiveNameNode,
+  findDataNodeMember,
+  getFileSystemView,
+  isNameNodeAddress,
+  heartbeatWarningMs,
   type DataNode,
   type HdfsSnapshot,
 } from "./snapshot";
 
-export function hdfsConsistency(snapshot: HdfsSnapshot): Consistency {
+export function assessHdfsConsistency(snapshot: HdfsSnapshot): Consistency {
   const { nameNodes, journalNodes, dataNodes } = snapshot;
   const all = [...nameNodes, ...journalNodes, ...dataNodes];
   return {
     witnesses: [
       // A standby reports only its own state. Each DataNode learns from both NameNodes which one is active.
-      compareWitnesses(
+      compareMemberValues(
         "hdfs/claim.active",
         [
-          ...activeByOwnWord(snapshot),
-          ...dataNodes.map((one) => ({ member: one.member, says: activeSaidBy(snapshot, one) })),
+          ...listSelfReportedActive(snapshot),
+          ...dataNodes.map((one) => ({ member: one.member, says: getReportedActive(snapshot, one) })),
         ],
         ({ says }) => says,
       ),
-      ...lockWitnesses(snapshot),
-      compareWitnesses("hdfs/claim.epoch", journalNodes, ({ answer }) =>
-        figureOf(answer, "count", ({ epoch }) => epoch),
+      ...compareLockViews(snapshot),
+      compareMemberValues("hdfs/claim.epoch", journalNodes, ({ answer }) =>
+        extractMetric(answer, "count", ({ epoch }) => epoch),
       ),
-      compareWitnesses("hdfs/claim.cluster", all, ({ answer }) =>
-        figureOf<{ readonly clusterId: string }>(answer, "text", ({ clusterId }) => clusterId),
+      compareMemberValues("hdfs/claim.cluster", all, ({ answer }) =>
+        extractMetric<{ readonly clusterId: string }>(answer, "text", ({ clusterId }) => clusterId),
       ),
     ],
-    tables: [transactionTable(snapshot), dataNodeTable(snapshot), ...lostFiles(snapshot)],
+    tables: [buildTransactionTable(snapshot), buildDataNodeTable(snapshot), ...buildLostFilesTables(snapshot)],
     maps: [],
     states: [countBlocks(snapshot)],
   };
@@ -47,21 +47,21 @@ export function hdfsConsistency(snapshot: HdfsSnapshot): Consistency {
 
 /** The NameNode's counters overlap: a missing block is usually also counted as corrupt and under-replicated. */
 function countBlocks(snapshot: HdfsSnapshot): DataStates {
-  const answer = activeOf(snapshot)?.answer;
+  const answer = findActiveNameNode(snapshot)?.answer;
   const count = (
     state: string,
-    level: Level,
-    pick: (view: NameNodeView) => number | Sentence,
+    level: HealthLevel,
+    pick: (view: NameNodeView) => number | Message,
   ): DataStates["counts"][number] => ({
     state,
     level,
-    count: answer === undefined ? missing(sentence("hdfs/no-one-active"), null) : figureOf(answer, "count", pick),
+    count: answer === undefined ? createMissingMetric(createMessage("hdfs/no-one-active"), null) : extractMetric(answer, "count", pick),
   });
   // In the safe mode after its start a NameNode counts no block as missing, so its zero proves nothing.
   const afterReports =
     (name: "missing" | "corrupt" | "lowRedundancy") =>
-    ({ blocks }: NameNodeView): number | Sentence =>
-      blocks.unreported > 0 && blocks[name] === 0 ? sentence("report/blocks-unreported") : blocks[name];
+    ({ blocks }: NameNodeView): number | Message =>
+      blocks.unreported > 0 && blocks[name] === 0 ? createMessage("report/blocks-unreported") : blocks[name];
   return {
     of: "blocks",
     counts: [
@@ -77,34 +77,34 @@ function countBlocks(snapshot: HdfsSnapshot): DataStates {
  * Checks that the active NameNode holds the election lock. Each failover controller's host reads the lock from the
  * first ZooKeeper server that responds.
  */
-function lockWitnesses(snapshot: HdfsSnapshot): Consistency["witnesses"] {
-  const holder = (id: unknown): string | Sentence =>
+function compareLockViews(snapshot: HdfsSnapshot): Consistency["witnesses"] {
+  const describeHolder = (id: unknown): string | Message =>
     id === ""
-      ? sentence("hdfs/lock-free")
+      ? createMessage("hdfs/lock-free")
       : (snapshot.nameNodes.find(({ site }) => site.settings.nameNodeId === id)?.member ?? String(id));
   const read = snapshot.controllers.flatMap(({ member, servers }) => {
     const server = servers.find(({ lock }) => lock.kind === "value") ?? servers[0];
-    return server === undefined ? [] : [{ member, says: figureOf(server.lock, "text", holder) }];
+    return server === undefined ? [] : [{ member, says: extractMetric(server.lock, "text", describeHolder) }];
   });
   return read.length === 0
     ? []
-    : [compareWitnesses("hdfs/claim.lock", [...activeByOwnWord(snapshot), ...read], ({ says }) => says)];
+    : [compareMemberValues("hdfs/claim.lock", [...listSelfReportedActive(snapshot), ...read], ({ says }) => says)];
 }
 
-function activeByOwnWord(snapshot: HdfsSnapshot): readonly { readonly member: string; readonly says: Figure }[] {
-  return activeAmong(snapshot).map(({ member, answer }) => ({
+function listSelfReportedActive(snapshot: HdfsSnapshot): readonly { readonly member: string; readonly says: ObservedMetric }[] {
+  return listActiveNameNodes(snapshot).map(({ member, answer }) => ({
     member,
-    says: known(member, "text", answer.evidence.id),
+    says: createKnownMetric(member, "text", answer.evidence.id),
   }));
 }
 
 /** Lists the files with missing blocks. The finding names only the first few. */
-function lostFiles(snapshot: HdfsSnapshot): readonly FactTable[] {
-  const answer = activeOf(snapshot)?.answer;
+function buildLostFilesTables(snapshot: HdfsSnapshot): readonly DetailTableData[] {
+  const answer = findActiveNameNode(snapshot)?.answer;
   if (answer?.kind !== "value" || answer.value.corruptFiles.length === 0) return [];
   const { corruptFiles, blocks } = answer.value;
   return [
-    factTable({
+    buildDetailTable({
       name: "hdfs/table.lostFiles",
       rows: corruptFiles.map((of) => ({ subject: of.path, from: answer.evidence.id, of })),
       columns: [["hdfs/column.blocks", "count", (file) => file.blocks]],
@@ -114,35 +114,35 @@ function lostFiles(snapshot: HdfsSnapshot): readonly FactTable[] {
   ];
 }
 
-function activeSaidBy({ nameNodes }: HdfsSnapshot, { answer }: DataNode): ReturnType<typeof figureOf> {
-  return figureOf(answer, "text", (view) => {
+function getReportedActive({ nameNodes }: HdfsSnapshot, { answer }: DataNode): ReturnType<typeof extractMetric> {
+  return extractMetric(answer, "text", (view) => {
     // A DataNode keeps reporting the last known state of a NameNode that has stopped responding.
-    const active = view.nameNodes.filter(({ state, silentMs }) => state === "active" && silentMs < silentWatchMs);
-    if (active.length === 0) return sentence("hdfs/knows-no-active");
-    return active.map(({ address }) => nameNodes.find(({ site }) => isAt(site, address))?.member ?? address).join(", ");
+    const active = view.nameNodes.filter(({ state, silentMs }) => state === "active" && silentMs < heartbeatWarningMs);
+    if (active.length === 0) return createMessage("hdfs/knows-no-active");
+    return active.map(({ address }) => nameNodes.find(({ site }) => isNameNodeAddress(site, address))?.member ?? address).join(", ");
   });
 }
 
 /** Lists the last transaction ID of every NameNode and JournalNode. */
-function transactionTable({ nameNodes, journalNodes }: HdfsSnapshot): FactTable {
-  const told = [...nameNodes, ...journalNodes];
-  return factTable({
+function buildTransactionTable({ nameNodes, journalNodes }: HdfsSnapshot): DetailTableData {
+  const reporters = [...nameNodes, ...journalNodes];
+  return buildDetailTable({
     name: "hdfs/table.transactions",
     rows: [
       ...nameNodes.map(({ member, answer }) => ({
         subject: member,
         from: answer.evidence.id,
         of: {
-          transaction: figureOf(answer, "count", ({ transaction }) => transaction),
-          epoch: none(sentence("hdfs/no-epoch"), answer.evidence.id),
+          transaction: extractMetric(answer, "count", ({ transaction }) => transaction),
+          epoch: createNotApplicableMetric(createMessage("hdfs/no-epoch"), answer.evidence.id),
         },
       })),
       ...journalNodes.map(({ member, answer }) => ({
         subject: member,
         from: answer.evidence.id,
         of: {
-          transaction: figureOf(answer, "count", ({ transaction }) => transaction),
-          epoch: figureOf(answer, "count", ({ epoch }) => epoch),
+          transaction: extractMetric(answer, "count", ({ transaction }) => transaction),
+          epoch: extractMetric(answer, "count", ({ epoch }) => epoch),
         },
       })),
     ],
@@ -150,26 +150,26 @@ function transactionTable({ nameNodes, journalNodes }: HdfsSnapshot): FactTable 
       ["hdfs/column.transaction", "count", ({ transaction }) => transaction],
       ["hdfs/column.epoch", "count", ({ epoch }) => epoch],
     ],
-    complete: told.every(({ answer }) => answer.kind === "value"),
-    evidence: told.map(({ answer }) => answer.evidence.id),
+    complete: reporters.every(({ answer }) => answer.kind === "value"),
+    evidence: reporters.map(({ answer }) => answer.evidence.id),
   });
 }
 
 /** Lists the DataNodes as reported by the active NameNode. */
-function dataNodeTable(snapshot: HdfsSnapshot): FactTable {
-  const from = activeOf(snapshot)?.answer.evidence.id ?? "";
-  const view = fileSystemOf(snapshot);
-  const whyDead = ({ silentMs }: { readonly silentMs: number }): Sentence => sentence("hdfs/is-dead", { silentMs });
-  return factTable({
+function buildDataNodeTable(snapshot: HdfsSnapshot): DetailTableData {
+  const from = findActiveNameNode(snapshot)?.answer.evidence.id ?? "";
+  const view = getFileSystemView(snapshot);
+  const describeDead = ({ silentMs }: { readonly silentMs: number }): Message => createMessage("hdfs/is-dead", { silentMs });
+  return buildDetailTable({
     name: "hdfs/table.dataNodes",
-    rows: (view?.dataNodes ?? []).map((of) => ({ subject: dataNodeMember(snapshot, of) ?? of.name, from, of })),
+    rows: (view?.dataNodes ?? []).map((of) => ({ subject: findDataNodeMember(snapshot, of) ?? of.name, from, of })),
     columns: [
       ["hdfs/column.state", "text", ({ isDead, state }) => (isDead ? `Dead, ${state}` : state)],
       ["hdfs/column.rack", "text", ({ rack }) => rack],
       ["hdfs/column.heard", "duration", ({ silentMs }) => silentMs],
-      ["hdfs/column.used", "bytes", (node) => node.space?.usedBytes ?? whyDead(node)],
-      ["hdfs/column.remaining", "bytes", (node) => node.space?.remainingBytes ?? whyDead(node)],
-      ["hdfs/column.blocks", "count", (node) => node.blocks ?? whyDead(node)],
+      ["hdfs/column.used", "bytes", (node) => node.space?.usedBytes ?? describeDead(node)],
+      ["hdfs/column.remaining", "bytes", (node) => node.space?.remainingBytes ?? describeDead(node)],
+      ["hdfs/column.blocks", "count", (node) => node.blocks ?? describeDead(node)],
     ],
     complete: view !== null,
     evidence: snapshot.nameNodes.map(({ answer }) => answer.evidence.id),

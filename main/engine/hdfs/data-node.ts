@@ -1,8 +1,8 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { readOptional } from "../../probe/parse/optional";
-import { NotThere } from "../../probe/probe";
-import { parseBeans } from "../shared/hadoop/beans";
+import { ValueUnavailableError } from "../../probe/probe";
+import { parseJmxBeans } from "../shared/hadoop/beans";
 
 export interface Volume {
   readonly directory: string;
@@ -56,9 +56,9 @@ export interface DataNodeView {
 
 export function parseDataNode(text: string): DataNodeView {
   const what = "what the DataNode tells";
-  const { bean, beanLike } = parseBeans(what, text);
+  const { bean, beanLike } = parseJmxBeans(what, text);
   const [info, disks, activity] = [bean("DataNodeInfo"), beanLike("FSDatasetState-"), beanLike("DataNodeActivity-")];
-  if (info === null || disks === null) throw new NotThere(sentence("hdfs/not-registered"));
+  if (info === null || disks === null) throw new ValueUnavailableError(createMessage("hdfs/not-registered"));
   const volumes = parseJsonObject(what, info.text("VolumeInfo"));
   const actors = parseJsonObject(what, `{"actors":${info.textOrNull("BPServiceActorInfo") ?? "[]"}}`).objects("actors");
   return {
@@ -78,7 +78,7 @@ export function parseDataNode(text: string): DataNodeView {
         usedBytes: volumes.object(directory).count("usedSpace"),
         freeBytes: volumes.object(directory).count("freeSpace"),
       })),
-    diskPlan: readOptional(() => diskPlanIn(info.textOrNull("DiskBalancerStatus") ?? "")),
+    diskPlan: readOptional(() => parseDiskPlan(info.textOrNull("DiskBalancerStatus") ?? "")),
     nameNodeAddresses: actors.map((actor) => actor.text("NamenodeAddress")),
     nameNodes: actors
       .filter((actor) => actor.has("LastHeartbeatResponseTime"))
@@ -96,7 +96,7 @@ export function parseDataNode(text: string): DataNodeView {
  * {"currentState":[{"sourcePath":"/data/1/hdfs/", …,"workItem":{"bytesToCopy":33554432,"bytesCopied":2097152}}],"result":"PLAN_UNDER_PROGRESS","planID":"5f0…
  * ```
  */
-function diskPlanIn(text: string): DiskPlan | null {
+function parseDiskPlan(text: string): DiskPlan | null {
   if (text === "") return null;
   const status = parseJsonObject("what the disk balancer tells", text);
   const moves = status.objects("currentState").map((one) => one.object("workItem"));

@@ -1,27 +1,27 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
-import type { Discovered, Discovery, DiscoveryAsk } from "../engine";
-import { foundTogether } from "../shared/found-together";
-import { beansCall } from "../shared/hadoop/beans";
+import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../engine";
+import { mergeDiscoveryResults } from "../shared/found-together";
+import { buildJmxRequest } from "../shared/hadoop/beans";
 import {
-  addressIn,
-  addressText,
-  dialled,
-  isEverywhere,
-  listOf,
+  parseAddress,
+  formatAddress,
+  getConnectHost,
+  isWildcardAddress,
+  splitCommaList,
   type HadoopAddress,
   type HadoopConfiguration,
-  isWord,
+  equalsIgnoreCase,
 } from "../shared/hadoop/configuration";
-import { hadoopDaemons, ownNames, type HadoopDaemon, listUnreadFiles, mapPorts } from "../shared/hadoop/daemons";
+import { findHadoopDaemons, filterLocalHostNames, type HadoopDaemon, listUnreadFiles, mapPorts } from "../shared/hadoop/daemons";
 import { mapToHost } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
-import { controlText } from "../shared/service-control";
-import { givenTls } from "../shared/tls";
+import { serializeControl } from "../shared/service-control";
+import { getInitialTlsSettings } from "../shared/tls";
 import { parseDataNode } from "./data-node";
 import { keyFilesSetting } from "./fencing";
 import { parseNameNode } from "./name-node";
-import { hdfsSettings, kindOf, mainClasses, webLogin, type DaemonKind, type HdfsSite } from "./settings";
+import { hdfsSettings, getDaemonKind, mainClasses, buildWebLogin, type DaemonKind, type HdfsMemberConfig } from "./settings";
 
 /** A NameNode listed in the configuration. Its ID is empty if the cluster has only one NameNode. */
 interface ConfiguredNameNode {
@@ -30,7 +30,7 @@ interface ConfiguredNameNode {
   readonly web: HadoopAddress;
 }
 
-interface Layout {
+interface HdfsLayout {
   readonly nameservice: string;
   readonly nameNodes: readonly ConfiguredNameNode[];
   readonly journalNodes: readonly HadoopAddress[];
@@ -61,28 +61,28 @@ const hadoop2Ports = {
  * dfs.namenode.shared.edits.dir = qjournal://n1:8485;n2:8485;n3:8485/lab
  * ```
  */
-export function layoutOf(
+export function parseHdfsLayout(
   configuration: HadoopConfiguration,
   isHadoop2 = false,
   nameservice = listNameservices(configuration)[0] ?? "",
-): Layout {
+): HdfsLayout {
   const { setting } = configuration;
   const ports = isHadoop2 ? hadoop2Ports : hadoop3Ports;
 
-  const isSecured = isWord(setting("dfs.http.policy"), "HTTPS_ONLY");
+  const isSecured = equalsIgnoreCase(setting("dfs.http.policy"), "HTTPS_ONLY");
   const [web, webPort] = isSecured ? ["https", ports.nameNode.https] : ["http", ports.nameNode.http];
   const fileSystem = /^hdfs:\/\/([^/]+)/.exec(setting("fs.defaultFS") ?? "")?.[1] ?? "";
-  const ids = nameservice === "" ? [] : listOf(setting(`dfs.ha.namenodes.${nameservice}`) ?? "");
+  const ids = nameservice === "" ? [] : splitCommaList(setting(`dfs.ha.namenodes.${nameservice}`) ?? "");
   const nameNodes = (ids.length === 0 ? [""] : ids).map((id): ConfiguredNameNode => {
-    const behind = [nameservice, id]
+    const keySuffix = [nameservice, id]
       .filter((part) => part !== "")
       .map((part) => `.${part}`)
       .join("");
-    const told = (name: string): string | null =>
-      setting(`dfs.namenode.${name}${behind}`) ?? setting(`dfs.namenode.${name}`);
-    const rpc = addressIn(told("rpc-address") ?? fileSystem, 8020);
-    const shown = addressIn(told(`${web}-address`) ?? `0.0.0.0:${webPort}`, webPort);
-    return { id, rpc, web: isEverywhere(shown.host) ? { ...shown, host: rpc.host } : shown };
+    const reported = (name: string): string | null =>
+      setting(`dfs.namenode.${name}${keySuffix}`) ?? setting(`dfs.namenode.${name}`);
+    const rpc = parseAddress(reported("rpc-address") ?? fileSystem, 8020);
+    const webAddress = parseAddress(reported(`${web}-address`) ?? `0.0.0.0:${webPort}`, webPort);
+    return { id, rpc, web: isWildcardAddress(webAddress.host) ? { ...webAddress, host: rpc.host } : webAddress };
   });
   const edits =
     setting(`dfs.namenode.shared.edits.dir.${nameservice}`) ?? setting("dfs.namenode.shared.edits.dir") ?? "";
@@ -90,10 +90,10 @@ export function layoutOf(
   return {
     nameservice,
     nameNodes: nameNodes.filter(({ rpc }) => rpc.host !== ""),
-    journalNodes: (journals?.split(";") ?? []).map((one) => addressIn(one, 8485)),
+    journalNodes: (journals?.split(";") ?? []).map((one) => parseAddress(one, 8485)),
     journal,
     // A SecondaryNameNode refuses to start in an HA cluster, so any leftover address for it is ignored.
-    secondary: addressIn(
+    secondary: parseAddress(
       (ids.length > 0
         ? null
         : (setting(`dfs.namenode.secondary.${web}-address.${nameservice}`) ??
@@ -107,26 +107,26 @@ export function layoutOf(
 
 /** Returns the configured nameservices, or a single empty name if there are none. */
 function listNameservices({ setting }: HadoopConfiguration): readonly string[] {
-  const names = listOf(setting("dfs.internal.nameservices") ?? setting("dfs.nameservices") ?? "");
+  const names = splitCommaList(setting("dfs.internal.nameservices") ?? setting("dfs.nameservices") ?? "");
   return names.length === 0 ? [""] : names;
 }
 
-export const hdfsDiscovery: Discovery = {
+export const hdfsDiscovery: EngineDiscovery = {
   processNames: ["java", "jsvc"],
   look: async (access, ask) => {
-    const daemons = await hadoopDaemons("hdfs", access, ask, Object.values(mainClasses));
-    return foundTogether(await Promise.all(daemons.map((daemon) => lookAtNameservices(access, ask, daemon))));
+    const daemons = await findHadoopDaemons("hdfs", access, ask, Object.values(mainClasses));
+    return mergeDiscoveryResults(await Promise.all(daemons.map((daemon) => discoverNameservices(access, ask, daemon))));
   },
 };
 
 /** With federation each nameservice is a cluster of its own, and the DataNodes belong to all of them. */
-async function lookAtNameservices(access: NodeAccess, ask: DiscoveryAsk, daemon: HadoopDaemon): Promise<Discovered> {
+async function discoverNameservices(access: NodeAccess, ask: DiscoveryContext, daemon: HadoopDaemon): Promise<HostDiscoveryResult> {
   const { configuration, isHadoop2 } = daemon;
-  const layouts = listNameservices(configuration).map((name) => layoutOf(configuration, isHadoop2, name));
-  return foundTogether(
+  const layouts = listNameservices(configuration).map((name) => parseHdfsLayout(configuration, isHadoop2, name));
+  return mergeDiscoveryResults(
     await Promise.all(
       layouts.map((layout) =>
-        lookAt(
+        discoverDaemon(
           access,
           ask,
           daemon,
@@ -141,7 +141,7 @@ async function lookAtNameservices(access: NodeAccess, ask: DiscoveryAsk, daemon:
 /** Whether a daemon of this kind on this host serves one particular nameservice of several. */
 function servesNameservice(
   kind: DaemonKind,
-  { nameNodes, journalNodes, secondary }: Layout,
+  { nameNodes, journalNodes, secondary }: HdfsLayout,
   own: readonly string[],
 ): boolean {
   if (kind === "datanode") return true;
@@ -154,45 +154,45 @@ function servesNameservice(
   return addresses.some(({ host }) => own.includes(host));
 }
 
-async function lookAt(
+async function discoverDaemon(
   access: NodeAccess,
-  ask: DiscoveryAsk,
+  ask: DiscoveryContext,
   daemon: HadoopDaemon,
-  layout: Layout,
-  others: readonly Layout[],
-): Promise<Discovered> {
+  layout: HdfsLayout,
+  others: readonly HdfsLayout[],
+): Promise<HostDiscoveryResult> {
   const { configuration, process } = daemon;
-  const kind = kindIn(process.argv);
+  const kind = detectDaemonKind(process.argv);
 
-  const nothing = (problem: Sentence): Discovered => ({
+  const createEmptyResult = (problem: Message): HostDiscoveryResult => ({
     members: [],
     peers: [],
     problems: [problem, ...daemon.problems],
   });
-  if (layout.nameNodes.length === 0) return nothing(sentence("hdfs/configuration-closed", { node: access.node }));
+  if (layout.nameNodes.length === 0) return createEmptyResult(createMessage("hdfs/configuration-closed", { node: access.node }));
 
   const { nameNodes, journalNodes, nameservice } = layout;
   const hosts = [...nameNodes.map(({ rpc }) => rpc), ...journalNodes, layout.secondary]
     .map(({ host }) => host)
-    .filter((host) => !isEverywhere(host));
-  const own = await ownNames(access, hosts);
+    .filter((host) => !isWildcardAddress(host));
+  const own = await filterLocalHostNames(access, hosts);
   if (others.length > 0 && !servesNameservice(kind, layout, own)) return { members: [], peers: [], problems: [] };
   const isListOfLines = !/CombinedHostFileManager/.test(
     configuration.setting("dfs.namenode.hosts.provider.classname") ?? "",
   );
   const settings = {
     kind,
-    ...givenTls(ask),
+    ...getInitialTlsSettings(ask),
     tls: layout.isSecured && kind !== "zkfc",
-    ...mapPorts(process, listensAt(kind, configuration, layout, own, access.node)),
+    ...mapPorts(process, readListenSettings(kind, configuration, layout, own, access.node)),
     nameservice,
-    journalNodes: journalNodes.map(addressText).join(","),
+    journalNodes: journalNodes.map(formatAddress).join(","),
     journal: layout.journal,
-    otherNameNodes: others.flatMap((other) => other.nameNodes.map(({ rpc }) => addressText(rpc))).join(","),
+    otherNameNodes: others.flatMap((other) => other.nameNodes.map(({ rpc }) => formatAddress(rpc))).join(","),
     replication: Number(configuration.setting("dfs.replication") ?? hdfsSettings.replication.default),
-    kerberos: isWord(configuration.setting("hadoop.security.authentication"), "kerberos"),
-    ...failoverSettings(configuration, nameservice),
-    deadAfterMs: deadAfterMsIn(configuration),
+    kerberos: equalsIgnoreCase(configuration.setting("hadoop.security.authentication"), "kerberos"),
+    ...readFailoverSettings(configuration, nameservice),
+    deadAfterMs: computeDeadAfterMs(configuration),
     configurationDirectory: daemon.configurationDirectory,
     excludeFile: isListOfLines ? mapToHost(process, configuration.setting("dfs.hosts.exclude") ?? "") : "",
     nameDirectories:
@@ -205,43 +205,43 @@ async function lookAt(
       kind === "datanode" ? mapToHost(process, listDirectories(configuration, ["dfs.datanode.data.dir"])) : "",
     tool: daemon.tool,
     account: process.account === "" ? "hdfs" : process.account,
-    control: controlText(daemon.control),
+    control: serializeControl(daemon.control),
     logFile: daemon.logFile,
   };
 
-  const told = await toldBy(ask, { member: "", node: access.node, settings });
+  const reported = await queryPeers(ask, { member: "", node: access.node, settings });
   const configuredPeers = hosts.filter((host) => !own.includes(host) && !isLoopback(host)).map((host) => [host]);
   return {
     members: [
       {
         clusterKeys: [
           `${nameservice} ${nameNodes
-            .map(({ rpc }) => addressText(rpc))
+            .map(({ rpc }) => formatAddress(rpc))
             .sort()
             .join(" ")}`,
         ],
         clusterName: nameservice === "" ? "hdfs" : nameservice,
         part: kind,
-        member: { node: access.node, settings: { ...settings, name: told.name ?? settings.name } },
+        member: { node: access.node, settings: { ...settings, name: reported.name ?? settings.name } },
       },
     ],
-    peers: [...configuredPeers, ...told.peers].map((names) => ({ names })),
-    problems: [...listUnreadFiles("hdfs", access.node, daemon), ...told.problems],
+    peers: [...configuredPeers, ...reported.peers].map((names) => ({ names })),
+    problems: [...listUnreadFiles("hdfs", access.node, daemon), ...reported.problems],
   };
 }
 
-function failoverSettings(
+function readFailoverSettings(
   { setting }: HadoopConfiguration,
   nameservice: string,
-): Pick<HdfsSite["settings"], "zooKeeperPort" | "zooKeepers" | "electionPath" | "fencingKeys"> {
-  const told = (name: string): string | null => setting(`${name}.${nameservice}`) ?? setting(name);
+): Pick<HdfsMemberConfig["settings"], "zooKeeperPort" | "zooKeepers" | "electionPath" | "fencingKeys"> {
+  const reported = (name: string): string | null => setting(`${name}.${nameservice}`) ?? setting(name);
   // The quorum may end in a chroot, as in `z1:2181,z2:2181/hadoop`. All znode paths are relative to it.
-  const [, quorum = "", root = ""] = /^([^/]*)(.*?)\/?$/.exec(told("ha.zookeeper.quorum") ?? "") ?? [];
-  const servers = listOf(quorum).map((one) => addressIn(one, hdfsSettings.zooKeeperPort.default));
+  const [, quorum = "", root = ""] = /^([^/]*)(.*?)\/?$/.exec(reported("ha.zookeeper.quorum") ?? "") ?? [];
+  const servers = splitCommaList(quorum).map((one) => parseAddress(one, hdfsSettings.zooKeeperPort.default));
   return {
     zooKeeperPort: servers[0]?.port ?? hdfsSettings.zooKeeperPort.default,
-    zooKeepers: servers.map(addressText).join(","),
-    electionPath: `${root}${told("ha.zookeeper.parent-znode") ?? hdfsSettings.electionPath.default}`,
+    zooKeepers: servers.map(formatAddress).join(","),
+    electionPath: `${root}${reported("ha.zookeeper.parent-znode") ?? hdfsSettings.electionPath.default}`,
     fencingKeys: setting(keyFilesSetting) ?? "",
   };
 }
@@ -250,17 +250,17 @@ function failoverSettings(
  * Computes the DataNode timeout: two recheck intervals plus ten heartbeat intervals. The heartbeat interval may have a
  * unit: `3`, `3s`, `500ms`.
  */
-function deadAfterMsIn({ setting }: HadoopConfiguration): number {
+function computeDeadAfterMs({ setting }: HadoopConfiguration): number {
   const heartbeat = setting("dfs.heartbeat.interval") ?? "3";
   const unitMs = heartbeat.endsWith("ms") ? 1 : heartbeat.endsWith("m") ? 60_000 : 1_000;
-  const lookMs = Number(setting("dfs.namenode.heartbeat.recheck-interval") ?? 300_000);
-  const deadAfterMs = 2 * lookMs + 10 * Number.parseInt(heartbeat, 10) * unitMs;
+  const recheckMs = Number(setting("dfs.namenode.heartbeat.recheck-interval") ?? 300_000);
+  const deadAfterMs = 2 * recheckMs + 10 * Number.parseInt(heartbeat, 10) * unitMs;
   return Number.isFinite(deadAfterMs) ? deadAfterMs : hdfsSettings.deadAfterMs.default;
 }
 
 /** Returns the plain paths from directory settings such as `file:///data/1/name,[SSD]/data/2/name`. */
 function listDirectories({ setting }: HadoopConfiguration, names: readonly string[]): string {
-  const paths = names.flatMap((name) => listOf(setting(name) ?? ""));
+  const paths = names.flatMap((name) => splitCommaList(setting(name) ?? ""));
   return [...new Set(paths.map((path) => path.replace(/^(?:\[\w+\]\s*)?(?:file:(?:\/\/)?)?/, "")))].join(",");
 }
 
@@ -270,25 +270,25 @@ function parseSize(text: string | null): number | null {
   return amount === undefined ? null : Number(amount) * 1024 ** ["", "k", "m", "g", "t"].indexOf(unit.toLowerCase());
 }
 
-interface Told {
+interface ReportedPeers {
   /** The name under which the NameNodes list this DataNode. */
   readonly name?: string;
   readonly peers: readonly (readonly string[])[];
-  readonly problems: readonly Sentence[];
+  readonly problems: readonly Message[];
 }
 
 /**
  * Queries a NameNode for its DataNodes, or a DataNode for its own name. A daemon that does not respond is still added
  * to the cluster.
  */
-async function toldBy(ask: DiscoveryAsk, site: HdfsSite): Promise<Told> {
-  const kind = kindOf(site);
+async function queryPeers(ask: DiscoveryContext, site: HdfsMemberConfig): Promise<ReportedPeers> {
+  const kind = getDaemonKind(site);
   if (kind !== "namenode" && kind !== "datanode") return { peers: [], problems: [] };
   try {
-    const answer = await ask.call(beansCall(webLogin(site)));
+    const answer = await ask.call(buildJmxRequest(buildWebLogin(site)));
     if (kind === "datanode") return { name: parseDataNode(answer).name, peers: [], problems: [] };
     const peers = parseNameNode(answer).dataNodes.map((one) =>
-      [one.name, one.address].map((text) => addressIn(text, 0).host),
+      [one.name, one.address].map((text) => parseAddress(text, 0).host),
     );
     return { peers, problems: [] };
   } catch (error) {
@@ -296,24 +296,24 @@ async function toldBy(ask: DiscoveryAsk, site: HdfsSite): Promise<Told> {
   }
 }
 
-function kindIn(argv: readonly string[]): DaemonKind {
+function detectDaemonKind(argv: readonly string[]): DaemonKind {
   const found = (Object.keys(mainClasses) as DaemonKind[]).find((kind) => argv.includes(mainClasses[kind]));
   return found ?? "datanode";
 }
 
-type Listening = Pick<HdfsSite["settings"], "host" | "port" | "httpPort" | "name" | "nameNodeId">;
+type ListenSettings = Pick<HdfsMemberConfig["settings"], "host" | "port" | "httpPort" | "name" | "nameNodeId">;
 
 /**
  * By default, DataNodes and JournalNodes listen on all interfaces. A NameNode listens only on its configured address.
  */
-function listensAt(
+function readListenSettings(
   kind: DaemonKind,
   { setting }: HadoopConfiguration,
-  { nameNodes, journalNodes, secondary, isSecured, ports }: Layout,
+  { nameNodes, journalNodes, secondary, isSecured, ports }: HdfsLayout,
   own: readonly string[],
   node: string,
-): Listening {
-  const at = (name: string, port: number): HadoopAddress => addressIn(setting(name) ?? `0.0.0.0:${port}`, port);
+): ListenSettings {
+  const at = (name: string, port: number): HadoopAddress => parseAddress(setting(name) ?? `0.0.0.0:${port}`, port);
   const web = isSecured ? "https" : "http";
   const nameNode = nameNodes.find(({ rpc }) => own.includes(rpc.host)) ?? nameNodes[0];
   const nameNodeId = nameNode?.id ?? "";
@@ -324,12 +324,12 @@ function listensAt(
         host: rpc.host,
         port: rpc.port,
         httpPort: nameNode?.web.port ?? 9870,
-        name: addressText(rpc),
+        name: formatAddress(rpc),
         nameNodeId,
       };
     case "secondarynamenode":
       return {
-        host: dialled(secondary.host),
+        host: getConnectHost(secondary.host),
         port: secondary.port,
         httpPort: secondary.port,
         name: `${node}:${secondary.port}`,
@@ -343,14 +343,14 @@ function listensAt(
       const { host, port } = at("dfs.journalnode.rpc-address", 8485);
       const known = journalNodes.find((one) => own.includes(one.host)) ?? { host: node, port };
       const { port: httpPort } = at(`dfs.journalnode.${web}-address`, isSecured ? 8481 : 8480);
-      return { host: dialled(host), port, httpPort, name: addressText(known), nameNodeId: "" };
+      return { host: getConnectHost(host), port, httpPort, name: formatAddress(known), nameNodeId: "" };
     }
     case "datanode": {
       const { host, port } = at("dfs.datanode.ipc.address", ports.dataNode.ipc);
       const { port: httpPort } = at(`dfs.datanode.${web}.address`, ports.dataNode[web]);
       const data = at("dfs.datanode.address", ports.dataNode.data);
       return {
-        host: dialled(host),
+        host: getConnectHost(host),
         port,
         httpPort,
         name: `${setting("dfs.datanode.hostname") ?? node}:${data.port}`,

@@ -1,11 +1,11 @@
-import type { Drawing } from "../../../contract/model/topology";
-import { daemonParts } from "../shared/hadoop/daemon-parts";
+import type { TopologyLayout } from "../../../contract/model/topology";
+import { groupDaemonsByKind } from "../shared/hadoop/daemon-parts";
 import { serviceNames } from "./settings";
 import type { HdfsSnapshot } from "./snapshot";
 
-export function hdfsDrawing({ daemons }: HdfsSnapshot): Drawing {
+export function buildHdfsDiagram({ daemons }: HdfsSnapshot): TopologyLayout {
   return {
     figures: ["hdfs/figure.used", "hdfs/figure.lag", "hdfs/figure.stored"],
-    parts: daemonParts(serviceNames, daemons).filter(({ members }) => members.length > 0),
+    parts: groupDaemonsByKind(serviceNames, daemons).filter(({ members }) => members.length > 0),
   };
 }

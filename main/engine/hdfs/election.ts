@@ -1,8 +1,8 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { parseJsonObject } from "../../probe/parse/json";
-import { NotThere, ParseError, type Probes, type Reading, type Readings } from "../../probe/probe";
-import { decodeFields } from "../../probe/parse/protobuf";
-import { addressIn, listOf } from "../shared/hadoop/configuration";
+import { ValueUnavailableError, ParseError, type Probes, type Reading, type Readings } from "../../probe/probe";
+import { decodeProtobufFields } from "../../probe/parse/protobuf";
+import { parseAddress, splitCommaList } from "../shared/hadoop/configuration";
 import type { Liveness } from "../shared/process-liveness";
 import {
   classifyZooKeeper,
@@ -10,7 +10,7 @@ import {
   zooKeeperDeadlineMs,
   type ZooKeeperState,
 } from "../shared/zookeeper-status";
-import type { HdfsSite } from "./settings";
+import type { HdfsMemberConfig } from "./settings";
 
 /** A ZooKeeper server as seen from a failover controller's host. */
 export interface ElectionServer {
@@ -26,19 +26,19 @@ export interface ElectionServer {
 /**
  * These probes run from the failover controller's own host, so they have the same view of ZooKeeper as the controller.
  */
-export function electionProbes({ settings }: HdfsSite): Probes {
+export function createElectionProbes({ settings }: HdfsMemberConfig): Probes {
   const parent = `${settings.electionPath}/${settings.nameservice}`;
-  const probes = listOf(settings.zooKeepers).flatMap((name, at) => {
-    const to = { service: "ZooKeeper", target: { kind: "tcp", ...addressIn(name, settings.zooKeeperPort) } } as const;
-    const named = (znode: string): Probes[string] => ({
+  const probes = splitCommaList(settings.zooKeepers).flatMap((name, at) => {
+    const to = { service: "ZooKeeper", target: { kind: "tcp", ...parseAddress(name, settings.zooKeeperPort) } } as const;
+    const createZnodeProbe = (znode: string): Probes[string] => ({
       ask: { kind: "znode", ...to, path: `${parent}/${znode}` },
       parse: parseLock,
       deadlineMs: zooKeeperDeadlineMs,
     });
     return Object.entries<Probes[string]>({
       [`serves${at}`]: { ...createZooKeeperProbe(to.target), everyMs: 5_000 },
-      [`lock${at}`]: { ...named("ActiveStandbyElectorLock"), everyMs: 10_000 },
-      [`lastActive${at}`]: { ...named("ActiveBreadCrumb"), asked: "for-recoveries", isNeeded: isStopped },
+      [`lock${at}`]: { ...createZnodeProbe("ActiveStandbyElectorLock"), everyMs: 10_000 },
+      [`lastActive${at}`]: { ...createZnodeProbe("ActiveBreadCrumb"), asked: "for-recoveries", isNeeded: isStopped },
     });
   });
   return Object.fromEntries(probes);
@@ -48,11 +48,11 @@ function isStopped({ liveness }: Readings<Probes>): boolean {
   return liveness?.kind === "value" && (liveness.value as Liveness).kind === "not-running";
 }
 
-export function electionServers(
-  { settings }: HdfsSite,
+export function listElectionServers(
+  { settings }: HdfsMemberConfig,
   readings: Readonly<Record<string, Reading<unknown>>>,
 ): readonly ElectionServer[] {
-  return listOf(settings.zooKeepers).flatMap((name, at) => {
+  return splitCommaList(settings.zooKeepers).flatMap((name, at) => {
     const [answer, lock, lastActive] = ["serves", "lock", "lastActive"].map((probe) => readings[`${probe}${at}`]);
     return answer && lock && lastActive ? [{ name, state: classifyZooKeeper(answer), answer, lock, lastActive }] : [];
   });
@@ -69,9 +69,9 @@ function parseLock(text: string): string {
   const answer = parseJsonObject(what, text);
   const error = answer.number("error");
   if (error === noSuchZnode) return "";
-  if (error !== 0) throw new NotThere(sentence("hdfs/lock-closed", { error }));
+  if (error !== 0) throw new ValueUnavailableError(createMessage("hdfs/lock-closed", { error }));
   try {
-    const holder = decodeFields(Buffer.from(answer.text("data"), "hex")).get(2);
+    const holder = decodeProtobufFields(Buffer.from(answer.text("data"), "hex")).get(2);
     if (Buffer.isBuffer(holder)) return holder.toString("utf8");
   } catch (problem) {
     if (!(problem instanceof RangeError)) throw problem;

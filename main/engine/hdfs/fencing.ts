@@ -1,11 +1,11 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { NotThere, type Probe, type Reading } from "../../probe/probe";
-import { listOf, parseConfiguration, isWord } from "../shared/hadoop/configuration";
-import { fencingScript } from "./fencing-script";
-import type { HdfsSite } from "./settings";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { ValueUnavailableError, type Probe, type Reading } from "../../probe/probe";
+import { splitCommaList, parseConfiguration, equalsIgnoreCase } from "../shared/hadoop/configuration";
+import { buildFencingScript } from "./fencing-script";
+import type { HdfsMemberConfig } from "./settings";
 
 /** The failover and fencing setup, read from the files on one NameNode's host. */
-export interface Fencing {
+export interface FencingConfig {
   readonly isAutomatic: boolean;
   /**
    * The fencing methods that this host's failover controller tries, in order, to stop the other NameNode from writing.
@@ -30,9 +30,9 @@ export const keyFilesSetting = "dfs.ha.fencing.ssh.private-key-files";
 const everyMs = 60_000;
 const defaultHandlers = 10;
 
-export function fencingProbe({ settings }: HdfsSite): Probe<Fencing> {
-  const parse = (text: string): Fencing => parseFencing(settings, text);
-  return { ask: { kind: "read", script: fencingScript(settings) }, parse, everyMs };
+export function createFencingProbe({ settings }: HdfsMemberConfig): Probe<FencingConfig> {
+  const parse = (text: string): FencingConfig => parseFencing(settings, text);
+  return { ask: { kind: "read", script: buildFencingScript(settings) }, parse, everyMs };
 }
 
 /**
@@ -46,20 +46,20 @@ export function fencingProbe({ settings }: HdfsSite): Probe<Fencing> {
  * shell(/bin/true)</value></property>
  * ```
  */
-function parseFencing({ nameservice, nameNodeId, fencingKeys }: HdfsSite["settings"], text: string): Fencing {
-  if (/^closed$/m.test(text)) throw new NotThere(sentence("hdfs/fencing-closed"));
+function parseFencing({ nameservice, nameNodeId, fencingKeys }: HdfsMemberConfig["settings"], text: string): FencingConfig {
+  if (/^closed$/m.test(text)) throw new ValueUnavailableError(createMessage("hdfs/fencing-closed"));
   const { setting, unread } = parseConfiguration(text);
-  const told = (name: string): string =>
+  const readSetting = (name: string): string =>
     setting(`${name}.${nameservice}.${nameNodeId}`) ?? setting(`${name}.${nameservice}`) ?? setting(name) ?? "";
-  const keys = listOf(setting(keyFilesSetting) ?? fencingKeys);
+  const keys = splitCommaList(setting(keyFilesSetting) ?? fencingKeys);
   const lines = text.split("\n");
-  const isTold = told("dfs.ha.fencing.methods") !== "" && told("dfs.ha.automatic-failover.enabled") !== "";
-  const mayLackKeys = keys.length === 0 && told("dfs.ha.fencing.methods").includes("sshfence");
-  const automatic = told("dfs.ha.automatic-failover.enabled");
+  const isConfigured = readSetting("dfs.ha.fencing.methods") !== "" && readSetting("dfs.ha.automatic-failover.enabled") !== "";
+  const mayLackKeys = keys.length === 0 && readSetting("dfs.ha.fencing.methods").includes("sshfence");
+  const automatic = readSetting("dfs.ha.automatic-failover.enabled");
   // A setting may be in a file that was not read, or refer to a variable of the daemon's own process.
   const isPartial = lines.includes("core closed") || unread.length > 0;
-  if ((isPartial && (!isTold || mayLackKeys)) || `${automatic}${told("dfs.ha.fencing.methods")}`.includes("${"))
-    throw new NotThere(sentence("hdfs/fencing-closed"));
+  if ((isPartial && (!isConfigured || mayLackKeys)) || `${automatic}${readSetting("dfs.ha.fencing.methods")}`.includes("${"))
+    throw new ValueUnavailableError(createMessage("hdfs/fencing-closed"));
   const after = (words: string): readonly string[] =>
     lines.filter((line) => line.startsWith(`${words} `)).map((line) => line.slice(words.length + 1).trim());
   const sources = after("source").flatMap((line) => line.split(/\s+/));
@@ -73,8 +73,8 @@ function parseFencing({ nameservice, nameNodeId, fencingKeys }: HdfsSite["settin
       areAll: lines.includes("home seen") && sources.every(isInHome),
     },
     lacksKey: keys.length === 0 || keys.some((key) => lines.includes(`absent ${key}`)),
-    isAutomatic: isWord(automatic, "true"),
-    methods: told("dfs.ha.fencing.methods")
+    isAutomatic: equalsIgnoreCase(automatic, "true"),
+    methods: readSetting("dfs.ha.fencing.methods")
       .split("\n")
       .map((line) => line.trim())
       .filter((line) => line !== "" && !line.startsWith("#")),
@@ -86,47 +86,47 @@ export type SshFault = "own-key" | "host-key" | "not-listed";
 
 const isInHome = (file: string): boolean => /^(?:%h\/)?\.ssh\/authorized_keys2?$/.test(file);
 const isSsh = (method: string): boolean => /^sshfence\b/.test(method);
-const doesNothing = (method: string): boolean => /^shell\((?:(?:\/usr)?\/bin\/)?(?:true|:|exit 0)\)$/.test(method);
+const isNoOpMethod = (method: string): boolean => /^shell\((?:(?:\/usr)?\/bin\/)?(?:true|:|exit 0)\)$/.test(method);
 
 /**
  * Returns the reason why `sshfence` cannot log in to the other NameNode's host, or null. Its Java SSH client requires
  * every key file to exist and does not support ed25519 host keys (Hadoop 3.4).
  */
-export function whyNoSsh({ lacksKey }: Fencing, other: Reading<Fencing>): SshFault | null {
+export function findSshFault({ lacksKey }: FencingConfig, other: Reading<FencingConfig>): SshFault | null {
   if (lacksKey) return "own-key";
   const hostKeys = other.kind === "value" ? other.value.hostKeys : [];
   return hostKeys.length > 0 && hostKeys.every((kind) => kind === "ed25519") ? "host-key" : null;
 }
 
 /** If `sshfence` is the only method and it fails, the standby never takes over. */
-export function worksWithoutSsh({ methods }: Fencing): boolean {
+export function canFenceWithoutSsh({ methods }: FencingConfig): boolean {
   return methods.length === 0 || !methods.every(isSsh);
 }
 
 /** Returns the first usable fencing method if it is a no-op such as `shell(/bin/true)`, otherwise null. */
-export function idleMethod(own: Fencing, other: Reading<Fencing>): string | null {
-  const first = own.methods.find((method) => !isSsh(method) || whyNoSsh(own, other) === null);
-  return first !== undefined && doesNothing(first) ? first : null;
+export function findNoOpMethod(own: FencingConfig, other: Reading<FencingConfig>): string | null {
+  const first = own.methods.find((method) => !isSsh(method) || findSshFault(own, other) === null);
+  return first !== undefined && isNoOpMethod(first) ? first : null;
 }
 
-export const usesSsh = ({ methods }: Fencing): boolean => methods.some(isSsh);
+export const usesSsh = ({ methods }: FencingConfig): boolean => methods.some(isSsh);
 
 /**
  * Returns whether an `sshfence` key is in authorized_keys on the other NameNode's host, or a message if the files are
  * inconclusive. Only an actual login would prove that the key works.
  */
-export function isKeyListed(
-  { methods, publicKeys }: Fencing,
-  { fencing, site }: { readonly fencing: Reading<Fencing>; readonly site: HdfsSite },
-): boolean | Sentence {
+export function checkKeyAuthorized(
+  { methods, publicKeys }: FencingConfig,
+  { fencing, site }: { readonly fencing: Reading<FencingConfig>; readonly site: HdfsMemberConfig },
+): boolean | Message {
   if (fencing.kind !== "value") return fencing.reason;
   // A method may name another user, as in `sshfence(root:22)`.
-  const named = methods.flatMap((method) => /^sshfence\(([^:)]+)/.exec(method)?.[1] ?? []);
-  const account = named.find((one) => one !== site.settings.account) ?? site.settings.account;
-  const unread = sentence("hdfs/authorized-keys-unread", { account, node: site.node });
+  const sshUsers = methods.flatMap((method) => /^sshfence\(([^:)]+)/.exec(method)?.[1] ?? []);
+  const account = sshUsers.find((one) => one !== site.settings.account) ?? site.settings.account;
+  const unread = createMessage("hdfs/authorized-keys-unread", { account, node: site.node });
   if (account !== site.settings.account) return unread;
   const { keys, areAll } = fencing.value.authorized;
   if (publicKeys.some((key) => key !== null && keys.includes(key))) return true;
-  if (publicKeys.length === 0 || publicKeys.includes(null)) return sentence("hdfs/public-key-unread");
+  if (publicKeys.length === 0 || publicKeys.includes(null)) return createMessage("hdfs/public-key-unread");
   return areAll ? false : unread;
 }

@@ -1,42 +1,42 @@
-import { sentence } from "../../../contract/i18n/message";
-import { adviseForTopology } from "../shared/hadoop/single-master";
-import { unknownAmong } from "../shared/member-process";
-import { whereDaemonPartlyRead, whereNotFound } from "../shared/hadoop/health";
-import { whoDiffersFromMost } from "../shared/member-rule";
+import { createMessage } from "../../../contract/i18n/message";
+import { addTopologyParam } from "../shared/hadoop/single-master";
+import { listUnknownMembers } from "../shared/member-process";
+import { createDaemonPartlyReadRule, createMissingDaemonRule } from "../shared/hadoop/health";
+import { createMinorityRule } from "../shared/member-rule";
 import { findForeignClusterId } from "./away";
 import { balancerRules } from "./health/balancers";
-import { handlersBusy } from "./health/handlers";
-import { heapShort } from "./health/heap";
+import { handlersBusyRule } from "./health/handlers";
+import { heapPressureRule } from "./health/heap";
 import {
-  cluster,
+  clusterSubject,
   each,
   hung,
   keepsRestarting,
-  names,
+  joinMemberNames,
   notRead,
-  ofDataNodes,
-  ofFileSystem,
-  type Rule,
+  createDataNodeRule,
+  createFileSystemRule,
+  type HdfsRule,
 } from "./health/rules";
 import { serviceRules } from "./health/service";
 import { takeoverRules } from "./health/takeover";
-import { notFound, strangeNameNodes } from "./not-found";
+import { listUnmonitoredDaemons, listUnmonitoredNameNodes } from "./not-found";
 import { serviceNames } from "./settings";
 import {
-  activeAmong,
-  activeOf,
-  dataNodeMember,
-  fileSystemOf,
+  listActiveNameNodes,
+  findActiveNameNode,
+  findDataNodeMember,
+  getFileSystemView,
   hasNoImage,
-  isEmptied,
-  journalCount,
-  journalQuorum,
-  journalsGone,
-  journalsWritten,
-  silentWatchMs,
+  isJournalUnformatted,
+  countJournalNodes,
+  getJournalQuorumSize,
+  listFailedJournalNodes,
+  countWritableJournals,
+  heartbeatWarningMs,
   hasSingleNameNode,
 } from "./snapshot";
-import { isAutomatic } from "./takeover";
+import { isAutoFailoverEnabled } from "./takeover";
 
 const usedWatchRatio = 0.8;
 const usedDegradedRatio = 0.9;
@@ -50,32 +50,32 @@ const startWatchMs = 5 * 60_000;
 const inMaintenance = "In Maintenance";
 
 /** A DataNode that is decommissioned or in maintenance may have been shut down on purpose. */
-function mayBeOff(state: string): boolean {
+function isSafeToShutDown(state: string): boolean {
   return state === "Decommissioned" || state === inMaintenance;
 }
 
-const rules: readonly Rule[] = [
+const rules: readonly HdfsRule[] = [
   {
     code: "hdfs/NoActiveNameNode",
     level: "critical",
     explains: ["hdfs/NameNodeStopped", "hdfs/NoImage", "hdfs/StandbyNotReady", "hdfs/NoZooKeeper"],
     find: (snapshot) => {
       const { nameNodes } = snapshot;
-      if (activeAmong(snapshot).length > 0 || nameNodes.length === 0) return [];
-      const unread = [...unknownAmong(nameNodes).map(({ member }) => member), ...strangeNameNodes(snapshot, true)];
+      if (listActiveNameNodes(snapshot).length > 0 || nameNodes.length === 0) return [];
+      const unread = [...listUnknownMembers(nameNodes).map(({ member }) => member), ...listUnmonitoredNameNodes(snapshot, true)];
       const seen = {
-        subject: cluster,
-        facts: { members: names(nameNodes) },
+        subject: clusterSubject,
+        facts: { members: joinMemberNames(nameNodes) },
         evidence: nameNodes.flatMap(({ answer, liveness }) => [answer.evidence.id, liveness.evidence.id]),
       };
       return [
         unread.length === 0
           ? seen
-          : { ...seen, cannotTell: sentence("hdfs/not-all-seen", { members: unread.join(", ") }) },
+          : { ...seen, cannotTell: createMessage("hdfs/not-all-seen", { members: unread.join(", ") }) },
       ];
     },
   },
-  whoDiffersFromMost("hdfs/OfAnotherCluster", "critical", ({ nameNodes, journalNodes, dataNodes }) =>
+  createMinorityRule("hdfs/OfAnotherCluster", "critical", ({ nameNodes, journalNodes, dataNodes }) =>
     [...nameNodes, ...journalNodes, ...dataNodes].flatMap(({ member, answer }) =>
       answer.kind === "value" && answer.value.clusterId !== ""
         ? [{ member, says: answer.value.clusterId, evidence: answer.evidence.id }]
@@ -86,10 +86,10 @@ const rules: readonly Rule[] = [
     code: "hdfs/TwoActiveNameNodes",
     level: "critical",
     find: (snapshot) => {
-      const active = activeAmong(snapshot);
+      const active = listActiveNameNodes(snapshot);
       if (active.length < 2) return [];
       const evidence = active.map(({ answer }) => answer.evidence.id);
-      return [{ subject: cluster, facts: { members: names(active) }, evidence }];
+      return [{ subject: clusterSubject, facts: { members: joinMemberNames(active) }, evidence }];
     },
   },
   {
@@ -97,30 +97,30 @@ const rules: readonly Rule[] = [
     level: "critical",
     explains: ["hdfs/JournalNodeStopped", "hdfs/NoActiveNameNode"],
     find: (snapshot) => {
-      const lost = journalsGone(snapshot);
-      const needs = journalQuorum(snapshot);
-      const count = journalCount(snapshot);
+      const lost = listFailedJournalNodes(snapshot);
+      const needs = getJournalQuorumSize(snapshot);
+      const count = countJournalNodes(snapshot);
       if (needs === null || count - lost.length >= needs) return [];
       const evidence = lost.map(({ liveness }) => liveness.evidence.id);
-      return [{ subject: cluster, facts: { gone: names(lost), count, needs }, evidence }];
+      return [{ subject: clusterSubject, facts: { gone: joinMemberNames(lost), count, needs }, evidence }];
     },
   },
   {
     code: "hdfs/JournalNodesSkipped",
     level: "watch",
     find: (snapshot) => {
-      const active = activeOf(snapshot);
-      const written = journalsWritten(snapshot);
-      const gone = journalsGone(snapshot);
-      const count = journalCount(snapshot);
+      const active = findActiveNameNode(snapshot);
+      const written = countWritableJournals(snapshot);
+      const gone = listFailedJournalNodes(snapshot);
+      const count = countJournalNodes(snapshot);
       if (active === null || written === null || written >= count - gone.length) return [];
-      return [{ subject: cluster, facts: { written, count }, evidence: [active.answer.evidence.id] }];
+      return [{ subject: clusterSubject, facts: { written, count }, evidence: [active.answer.evidence.id] }];
     },
   },
-  ofFileSystem("hdfs/SafeModeOn", "critical", ({ safeMode }) =>
+  createFileSystemRule("hdfs/SafeModeOn", "critical", ({ safeMode }) =>
     safeMode === "" ? null : { facts: { said: safeMode } },
   ),
-  ofFileSystem("hdfs/BlocksMissing", "critical", ({ blocks, corruptFiles }) =>
+  createFileSystemRule("hdfs/BlocksMissing", "critical", ({ blocks, corruptFiles }) =>
     blocks.missing === 0
       ? null
       : {
@@ -134,19 +134,19 @@ const rules: readonly Rule[] = [
           },
         },
   ),
-  ofFileSystem("hdfs/LastReplicas", "degraded", ({ blocks }) =>
+  createFileSystemRule("hdfs/LastReplicas", "degraded", ({ blocks }) =>
     blocks.lastReplica === 0 ? null : { facts: { count: blocks.lastReplica } },
   ),
-  ofFileSystem("hdfs/BlocksUnderReplicated", "watch", ({ blocks }) =>
+  createFileSystemRule("hdfs/BlocksUnderReplicated", "watch", ({ blocks }) =>
     blocks.lowRedundancy === 0 ? null : { facts: { count: blocks.lowRedundancy, total: blocks.total } },
   ),
-  ofFileSystem("hdfs/BlocksMisplaced", "watch", ({ blocks: { misplaced } }) =>
+  createFileSystemRule("hdfs/BlocksMisplaced", "watch", ({ blocks: { misplaced } }) =>
     misplaced === null || misplaced === 0 ? null : { facts: { count: misplaced } },
   ),
-  ofFileSystem("hdfs/BlocksCorrupt", "degraded", ({ blocks }) =>
+  createFileSystemRule("hdfs/BlocksCorrupt", "degraded", ({ blocks }) =>
     blocks.corrupt === 0 ? null : { facts: { count: blocks.corrupt } },
   ),
-  ofFileSystem(
+  createFileSystemRule(
     "hdfs/SpaceShort",
     "watch",
     ({ capacity: { totalBytes, remainingBytes } }) => {
@@ -160,31 +160,31 @@ const rules: readonly Rule[] = [
     },
     ["hdfs/DataNodeFull"],
   ),
-  ofFileSystem("hdfs/UpgradeNotFinalized", "watch", ({ isUpgradeOpen }) => (isUpgradeOpen ? { facts: {} } : null)),
-  ofFileSystem("hdfs/CheckpointOld", "watch", ({ checkpointAt }, takenAt) =>
+  createFileSystemRule("hdfs/UpgradeNotFinalized", "watch", ({ isUpgradeOpen }) => (isUpgradeOpen ? { facts: {} } : null)),
+  createFileSystemRule("hdfs/CheckpointOld", "watch", ({ checkpointAt }, takenAt) =>
     takenAt - checkpointAt > checkpointWatchMs ? { facts: { ageMs: takenAt - checkpointAt } } : null,
   ),
   // A DataNode that is stopped or hung has its own finding, so it is not also reported as dead or unresponsive.
-  ofDataNodes("hdfs/DataNodeDead", "degraded", ({ isDead, state, silentMs }, isGone) =>
-    isDead && !isGone && !mayBeOff(state) ? { silentMs } : null,
+  createDataNodeRule("hdfs/DataNodeDead", "degraded", ({ isDead, state, silentMs }, isDown) =>
+    isDead && !isDown && !isSafeToShutDown(state) ? { silentMs } : null,
   ),
-  ofDataNodes("hdfs/DataNodeSilent", "watch", ({ isDead, silentMs, state }, isGone, { site }) =>
-    !isDead && !isGone && silentMs >= silentWatchMs && !mayBeOff(state)
+  createDataNodeRule("hdfs/DataNodeSilent", "watch", ({ isDead, silentMs, state }, isDown, { site }) =>
+    !isDead && !isDown && silentMs >= heartbeatWarningMs && !isSafeToShutDown(state)
       ? { silentMs, leftMs: Math.max(0, site.settings.deadAfterMs - silentMs) }
       : null,
   ),
-  ofDataNodes("hdfs/DataNodeInMaintenance", "watch", ({ state }) => (state === inMaintenance ? {} : null)),
-  ofDataNodes("hdfs/DataNodeFull", "watch", ({ space, state }) => {
+  createDataNodeRule("hdfs/DataNodeInMaintenance", "watch", ({ state }) => (state === inMaintenance ? {} : null)),
+  createDataNodeRule("hdfs/DataNodeFull", "watch", ({ space, state }) => {
     if (space === null || space.capacityBytes === 0 || state !== "In Service") return null;
     const ratio = 1 - space.remainingBytes / space.capacityBytes;
     return ratio < fullDataNodeRatio
       ? null
       : { percent: Math.floor(ratio * 100), remainingBytes: space.remainingBytes };
   }),
-  ofDataNodes("hdfs/DataNodeEmptying", "watch", ({ state, blocksToCopy }) =>
+  createDataNodeRule("hdfs/DataNodeEmptying", "watch", ({ state, blocksToCopy }) =>
     state === "Decommission In Progress" ? { count: blocksToCopy } : null,
   ),
-  ofDataNodes("hdfs/VolumeFailed", "degraded", ({ failedVolumes }) =>
+  createDataNodeRule("hdfs/VolumeFailed", "degraded", ({ failedVolumes }) =>
     failedVolumes > 0 ? { count: failedVolumes } : null,
   ),
   each("hdfs/NoImage", "degraded", (daemon) =>
@@ -192,52 +192,52 @@ const rules: readonly Rule[] = [
   ),
   each("hdfs/NameNodeStopped", "degraded", (daemon, snapshot) => {
     if (daemon.kind !== "namenode" || daemon.standing.kind !== "stopped" || hasNoImage(daemon)) return null;
-    const active = names(activeAmong(snapshot));
+    const active = joinMemberNames(listActiveNameNodes(snapshot));
     const serving = active === "" ? "hdfs/none-seen-active" : "hdfs/active-now";
     return { of: "liveness", facts: { active, serving: hasSingleNameNode(snapshot) ? "hdfs/only-namenode" : serving } };
   }),
   each("hdfs/FailoverControllerStopped", "degraded", ({ kind, standing }, snapshot) =>
     // A failover controller refuses to start if automatic failover is disabled.
-    kind === "zkfc" && standing.kind === "stopped" && isAutomatic(snapshot) !== false ? { of: "liveness" } : null,
+    kind === "zkfc" && standing.kind === "stopped" && isAutoFailoverEnabled(snapshot) !== false ? { of: "liveness" } : null,
   ),
   each("hdfs/JournalNodeStopped", "degraded", ({ kind, standing }) =>
     kind === "journalnode" && standing.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  each("hdfs/JournalEmpty", "degraded", (daemon) => (daemon.kind === "journalnode" && isEmptied(daemon) ? {} : null)),
+  each("hdfs/JournalEmpty", "degraded", (daemon) => (daemon.kind === "journalnode" && isJournalUnformatted(daemon) ? {} : null)),
   each("hdfs/DataNodeStopped", "degraded", (daemon, snapshot) => {
     const { kind, standing, member } = daemon;
     if (kind !== "datanode" || standing.kind !== "stopped" || findForeignClusterId(snapshot, daemon) !== null)
       return null;
-    const isMeant = fileSystemOf(snapshot)?.dataNodes.some(
-      (one) => mayBeOff(one.state) && dataNodeMember(snapshot, one) === member,
+    const isIntentional = getFileSystemView(snapshot)?.dataNodes.some(
+      (one) => isSafeToShutDown(one.state) && findDataNodeMember(snapshot, one) === member,
     );
-    return isMeant === true ? null : { of: "liveness" };
+    return isIntentional === true ? null : { of: "liveness" };
   }),
   hung,
   each("hdfs/StillStarting", "degraded", (daemon) => {
     const { standing, kind, liveness } = daemon;
     const ageMs = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.ageMs : null;
     if (standing.kind !== "starting" || ageMs === null) return null;
-    if (kind === "journalnode" && isEmptied(daemon)) return null;
+    if (kind === "journalnode" && isJournalUnformatted(daemon)) return null;
     // A starting NameNode cannot take over until it has loaded its entire fsimage.
     if (kind === "namenode") return { facts: { ageMs }, level: "watch" };
     return ageMs < startWatchMs ? null : { facts: { ageMs } };
   }),
   notRead,
-  whereNotFound(
+  createMissingDaemonRule(
     "hdfs",
-    (snapshot) => notFound(snapshot).map(({ kind, name }) => ({ service: serviceNames[kind], name })),
+    (snapshot) => listUnmonitoredDaemons(snapshot).map(({ kind, name }) => ({ service: serviceNames[kind], name })),
     ({ nameNodes }) => nameNodes,
   ),
-  whereDaemonPartlyRead(
+  createDaemonPartlyReadRule(
     "hdfs",
     ({ nameNodes }) => nameNodes,
     // Without high availability no verdict depends on the failover settings.
     ({ site, fencing, readiness }) => (site.settings.nameNodeId === "" ? [] : [fencing, readiness]),
   ),
   ...serviceRules,
-  handlersBusy,
-  heapShort,
+  handlersBusyRule,
+  heapPressureRule,
   ...takeoverRules,
   ...balancerRules,
   each("hdfs/DirectoryFailed", "degraded", (daemon) => {
@@ -248,4 +248,4 @@ const rules: readonly Rule[] = [
   keepsRestarting,
 ];
 
-export const hdfsHealth = rules.map((rule) => adviseForTopology(rule, hasSingleNameNode));
+export const hdfsHealthRules = rules.map((rule) => addTopologyParam(rule, hasSingleNameNode));

@@ -1,28 +1,28 @@
-import { checkBy, defineEngine } from "../engine";
+import { createConditionEvaluator, defineEngine } from "../engine";
 import { hadoopMessages } from "../shared/hadoop/messages";
 import { withSharedMessages } from "../shared/messages";
-import { hdfsBalance } from "./balance";
-import { hdfsConsistency } from "./consistency";
+import { assessHdfsBalance } from "./balance";
+import { assessHdfsConsistency } from "./consistency";
 import { hdfsDiscovery } from "./discovery";
-import { hdfsDrawing } from "./drawing";
-import { hdfsHealth } from "./health";
+import { buildHdfsDiagram } from "./drawing";
+import { hdfsHealthRules } from "./health";
 import { hdfsLogs } from "./logs";
-import { hdfsMembers } from "./members";
+import { listHdfsMembers } from "./members";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { hdfsPreflight } from "./preflight";
-import { hdfsProbes } from "./probes";
-import { ticketsFirst } from "./recovery/admin";
+import { createHdfsProbes } from "./probes";
+import { addKerberosCheck } from "./recovery/admin";
 import { startBalancer, stopBalancer } from "./recovery/balancer";
 import { bootstrapStandby } from "./recovery/bootstrap";
 import { forceActive, makeActive } from "./recovery/by-hand";
 import { checkFiles } from "./recovery/check-files";
-import { hdfsJudges } from "./recovery/conditions";
-import { emptyDataNode, returnDataNode } from "./recovery/decommission";
+import { hdfsEvaluators } from "./recovery/conditions";
+import { decommissionDataNode, recommissionDataNode } from "./recovery/decommission";
 import { startDiskBalancer, stopDiskBalancer } from "./recovery/disk-balancer";
 import { failover } from "./recovery/failover";
 import { limitInFederation } from "./recovery/federation";
-import { renewJournal, rollEdits } from "./recovery/journals";
+import { reformatJournalNode, rollEdits } from "./recovery/journals";
 import { refreshNodes } from "./recovery/refresh-nodes";
 import { restartDaemon } from "./recovery/restart";
 import { restartDataNodes, rollingRestart } from "./recovery/rolling-restart";
@@ -30,9 +30,9 @@ import { leaveSafeMode } from "./recovery/safe-mode";
 import { saveNamespace } from "./recovery/save-namespace";
 import { takeOver } from "./recovery/take-over";
 import { hdfsSettings } from "./settings";
-import { snapshotHdfs } from "./snapshot";
-import { hdfsIfGone } from "./if-gone";
-import { hdfsTolerance } from "./tolerance";
+import { buildHdfsSnapshot } from "./snapshot";
+import { assessHdfsFailureImpact } from "./if-gone";
+import { assessHdfsTolerance } from "./tolerance";
 import { hdfsVersions } from "./versions";
 
 /**
@@ -45,15 +45,15 @@ export const hdfs = defineEngine({
   messages: withSharedMessages("hdfs", { en, "zh-CN": zhCN }, hadoopMessages),
   discovery: hdfsDiscovery,
   versions: hdfsVersions,
-  probes: hdfsProbes,
-  snapshot: snapshotHdfs,
-  members: hdfsMembers,
-  drawing: hdfsDrawing,
-  health: hdfsHealth,
-  balance: hdfsBalance,
-  consistency: hdfsConsistency,
-  tolerance: hdfsTolerance,
-  ifGone: hdfsIfGone,
+  probes: createHdfsProbes,
+  snapshot: buildHdfsSnapshot,
+  members: listHdfsMembers,
+  drawing: buildHdfsDiagram,
+  health: hdfsHealthRules,
+  balance: assessHdfsBalance,
+  consistency: assessHdfsConsistency,
+  tolerance: assessHdfsTolerance,
+  ifGone: assessHdfsFailureImpact,
   logs: hdfsLogs,
   recoveries: [
     restartDaemon,
@@ -67,9 +67,9 @@ export const hdfs = defineEngine({
     saveNamespace,
     rollEdits,
     bootstrapStandby,
-    renewJournal,
-    emptyDataNode,
-    returnDataNode,
+    reformatJournalNode,
+    decommissionDataNode,
+    recommissionDataNode,
     refreshNodes,
     startBalancer,
     stopBalancer,
@@ -78,7 +78,7 @@ export const hdfs = defineEngine({
     checkFiles,
   ]
     .map(limitInFederation)
-    .map(ticketsFirst),
+    .map(addKerberosCheck),
   preflight: hdfsPreflight,
-  judge: checkBy(hdfsJudges),
+  judge: createConditionEvaluator(hdfsEvaluators),
 });

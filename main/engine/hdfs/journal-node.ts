@@ -1,12 +1,12 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { JsonObject } from "../../probe/parse/json";
 import { parseJsonObject } from "../../probe/parse/json";
 import { readOptional } from "../../probe/parse/optional";
-import { NotThere } from "../../probe/probe";
-import { parseBeans } from "../shared/hadoop/beans";
+import { ValueUnavailableError } from "../../probe/probe";
+import { parseJmxBeans } from "../shared/hadoop/beans";
 
 /** The storage info that ties a journal to one file system, so that it rejects transactions from any other. */
-export interface JournalMark {
+export interface JournalStorageInfo {
   readonly clusterId: string;
   readonly createdAt: number;
   readonly namespaceId: number;
@@ -18,7 +18,7 @@ export interface JournalMark {
 export interface JournalView {
   readonly clusterId: string;
   /** Null if the JournalNode hosts several journals, because it does not report which storage info belongs to which. */
-  readonly mark: JournalMark | null;
+  readonly mark: JournalStorageInfo | null;
   /** Reported since Hadoop 3.3. */
   readonly version: string | null;
   readonly transaction: number;
@@ -31,18 +31,18 @@ export interface JournalView {
   readonly syncMs: number | null;
 }
 
-const what = "what the JournalNode tells";
+const responseLabel = "what the JournalNode tells";
 
 export function parseJournal(name: string): (text: string) => JournalView {
   return (text) => {
-    const { bean } = parseBeans(what, text);
+    const { bean } = parseJmxBeans(responseLabel, text);
     const [journal, info] = [bean(`Journal-${name}`), bean("JournalNodeInfo")];
-    if (info !== null && !isFormatted(info, name)) throw new NotThere(sentence("hdfs/journal-empty", { name }));
-    if (journal === null || info === null) throw new NotThere(sentence("hdfs/no-journal", { name }));
-    const marks = info.texts("StorageInfos").flatMap((one) => markIn(one) ?? []);
+    if (info !== null && !isFormatted(info, name)) throw new ValueUnavailableError(createMessage("hdfs/journal-empty", { name }));
+    if (journal === null || info === null) throw new ValueUnavailableError(createMessage("hdfs/no-journal", { name }));
+    const storageInfos = info.texts("StorageInfos").flatMap((one) => parseStorageInfo(one) ?? []);
     return {
       clusterId: info.texts("ClusterIds")[0] ?? "",
-      mark: marks.length === 1 ? (marks[0] ?? null) : null,
+      mark: storageInfos.length === 1 ? (storageInfos[0] ?? null) : null,
       version: info.textOrNull("Version")?.split(",")[0] ?? null,
       transaction: journal.count("LastWrittenTxId"),
       taken: journal.count("TxnsWritten"),
@@ -60,7 +60,7 @@ export function parseJournal(name: string): (text: string) => JournalView {
  * ```
  */
 function isFormatted(info: JsonObject, name: string): boolean {
-  const journals = parseJsonObject(what, info.textOrNull("JournalsStatus") ?? "{}");
+  const journals = parseJsonObject(responseLabel, info.textOrNull("JournalsStatus") ?? "{}");
   return journals.objectOrNull(name)?.textOrNull("Formatted") !== "false";
 }
 
@@ -70,7 +70,7 @@ function isFormatted(info: JsonObject, name: string): boolean {
  * {ClusterId=CID-lab, CreationTime=1798029659402, NamespaceId=918418842, LayoutVersion=-67}
  * ```
  */
-function markIn(text: string): JournalMark | null {
+function parseStorageInfo(text: string): JournalStorageInfo | null {
   const found = /^\{ClusterId=(.*), CreationTime=(\d+), NamespaceId=(\d+), LayoutVersion=(-\d+)\}$/.exec(text);
   if (found === null) return null;
   const [, clusterId = "", createdAt, namespaceId, layoutVersion] = found;

@@ -1,37 +1,37 @@
-import type { Figure, Unit } from "../../../contract/model/figure";
-import type { NamedFigure } from "../../../contract/model/health";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { NamedMetric } from "../../../contract/model/health";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { figureOf, known, nothing, type NothingOfTheKind } from "../shared/figure-of";
-import { callFigures } from "../shared/hadoop/call-figures";
-import { daemonRole } from "../shared/hadoop/standing";
+import { extractMetric, createKnownMetric, markNotApplicable, type NotApplicable } from "../shared/figure-of";
+import { buildRpcMetrics } from "../shared/hadoop/call-figures";
+import { buildRoleMetric } from "../shared/hadoop/standing";
 import { orNotReported } from "../shared/not-reported";
-import { notableRise } from "../shared/notable-rise";
-import { isKeyListed, usesSsh, type Fencing } from "./fencing";
-import { pointsOff, volumesOf } from "./fullness";
+import { anomalyThresholds } from "../shared/notable-rise";
+import { checkKeyAuthorized, usesSsh, type FencingConfig } from "./fencing";
+import { computeMaxDeviation, listVolumeStores } from "./fullness";
 import type { NameNodeView } from "./name-node";
 import { serviceNames } from "./settings";
 import {
-  activeOf,
-  dataNodeMember,
-  type AnyDaemon,
+  findActiveNameNode,
+  findDataNodeMember,
+  type HdfsDaemon,
   type DataNode,
   type HdfsSnapshot,
   type JournalNode,
   type NameNode,
 } from "./snapshot";
 
-type Shown = string | number | boolean;
+type MetricValue = string | number | boolean;
 
 /** Returns one member per daemon. Each kind of daemon has its own metrics. */
-export function hdfsMembers(snapshot: HdfsSnapshot): readonly EngineMember[] {
+export function listHdfsMembers(snapshot: HdfsSnapshot): readonly EngineMember[] {
   const { daemons, nameNodes } = snapshot;
-  const emptied = emptiedRoles(snapshot);
+  const decommissioned = mapDecommissionedRoles(snapshot);
   return daemons.map((daemon) => ({
     member: daemon.member,
     node: daemon.node,
-    role: (daemon.standing.kind === "running" ? emptied.get(daemon.member) : null) ?? daemonRole("hdfs", daemon),
-    figures: figuresOf(daemon, nameNodes),
+    role: (daemon.standing.kind === "running" ? decommissioned.get(daemon.member) : null) ?? buildRoleMetric("hdfs", daemon),
+    figures: buildDaemonMetrics(daemon, nameNodes),
   }));
 }
 
@@ -39,24 +39,24 @@ export function hdfsMembers(snapshot: HdfsSnapshot): readonly EngineMember[] {
  * Only the active NameNode reports that a DataNode is decommissioned. The DataNode itself does not know, and keeps its
  * blocks.
  */
-function emptiedRoles(snapshot: HdfsSnapshot): ReadonlyMap<string | null, Figure> {
-  const answer = activeOf(snapshot)?.answer;
+function mapDecommissionedRoles(snapshot: HdfsSnapshot): ReadonlyMap<string | null, ObservedMetric> {
+  const answer = findActiveNameNode(snapshot)?.answer;
   if (answer?.kind !== "value") return new Map();
   return new Map(
     answer.value.dataNodes
       .filter(({ state }) => state === "Decommissioned")
-      .map((one) => [dataNodeMember(snapshot, one), known("hdfs/role.emptied", "text", answer.evidence.id)]),
+      .map((one) => [findDataNodeMember(snapshot, one), createKnownMetric("hdfs/role.emptied", "text", answer.evidence.id)]),
   );
 }
 
-function figuresOf(daemon: AnyDaemon, nameNodes: readonly NameNode[]): readonly NamedFigure[] {
-  const service: NamedFigure = {
+function buildDaemonMetrics(daemon: HdfsDaemon, nameNodes: readonly NameNode[]): readonly NamedMetric[] {
+  const service: NamedMetric = {
     name: "hdfs/figure.service",
-    figure: known(serviceNames[daemon.kind], "text", daemon.liveness.evidence.id),
+    figure: createKnownMetric(serviceNames[daemon.kind], "text", daemon.liveness.evidence.id),
   };
   switch (daemon.kind) {
     case "namenode":
-      return [service, ...nameNodeFigures(daemon, nameNodes)];
+      return [service, ...buildNameNodeMetrics(daemon, nameNodes)];
     case "zkfc":
       return [service];
     case "secondarynamenode":
@@ -64,101 +64,101 @@ function figuresOf(daemon: AnyDaemon, nameNodes: readonly NameNode[]): readonly 
         service,
         {
           name: "hdfs/figure.version",
-          figure: figureOf(daemon.answer, "text", ({ version }) => orNotReported(version)),
+          figure: extractMetric(daemon.answer, "text", ({ version }) => orNotReported(version)),
         },
       ];
     case "journalnode":
-      return [service, ...journalFigures(daemon)];
+      return [service, ...buildJournalNodeMetrics(daemon)];
     case "datanode":
-      return [service, ...dataNodeFigures(daemon)];
+      return [service, ...buildDataNodeMetrics(daemon)];
   }
 }
 
-function nameNodeFigures(nameNode: NameNode, all: readonly NameNode[]): readonly NamedFigure[] {
+function buildNameNodeMetrics(nameNode: NameNode, all: readonly NameNode[]): readonly NamedMetric[] {
   const { answer, fencing } = nameNode;
-  const said = (name: string, unit: Unit, pick: (view: NameNodeView) => Shown | Sentence): NamedFigure => ({
+  const buildMetric = (name: string, unit: MetricUnit, pick: (view: NameNodeView) => MetricValue | Message): NamedMetric => ({
     name: `hdfs/figure.${name}`,
-    figure: figureOf(answer, unit, pick),
+    figure: extractMetric(answer, unit, pick),
   });
   return [
-    said("transaction", "count", ({ transaction }) => transaction),
-    said("files", "count", ({ files }) => orNotReported(files)),
-    said("blocks", "count", ({ blocks }) => blocks.total),
-    said("misplaced", "count", ({ blocks }) => blocks.misplaced ?? sentence("hdfs/misplaced-uncounted")),
+    buildMetric("transaction", "count", ({ transaction }) => transaction),
+    buildMetric("files", "count", ({ files }) => orNotReported(files)),
+    buildMetric("blocks", "count", ({ blocks }) => blocks.total),
+    buildMetric("misplaced", "count", ({ blocks }) => blocks.misplaced ?? createMessage("hdfs/misplaced-uncounted")),
     {
       name: "hdfs/figure.used",
       fillsUp: true,
-      figure: figureOf(answer, "ratio", ({ capacity: { totalBytes, usedBytes } }) =>
-        totalBytes === 0 ? nothing(sentence("hdfs/no-data-nodes")) : usedBytes / totalBytes,
+      figure: extractMetric(answer, "ratio", ({ capacity: { totalBytes, usedBytes } }) =>
+        totalBytes === 0 ? markNotApplicable(createMessage("hdfs/no-data-nodes")) : usedBytes / totalBytes,
       ),
     },
-    said("safeMode", "flag", ({ safeMode }) => safeMode !== ""),
-    said("heap", "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
-    ...callFigures("hdfs", answer),
-    said("handlersUsed", "ratio", (view) => handlersUsed(nameNode, view)),
-    said("checkpointAt", "instant", ({ checkpointAt }) => checkpointAt),
-    said("startedAt", "instant", ({ startedAt }) => orNotReported(startedAt)),
+    buildMetric("safeMode", "flag", ({ safeMode }) => safeMode !== ""),
+    buildMetric("heap", "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
+    ...buildRpcMetrics("hdfs", answer),
+    buildMetric("handlersUsed", "ratio", (view) => computeHandlerUsage(nameNode, view)),
+    buildMetric("checkpointAt", "instant", ({ checkpointAt }) => checkpointAt),
+    buildMetric("startedAt", "instant", ({ startedAt }) => orNotReported(startedAt)),
     {
       name: "hdfs/figure.fencing",
-      figure: figureOf(fencing, "text", ({ methods }) =>
-        methods.length === 0 ? nothing(sentence("hdfs/no-fencing")) : methods.join(", "),
+      figure: extractMetric(fencing, "text", ({ methods }) =>
+        methods.length === 0 ? markNotApplicable(createMessage("hdfs/no-fencing")) : methods.join(", "),
       ),
     },
     {
       name: "hdfs/figure.fencingKey",
-      figure: figureOf(fencing, "flag", (own) =>
-        keyListed(
+      figure: extractMetric(fencing, "flag", (own) =>
+        checkFencingKey(
           own,
           all.filter((other) => other !== nameNode),
         ),
       ),
     },
-    said("version", "text", ({ version }) => orNotReported(version)),
+    buildMetric("version", "text", ({ version }) => orNotReported(version)),
   ];
 }
 
-function handlersUsed({ fencing, site }: NameNode, { ports }: NameNodeView): number | Sentence {
+function computeHandlerUsage({ fencing, site }: NameNode, { ports }: NameNodeView): number | Message {
   if (fencing.kind !== "value") return fencing.reason;
   const { handlers } = fencing.value;
   const handled = ports.find(({ port }) => port === site.settings.port)?.handled ?? null;
-  return handled === null || handlers === null ? sentence("probe/not-told") : handled / handlers;
+  return handled === null || handlers === null ? createMessage("probe/not-told") : handled / handlers;
 }
 
-function keyListed(own: Fencing, others: readonly NameNode[]): boolean | Sentence | NothingOfTheKind {
-  if (!usesSsh(own) || others.length === 0) return nothing(sentence("hdfs/no-sshfence"));
-  const told = others.map((other) => isKeyListed(own, other));
-  return told.includes(false) ? false : (told.find((one) => one !== true) ?? true);
+function checkFencingKey(own: FencingConfig, others: readonly NameNode[]): boolean | Message | NotApplicable {
+  if (!usesSsh(own) || others.length === 0) return markNotApplicable(createMessage("hdfs/no-sshfence"));
+  const results = others.map((other) => checkKeyAuthorized(own, other));
+  return results.includes(false) ? false : (results.find((one) => one !== true) ?? true);
 }
 
-function journalFigures({ answer }: JournalNode): readonly NamedFigure[] {
+function buildJournalNodeMetrics({ answer }: JournalNode): readonly NamedMetric[] {
   return [
-    { name: "hdfs/figure.transaction", figure: figureOf(answer, "count", ({ transaction }) => transaction) },
-    { name: "hdfs/figure.lag", figure: figureOf(answer, "count", ({ lag }) => lag) },
-    { name: "hdfs/figure.epoch", figure: figureOf(answer, "count", ({ epoch }) => epoch) },
+    { name: "hdfs/figure.transaction", figure: extractMetric(answer, "count", ({ transaction }) => transaction) },
+    { name: "hdfs/figure.lag", figure: extractMetric(answer, "count", ({ lag }) => lag) },
+    { name: "hdfs/figure.epoch", figure: extractMetric(answer, "count", ({ epoch }) => epoch) },
     {
       name: "hdfs/figure.sync",
-      notableRise: notableRise.writeMs,
-      figure: figureOf(answer, "duration", ({ syncMs }) => orNotReported(syncMs)),
+      notableRise: anomalyThresholds.writeMs,
+      figure: extractMetric(answer, "duration", ({ syncMs }) => orNotReported(syncMs)),
     },
-    { name: "hdfs/figure.version", figure: figureOf(answer, "text", ({ version }) => orNotReported(version)) },
+    { name: "hdfs/figure.version", figure: extractMetric(answer, "text", ({ version }) => orNotReported(version)) },
   ];
 }
 
-function dataNodeFigures(dataNode: DataNode): readonly NamedFigure[] {
+function buildDataNodeMetrics(dataNode: DataNode): readonly NamedMetric[] {
   const { answer } = dataNode;
   const sum = (values: readonly number[]): number => values.reduce((one, other) => one + other, 0);
   return [
     {
       name: "hdfs/figure.stored",
-      figure: figureOf(answer, "bytes", ({ volumes }) => sum(volumes.map(({ usedBytes }) => usedBytes))),
+      figure: extractMetric(answer, "bytes", ({ volumes }) => sum(volumes.map(({ usedBytes }) => usedBytes))),
     },
     {
       name: "hdfs/figure.free",
-      figure: figureOf(answer, "bytes", ({ volumes }) => sum(volumes.map(({ freeBytes }) => freeBytes))),
+      figure: extractMetric(answer, "bytes", ({ volumes }) => sum(volumes.map(({ freeBytes }) => freeBytes))),
     },
-    { name: "hdfs/figure.volumesOff", figure: figureOf(answer, "ratio", () => pointsOff(volumesOf(dataNode)) / 100) },
-    { name: "hdfs/figure.failedVolumes", figure: figureOf(answer, "count", (view) => view.failedVolumes.length) },
-    { name: "hdfs/figure.transfers", figure: figureOf(answer, "count", ({ transfers }) => orNotReported(transfers)) },
-    { name: "hdfs/figure.version", figure: figureOf(answer, "text", ({ version }) => orNotReported(version)) },
+    { name: "hdfs/figure.volumesOff", figure: extractMetric(answer, "ratio", () => computeMaxDeviation(listVolumeStores(dataNode)) / 100) },
+    { name: "hdfs/figure.failedVolumes", figure: extractMetric(answer, "count", (view) => view.failedVolumes.length) },
+    { name: "hdfs/figure.transfers", figure: extractMetric(answer, "count", ({ transfers }) => orNotReported(transfers)) },
+    { name: "hdfs/figure.version", figure: extractMetric(answer, "text", ({ version }) => orNotReported(version)) },
   ];
 }

@@ -1,11 +1,11 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { readOptional } from "../../probe/parse/optional";
-import { NotThere } from "../../probe/probe";
-import { loadIn, parseBeans, type Load } from "../shared/hadoop/beans";
+import { ValueUnavailableError } from "../../probe/probe";
+import { readDaemonLoad, parseJmxBeans, type DaemonLoad } from "../shared/hadoop/beans";
 
 /** The status that a NameNode reports. The block and DataNode data are accurate only on the active NameNode. */
-export interface NameNodeView extends Load {
+export interface NameNodeView extends DaemonLoad {
   /** `active`, `standby`, `observer` or `initializing`. */
   readonly state: string;
   readonly clusterId: string;
@@ -109,66 +109,66 @@ export interface ListedDataNode {
   readonly failedVolumes: number;
 }
 
-const what = "what the NameNode tells";
+const responseLabel = "what the NameNode tells";
 
 /**
  * The NameNode reports a partitioned JournalNode as in sync until an RPC to it times out, a minute or two later. Its
  * lag reveals the problem immediately.
  */
-const mostJournalLagMs = 10_000;
+const maxJournalLagMs = 10_000;
 
 /** Parses a NameNode's JMX response. A NameNode that is still loading its fsimage reports only its startup progress. */
 export function parseNameNode(text: string): NameNodeView {
-  const beans = parseBeans(what, text);
+  const beans = parseJmxBeans(responseLabel, text);
   const { bean, beansLike } = beans;
   const [info, system, status] = [bean("NameNodeInfo"), bean("FSNamesystem"), bean("NameNodeStatus")];
-  const load = loadIn(beans);
+  const load = readDaemonLoad(beans);
   if (info === null || system === null || status === null || load === null || load.calls === null)
-    throw new NotThere(
-      sentence("hdfs/starting", { done: readOptional(() => bean("StartupProgress")?.number("PercentComplete")) ?? 0 }),
+    throw new ValueUnavailableError(
+      createMessage("hdfs/starting", { done: readOptional(() => bean("StartupProgress")?.number("PercentComplete")) ?? 0 }),
     );
-  const inner = (name: string): JsonObject => parseJsonObject(`${what}: ${name}`, info.text(name));
+  const parseNestedJson = (name: string): JsonObject => parseJsonObject(`${responseLabel}: ${name}`, info.text(name));
   return {
     state: status.text("State"),
     clusterId: info.text("ClusterId"),
     blockPoolId: info.text("BlockPoolId"),
     version: info.textOrNull("SoftwareVersion") ?? info.textOrNull("Version")?.split(",")[0] ?? null,
     safeMode: info.text("Safemode"),
-    isUpgradeOpen: isUpgradeOpenIn(info),
+    isUpgradeOpen: isUpgradeUnfinalized(info),
     startedAt: info.countOrNull("NNStartedTimeInMillis"),
     checkpointAt: system.count("LastCheckpointTime"),
     uncheckpointedTransactions: readOptional(() => system.count("TransactionsSinceLastCheckpoint")),
     erasureCoding: listErasurePolicies(bean("ECBlockGroupsState")),
-    transaction: inner("JournalTransactionInfo").count("LastAppliedOrWrittenTxId"),
+    transaction: parseNestedJson("JournalTransactionInfo").count("LastAppliedOrWrittenTxId"),
     writtenJournals: beansLike("IPCLoggerChannel-").filter(
-      (one) => one.textOrNull("tag.IsOutOfSync") === "false" && one.countOrZero("LagTimeMillis") < mostJournalLagMs,
+      (one) => one.textOrNull("tag.IsOutOfSync") === "false" && one.countOrZero("LagTimeMillis") < maxJournalLagMs,
     ).length,
     sinceFollowedMs: system.count("MillisSinceLastLoadedEdits"),
     rollsAsked: beansLike("RpcDetailedActivityForPort").reduce(
       (sum, one) => sum + one.countOrZero("RollEditsNumOps"),
       0,
     ),
-    ports: beansLike("RpcActivityForPort").flatMap((port) => readOptional(() => portIn(port)) ?? []),
-    pausedRatio: pausedIn(bean("JvmMetrics")),
+    ports: beansLike("RpcActivityForPort").flatMap((port) => readOptional(() => readRpcPort(port)) ?? []),
+    pausedRatio: readGcTimeRatio(bean("JvmMetrics")),
     files: system.countOrNull("FilesTotal"),
-    blocks: blocksIn(info, system, bean("ReplicatedBlocksState")),
-    corruptFiles: filesIn(info.textOrNull("CorruptFiles") ?? "[]"),
+    blocks: readBlockCounts(info, system, bean("ReplicatedBlocksState")),
+    corruptFiles: parseCorruptFiles(info.textOrNull("CorruptFiles") ?? "[]"),
     capacity: {
       totalBytes: system.count("CapacityTotal"),
       usedBytes: system.count("CapacityUsed"),
       remainingBytes: system.count("CapacityRemaining"),
     },
     dataNodes: [
-      ...listed(inner("LiveNodes"), false, inner("DecomNodes")),
-      ...listed(inner("DeadNodes"), true, inner("DecomNodes")),
+      ...readListedDataNodes(parseNestedJson("LiveNodes"), false, parseNestedJson("DecomNodes")),
+      ...readListedDataNodes(parseNestedJson("DeadNodes"), true, parseNestedJson("DecomNodes")),
     ],
     staleStorages: system.countOrZero("NumStaleStorages"),
-    failedDirectories: inner("NameDirStatuses").object("failed").names(),
+    failedDirectories: parseNestedJson("NameDirStatuses").object("failed").names(),
     ...load,
   };
 }
 
-function blocksIn(info: JsonObject, system: JsonObject, replicated: JsonObject | null): NameNodeView["blocks"] {
+function readBlockCounts(info: JsonObject, system: JsonObject, replicated: JsonObject | null): NameNodeView["blocks"] {
   return {
     total: system.count("BlocksTotal"),
     missing: system.count("MissingBlocks"),
@@ -197,16 +197,16 @@ function listErasurePolicies(groups: JsonObject | null): NameNodeView["erasureCo
 }
 
 /** The NameNode reports rolling and non-rolling upgrades in different attributes. */
-function isUpgradeOpenIn(info: JsonObject): boolean {
+function isUpgradeUnfinalized(info: JsonObject): boolean {
   const isRolling = info.objectOrNull("RollingUpgradeStatus") !== null;
   return isRolling || (info.has("UpgradeFinalized") && !info.flag("UpgradeFinalized"));
 }
 
-function pausedIn(memory: JsonObject | null): number | null {
+function readGcTimeRatio(memory: JsonObject | null): number | null {
   return memory === null ? null : readOptional(() => memory.count("GcTimePercentage") / 100);
 }
 
-function portIn(bean: JsonObject): RpcPort {
+function readRpcPort(bean: JsonObject): RpcPort {
   return {
     port: bean.count("tag.port"),
     waiting: bean.count("CallQueueLength"),
@@ -219,9 +219,9 @@ function portIn(bean: JsonObject): RpcPort {
  * The input has one entry per block. In Hadoop 3.4 it includes the file's replication factor:
  * `["blk_1073741832\t1\t/reports/march"]`.
  */
-function filesIn(text: string): NameNodeView["corruptFiles"] {
+function parseCorruptFiles(text: string): NameNodeView["corruptFiles"] {
   const counts = new Map<string, number>();
-  for (const entry of parseJsonObject(what, `{"blocks":${text}}`).texts("blocks")) {
+  for (const entry of parseJsonObject(responseLabel, `{"blocks":${text}}`).texts("blocks")) {
     const path = entry.replace(/^blk_[^/]*/, "");
     counts.set(path, (counts.get(path) ?? 0) + 1);
   }
@@ -235,7 +235,7 @@ function filesIn(text: string): NameNodeView["corruptFiles"] {
  * {"n3:9866":{"lastContact":22,"decommissioned":false,"adminState":"In Service","xferaddr":"198.18.5.83:9866","location":"/default-rack"}}
  * ```
  */
-function listed(nodes: JsonObject, isDead: boolean, emptying: JsonObject): readonly ListedDataNode[] {
+function readListedDataNodes(nodes: JsonObject, isDead: boolean, decommissioning: JsonObject): readonly ListedDataNode[] {
   return nodes.names().map((name) => {
     const node = nodes.object(name);
     return {
@@ -259,7 +259,7 @@ function listed(nodes: JsonObject, isDead: boolean, emptying: JsonObject): reado
             remainingBytes: node.count("remaining"),
           })),
       blocks: isDead ? null : readOptional(() => node.count("numBlocks")),
-      blocksToCopy: emptying.names().includes(name) ? emptying.object(name).count("underReplicatedBlocks") : 0,
+      blocksToCopy: decommissioning.names().includes(name) ? decommissioning.object(name).count("underReplicatedBlocks") : 0,
       failedVolumes: node.countOrZero("volfails"),
     };
   });

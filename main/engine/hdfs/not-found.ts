@@ -1,9 +1,9 @@
 import type { DaemonKind } from "./settings";
-import { controllerOf, isAt, journalCount, silentWatchMs, type HdfsSnapshot } from "./snapshot";
+import { findFailoverController, isNameNodeAddress, countJournalNodes, heartbeatWarningMs, type HdfsSnapshot } from "./snapshot";
 
 /** Returns the addresses of NameNodes that DataNodes report to but that are not in the inventory. */
-export function strangeNameNodes({ nameNodes, dataNodes }: HdfsSnapshot, isActive: boolean): readonly string[] {
-  const told = dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodes : []));
+export function listUnmonitoredNameNodes({ nameNodes, dataNodes }: HdfsSnapshot, isActive: boolean): readonly string[] {
+  const heartbeats = dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodes : []));
   const others = new Set(
     dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodeAddresses : [])),
   );
@@ -11,26 +11,26 @@ export function strangeNameNodes({ nameNodes, dataNodes }: HdfsSnapshot, isActiv
   if (others.size <= nameNodes.length) return [];
   return [...others].filter(
     (address) =>
-      !nameNodes.some(({ site }) => isAt(site, address)) &&
+      !nameNodes.some(({ site }) => isNameNodeAddress(site, address)) &&
       // Before Hadoop 3.3.5, DataNodes do not report which NameNode is active, so any of them may be.
       (!isActive ||
-        !told.some((one) => one.address === address) ||
-        told.some((one) => one.address === address && one.state === "active" && one.silentMs < silentWatchMs)),
+        !heartbeats.some((one) => one.address === address) ||
+        heartbeats.some((one) => one.address === address && one.state === "active" && one.silentMs < heartbeatWarningMs)),
   );
 }
 
 /** Lists the daemons that the cluster's configuration or members refer to but that are not in the inventory. */
-export function notFound(snapshot: HdfsSnapshot): readonly { readonly kind: DaemonKind; readonly name: string }[] {
+export function listUnmonitoredDaemons(snapshot: HdfsSnapshot): readonly { readonly kind: DaemonKind; readonly name: string }[] {
   const { nameNodes, journalNodes } = snapshot;
   const journals = new Set(nameNodes.flatMap(({ site }) => site.settings.journalNodes.split(",")));
   const known = new Set(["", ...journalNodes.map(({ site }) => site.settings.name)]);
   const unknownJournals =
-    journalNodes.length < journalCount(snapshot) ? [...journals].filter((name) => !known.has(name)) : [];
+    journalNodes.length < countJournalNodes(snapshot) ? [...journals].filter((name) => !known.has(name)) : [];
   const uncontrolled = nameNodes.filter(
-    (one) => one.fencing.kind === "value" && one.fencing.value.isAutomatic && controllerOf(snapshot, one) === null,
+    (one) => one.fencing.kind === "value" && one.fencing.value.isAutomatic && findFailoverController(snapshot, one) === null,
   );
   return [
-    ...strangeNameNodes(snapshot, false).map((name) => ({ kind: "namenode", name }) as const),
+    ...listUnmonitoredNameNodes(snapshot, false).map((name) => ({ kind: "namenode", name }) as const),
     ...uncontrolled.map(({ node }) => ({ kind: "zkfc", name: node }) as const),
     ...unknownJournals.map((name) => ({ kind: "journalnode", name }) as const),
   ];

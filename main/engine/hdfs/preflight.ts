@@ -1,7 +1,7 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
-import { activeOf, isAt, type HdfsSnapshot } from "./snapshot";
-import { isAutomatic } from "./takeover";
+import { findActiveNameNode, isNameNodeAddress, type HdfsSnapshot } from "./snapshot";
+import { isAutoFailoverEnabled } from "./takeover";
 
 /** The simulated outage lasts longer than the time that the failover controllers are allowed for fencing. */
 const silentMs = 600_000;
@@ -11,7 +11,7 @@ export const hdfsPreflight: PreflightSupport<HdfsSnapshot> = {
   roleObjections: ["hdfs/is-active", "hdfs/controls-active"],
   outages: (simulator) => {
     const { now } = simulator;
-    const active = activeOf(now);
+    const active = findActiveNameNode(now);
     if (active === null) return [];
     const { member } = active;
     const lost = simulator.disconnect(now.daemons.filter(({ node }) => node === active.node).map((one) => one.member));
@@ -19,7 +19,7 @@ export const hdfsPreflight: PreflightSupport<HdfsSnapshot> = {
       ...dataNode,
       answer: alterReading(dataNode.answer, (answer) => ({
         ...answer,
-        nameNodes: answer.nameNodes.map((one) => (isAt(active.site, one.address) ? { ...one, silentMs } : one)),
+        nameNodes: answer.nameNodes.map((one) => (isNameNodeAddress(active.site, one.address) ? { ...one, silentMs } : one)),
       })),
     }));
     // The lost NameNode's ZooKeeper session has expired, which releases the election lock.
@@ -28,12 +28,12 @@ export const hdfsPreflight: PreflightSupport<HdfsSnapshot> = {
       servers: controller.servers.map((server) => ({ ...server, lock: alterReading(server.lock, () => "") })),
     }));
     const hostLost = {
-      scenario: sentence("discover/scenario.host-down", { member }),
+      scenario: createMessage("discover/scenario.host-down", { member }),
       snapshot: { ...lost, dataNodes, controllers },
       recoveries: [{ action: "hdfs/take-over" }],
     };
-    if (isAutomatic(now) !== false) return [hostLost];
-    const scenario = sentence("discover/scenario.leader-down", { member });
+    if (isAutoFailoverEnabled(now) !== false) return [hostLost];
+    const scenario = createMessage("discover/scenario.leader-down", { member });
     return [hostLost, { scenario, snapshot: simulator.kill([member]), recoveries: [{ action: "hdfs/make-active" }] }];
   },
 };

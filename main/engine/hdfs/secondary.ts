@@ -1,12 +1,12 @@
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere } from "../../probe/probe";
-import { parseBeans } from "../shared/hadoop/beans";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError } from "../../probe/probe";
+import { parseJmxBeans } from "../shared/hadoop/beans";
 
 /**
  * The status of the SecondaryNameNode, which writes checkpoints in a cluster without a standby. Checkpoint age is
  * checked on the NameNode.
  */
-export interface SecondaryView {
+export interface SecondaryNameNodeView {
   readonly version: string | null;
 }
 
@@ -15,8 +15,8 @@ export interface SecondaryView {
  * `{"name":"Hadoop:service=SecondaryNameNode,name=SecondaryNameNodeInfo","HostAndPort":"t1:8020","SoftwareVersion":"3.4.3",
  * …}`.
  */
-export function parseSecondary(text: string): SecondaryView {
-  const info = parseBeans("the SecondaryNameNode's metrics", text).bean("SecondaryNameNodeInfo");
-  if (info === null) throw new NotThere(sentence("hdfs/secondary-starting"));
+export function parseSecondaryNameNode(text: string): SecondaryNameNodeView {
+  const info = parseJmxBeans("the SecondaryNameNode's metrics", text).bean("SecondaryNameNodeInfo");
+  if (info === null) throw new ValueUnavailableError(createMessage("hdfs/secondary-starting"));
   return { version: info.textOrNull("SoftwareVersion") };
 }

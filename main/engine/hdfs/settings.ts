@@ -1,6 +1,6 @@
 import type { HadoopLogin, HttpLogin } from "../../probe/probe";
-import type { SettingFields, Site } from "../engine";
-import { tlsOf, tlsSettings } from "../shared/tls";
+import type { SettingFields, MemberConfig } from "../engine";
+import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The Java main class of each kind of HDFS daemon. */
 export const mainClasses = {
@@ -77,28 +77,28 @@ export const hdfsSettings = {
   logFile: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
-export type HdfsSite = Site<typeof hdfsSettings>;
+export type HdfsMemberConfig = MemberConfig<typeof hdfsSettings>;
 
-export function kindOf({ settings: { kind } }: HdfsSite): DaemonKind {
+export function getDaemonKind({ settings: { kind } }: HdfsMemberConfig): DaemonKind {
   return kind === "namenode" || kind === "zkfc" || kind === "journalnode" || kind === "secondarynamenode"
     ? kind
     : "datanode";
 }
 
-export function journalOf({ settings: { journal, nameservice } }: HdfsSite): string {
+export function getJournalId({ settings: { journal, nameservice } }: HdfsMemberConfig): string {
   return journal === "" ? nameservice : journal;
 }
 
-export function webLogin(site: HdfsSite): HttpLogin {
+export function buildWebLogin(site: HdfsMemberConfig): HttpLogin {
   const { host, httpPort, port } = site.settings;
   return {
-    service: serviceNames[kindOf(site)],
+    service: serviceNames[getDaemonKind(site)],
     target: { kind: "tcp", host, port: httpPort === 0 ? port : httpPort },
-    tls: tlsOf(site.settings),
+    tls: getTlsOptions(site.settings),
   };
 }
 
-export function rpcLogin(site: HdfsSite): HadoopLogin {
+export function buildRpcLogin(site: HdfsMemberConfig): HadoopLogin {
   const { host, port, account } = site.settings;
-  return { service: serviceNames[kindOf(site)], target: { kind: "tcp", host, port }, user: account };
+  return { service: serviceNames[getDaemonKind(site)], target: { kind: "tcp", host, port }, user: account };
 }

@@ -1,39 +1,39 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
-import type { Keeper } from "../shared/keeper";
-import { addressIn } from "../shared/hadoop/configuration";
-import { daemonStanding, stateIn, type Daemon as AnyHadoopDaemon } from "../shared/hadoop/standing";
-import { keepsRestarting, type Liveness } from "../shared/process-liveness";
-import { toldByMost } from "../shared/told-by-most";
+import type { ServiceManagerState } from "../shared/keeper";
+import { parseAddress } from "../shared/hadoop/configuration";
+import { getDaemonState, readReportedRole, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/standing";
+import { isCrashLooping, type Liveness } from "../shared/process-liveness";
+import { findMostReported } from "../shared/told-by-most";
 import type { DataNodeView } from "./data-node";
-import { electionServers, type ElectionServer } from "./election";
-import type { Fencing } from "./fencing";
+import { listElectionServers, type ElectionServer } from "./election";
+import type { FencingConfig } from "./fencing";
 import type { JournalView } from "./journal-node";
 import type { ListedDataNode, NameNodeView } from "./name-node";
-import { whyUnfit, type HdfsProbes, type Readiness } from "./probes";
-import type { SecondaryView } from "./secondary";
-import { kindOf, type DaemonKind, type HdfsSite, type hdfsSettings } from "./settings";
+import { getHealthCheckError, type HdfsProbes, type FailoverReadiness } from "./probes";
+import type { SecondaryNameNodeView } from "./secondary";
+import { getDaemonKind, type DaemonKind, type HdfsMemberConfig, type hdfsSettings } from "./settings";
 
-type Daemon = AnyHadoopDaemon<HdfsSite>;
+type Daemon = AnyHadoopDaemon<HdfsMemberConfig>;
 
 export interface NameNode extends Daemon {
   readonly kind: "namenode";
   readonly answer: Reading<NameNodeView>;
   /** Null if the RPC is unavailable, for example because it requires a Kerberos ticket. */
-  readonly readiness: Reading<Readiness> | null;
+  readonly readiness: Reading<FailoverReadiness> | null;
   readonly health: Reading<true> | null;
-  readonly keeper: Reading<Keeper>;
+  readonly keeper: Reading<ServiceManagerState>;
   /** The entries of the exclude file; null if no exclude file is configured. */
   readonly excluded: Reading<readonly string[]> | null;
-  readonly fencing: Reading<Fencing>;
+  readonly fencing: Reading<FencingConfig>;
   /** Whether the NameNode has an fsimage; null if its directories are unknown. */
   readonly image: Reading<boolean> | null;
   readonly balancer: Reading<Liveness>;
   /** Free space on the NameNode's fullest metadata disk; null if its directories are unknown. */
   readonly freeBytes: Reading<number> | null;
 }
-export interface Controller extends Daemon {
+export interface FailoverController extends Daemon {
   readonly kind: "zkfc";
   /** The ZooKeeper servers that the controller's host is connected to. */
   readonly zooKeepers: Reading<readonly string[]> | null;
@@ -53,31 +53,31 @@ export interface DataNode extends Daemon {
   /** The cluster IDs in the DataNode's directories; null if its directories are unknown. */
   readonly storedIds: Reading<readonly string[]> | null;
 }
-export interface Secondary extends Daemon {
+export interface SecondaryNameNode extends Daemon {
   readonly kind: "secondarynamenode";
-  readonly answer: Reading<SecondaryView>;
+  readonly answer: Reading<SecondaryNameNodeView>;
 }
-export type AnyDaemon = NameNode | Controller | JournalNode | DataNode | Secondary;
+export type HdfsDaemon = NameNode | FailoverController | JournalNode | DataNode | SecondaryNameNode;
 
 export interface HdfsSnapshot {
   /** All daemons, in inventory order. */
-  readonly daemons: readonly AnyDaemon[];
+  readonly daemons: readonly HdfsDaemon[];
   /** An index by member name, because a large cluster has thousands of daemons and many rules look them up. */
-  readonly byMember: ReadonlyMap<string, AnyDaemon>;
+  readonly byMember: ReadonlyMap<string, HdfsDaemon>;
   /** Maps the name under which the NameNodes list a DataNode to its member name. */
   readonly byListedName: ReadonlyMap<string, string>;
   readonly nameNodes: readonly NameNode[];
-  readonly controllers: readonly Controller[];
+  readonly controllers: readonly FailoverController[];
   readonly journalNodes: readonly JournalNode[];
   readonly dataNodes: readonly DataNode[];
 }
 
 type Readings = MemberReadings<typeof hdfsSettings, HdfsProbes>;
 
-export function snapshotHdfs(members: readonly Readings[]): HdfsSnapshot {
-  const daemons = members.map((one) => daemonOf(one, members));
-  const of = <K extends DaemonKind>(kind: K): readonly Extract<AnyDaemon, { kind: K }>[] =>
-    daemons.filter((one): one is Extract<AnyDaemon, { kind: K }> => one.kind === kind);
+export function buildHdfsSnapshot(members: readonly Readings[]): HdfsSnapshot {
+  const daemons = members.map((one) => buildDaemon(one, members));
+  const of = <K extends DaemonKind>(kind: K): readonly Extract<HdfsDaemon, { kind: K }>[] =>
+    daemons.filter((one): one is Extract<HdfsDaemon, { kind: K }> => one.kind === kind);
   const dataNodes = of("datanode");
   return {
     daemons,
@@ -95,22 +95,22 @@ export function snapshotHdfs(members: readonly Readings[]): HdfsSnapshot {
   };
 }
 
-function daemonOf(read: Readings, all: readonly Readings[]): AnyDaemon {
+function buildDaemon(read: Readings, all: readonly Readings[]): HdfsDaemon {
   const { site, reachability, readings, previous } = read;
   const { nameNode, controller, journal, dataNode, liveness, activity, keeper, fencing, balancer } = readings;
   const { readiness = null, health = null, excluded = null, image = null } = readings;
   const { zooKeepers = null, bandwidth = null, freeBytes = null, storedIds = null, secondary } = readings;
   const answer = nameNode ?? controller ?? journal ?? dataNode ?? secondary ?? liveness;
-  const state = stateIn(answer) ?? (readiness?.kind === "value" ? readiness.value.state : null);
-  const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: receiversOf(read, all) };
+  const state = readReportedRole(answer) ?? (readiness?.kind === "value" ? readiness.value.state : null);
+  const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: listAnsweredDataNodes(read, all) };
   const daemon = {
     site,
     member: site.member,
     node: site.node,
     reachability,
-    standing: daemonStanding("hdfs", site.member, answer, state, witnesses),
+    standing: getDaemonState("hdfs", site.member, answer, state, witnesses),
     liveness,
-    keepsRestarting: keepsRestarting(previous?.liveness, liveness),
+    keepsRestarting: isCrashLooping(previous?.liveness, liveness),
   };
   if (nameNode !== undefined && keeper !== undefined && fencing !== undefined && balancer !== undefined)
     return {
@@ -135,7 +135,7 @@ function daemonOf(read: Readings, all: readonly Readings[]): AnyDaemon {
     answer,
     zooKeepers,
     zooKeepersBefore: previous?.zooKeepers ?? null,
-    servers: electionServers(site, readings),
+    servers: listElectionServers(site, readings),
   };
 }
 
@@ -143,30 +143,30 @@ function daemonOf(read: Readings, all: readonly Readings[]): AnyDaemon {
  * Returns true if an address reported by a DataNode belongs to this NameNode. Ports are ignored, because DataNodes may
  * use a separate one (`servicerpc-address`).
  */
-export function isAt({ settings }: HdfsSite, address: string): boolean {
-  return addressIn(address, 0).host === addressIn(settings.name, 0).host;
+export function isNameNodeAddress({ settings }: HdfsMemberConfig, address: string): boolean {
+  return parseAddress(address, 0).host === parseAddress(settings.name, 0).host;
 }
 
 /** Lists the DataNodes that report a heartbeat response from this NameNode since the previous poll. */
-function receiversOf({ site, previous }: Readings, all: readonly Readings[]): readonly string[] {
+function listAnsweredDataNodes({ site, previous }: Readings, all: readonly Readings[]): readonly string[] {
   const sinceMs = previous?.liveness.evidence.takenAt;
-  if (kindOf(site) !== "namenode" || sinceMs === undefined) return [];
+  if (getDaemonKind(site) !== "namenode" || sinceMs === undefined) return [];
   return all.flatMap(({ site: other, readings: { dataNode } }) => {
     if (dataNode?.kind !== "value") return [];
     const { takenAt } = dataNode.evidence;
     const wasAnswered = dataNode.value.nameNodes.some(
       // The DataNode reports whole seconds, so the response may be up to a second older.
-      ({ address, silentMs }) => isAt(site, address) && takenAt - silentMs - 1_000 > sinceMs,
+      ({ address, silentMs }) => isNameNodeAddress(site, address) && takenAt - silentMs - 1_000 > sinceMs,
     );
     return wasAnswered ? [other.member] : [];
   });
 }
 
-export function daemonIn({ byMember }: HdfsSnapshot, member: string): AnyDaemon | null {
+export function findDaemon({ byMember }: HdfsSnapshot, member: string): HdfsDaemon | null {
   return byMember.get(member) ?? null;
 }
 
-export function nameNodeIn({ nameNodes }: HdfsSnapshot, member: string): NameNode | null {
+export function findNameNode({ nameNodes }: HdfsSnapshot, member: string): NameNode | null {
   return nameNodes.find((one) => one.member === member) ?? null;
 }
 
@@ -175,19 +175,19 @@ export function hasNoImage({ standing, image }: NameNode): boolean {
   return standing.kind === "stopped" && image?.kind === "value" && !image.value;
 }
 
-export function activeAmong({ nameNodes }: HdfsSnapshot): readonly NameNode[] {
+export function listActiveNameNodes({ nameNodes }: HdfsSnapshot): readonly NameNode[] {
   return nameNodes.filter(({ standing }) => standing.kind === "active");
 }
 
 /** Returns the active NameNode, or null if there is none or more than one. */
-export function activeOf(snapshot: HdfsSnapshot): NameNode | null {
-  const [first, ...others] = activeAmong(snapshot);
+export function findActiveNameNode(snapshot: HdfsSnapshot): NameNode | null {
+  const [first, ...others] = listActiveNameNodes(snapshot);
   return others.length === 0 ? (first ?? null) : null;
 }
 
 /** Returns the file system status from the active NameNode. A standby's values lag behind. */
-export function fileSystemOf(snapshot: HdfsSnapshot): NameNodeView | null {
-  const active = activeOf(snapshot);
+export function getFileSystemView(snapshot: HdfsSnapshot): NameNodeView | null {
+  const active = findActiveNameNode(snapshot);
   return active?.answer.kind === "value" ? active.answer.value : null;
 }
 
@@ -197,17 +197,17 @@ export function hasSingleNameNode({ nameNodes }: HdfsSnapshot): boolean {
 }
 
 /** Returns the default replication factor. */
-export function replicationOf(snapshot: HdfsSnapshot): number {
-  return (activeOf(snapshot) ?? snapshot.daemons[0])?.site.settings.replication ?? 0;
+export function getDefaultReplication(snapshot: HdfsSnapshot): number {
+  return (findActiveNameNode(snapshot) ?? snapshot.daemons[0])?.site.settings.replication ?? 0;
 }
 
 /** Returns the failover controller that runs on the NameNode's host. */
-export function controllerOf({ controllers }: HdfsSnapshot, nameNode: NameNode): Controller | null {
+export function findFailoverController({ controllers }: HdfsSnapshot, nameNode: NameNode): FailoverController | null {
   return controllers.find(({ node }) => node === nameNode.node) ?? null;
 }
 
 /** Counts the configured JournalNodes, including those that discovery did not find. */
-export function journalCount({ nameNodes, journalNodes }: HdfsSnapshot): number {
+export function countJournalNodes({ nameNodes, journalNodes }: HdfsSnapshot): number {
   const configured = nameNodes.map(
     ({ site }) => site.settings.journalNodes.split(",").filter((one) => one !== "").length,
   );
@@ -215,7 +215,7 @@ export function journalCount({ nameNodes, journalNodes }: HdfsSnapshot): number 
 }
 
 /** Returns true if the JournalNode is running but has lost its data. It accepts no writes until it is formatted. */
-export function isEmptied({ answer }: JournalNode): boolean {
+export function isJournalUnformatted({ answer }: JournalNode): boolean {
   return answer.kind === "not-there" && answer.reason.code === "hdfs/journal-empty";
 }
 
@@ -223,9 +223,9 @@ export function isEmptied({ answer }: JournalNode): boolean {
  * Lists the JournalNodes that are confirmed stopped, hung or unformatted. If the rest are not a majority, any NameNode
  * that writes or takes over shuts down.
  */
-export function journalsGone({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
+export function listFailedJournalNodes({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
   return journalNodes.filter(
-    (one) => one.standing.kind === "stopped" || one.standing.kind === "hung" || isEmptied(one),
+    (one) => one.standing.kind === "stopped" || one.standing.kind === "hung" || isJournalUnformatted(one),
   );
 }
 
@@ -233,14 +233,14 @@ export function journalsGone({ journalNodes }: HdfsSnapshot): readonly JournalNo
  * Returns how many JournalNodes the active NameNode reports writing to; null if unknown. Zero counts as unknown,
  * because the NameNode cannot run without any.
  */
-export function journalsWritten(snapshot: HdfsSnapshot): number | null {
-  const written = fileSystemOf(snapshot)?.writtenJournals ?? 0;
+export function countWritableJournals(snapshot: HdfsSnapshot): number | null {
+  const written = getFileSystemView(snapshot)?.writtenJournals ?? 0;
   return written === 0 ? null : written;
 }
 
 /** Returns null if there is no shared journal. */
-export function journalQuorum(snapshot: HdfsSnapshot): number | null {
-  const count = journalCount(snapshot);
+export function getJournalQuorumSize(snapshot: HdfsSnapshot): number | null {
+  const count = countJournalNodes(snapshot);
   return count === 0 ? null : Math.floor(count / 2) + 1;
 }
 
@@ -248,60 +248,60 @@ export function journalQuorum(snapshot: HdfsSnapshot): number | null {
  * An in-sync JournalNode may appear this many transactions behind, because the JournalNodes are not read at exactly the
  * same time.
  */
-const nearTransactions = 10_000;
+const maxTransactionSkew = 10_000;
 
 /**
  * Lists the JournalNodes that have the latest transactions: they respond, have promised at least the majority's epoch,
  * and have no lag. Metrics can be ten seconds old, so after a failover some still report the previous epoch. A newer
  * epoch than the majority's therefore counts as in sync.
  */
-export function journalsInSync({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
-  const told = journalNodes.flatMap(({ answer }) => (answer.kind === "value" ? [answer.value] : []));
-  const epoch = toldByMost(told.map((one) => ({ says: one.epoch, text: String(one.epoch), epoch: one.epoch }))) ?? 0;
-  const transaction = Math.max(...told.map((one) => one.transaction));
+export function listInSyncJournalNodes({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
+  const reports = journalNodes.flatMap(({ answer }) => (answer.kind === "value" ? [answer.value] : []));
+  const epoch = findMostReported(reports.map((one) => ({ says: one.epoch, text: String(one.epoch), epoch: one.epoch }))) ?? 0;
+  const transaction = Math.max(...reports.map((one) => one.transaction));
   return journalNodes.filter(
     ({ answer }) =>
       answer.kind === "value" &&
       answer.value.epoch >= epoch &&
       answer.value.lag === 0 &&
-      transaction - answer.value.transaction <= nearTransactions,
+      transaction - answer.value.transaction <= maxTransactionSkew,
   );
 }
 
 /**
  * A standby triggers a log roll every two minutes and loads the edits within another minute, even on an idle cluster.
  */
-const followsWithinMs = 10 * 60_000;
+const maxStandbyLagMs = 10 * 60_000;
 
 /** Returns the lag of a standby or observer that has stopped loading edits; null if it is keeping up. */
-export function lagOf(
+export function findStandbyLag(
   snapshot: HdfsSnapshot,
   { standing, answer }: NameNode,
 ): { readonly count: number; readonly ageMs: number } | null {
-  const view = fileSystemOf(snapshot);
+  const view = getFileSystemView(snapshot);
   // The edit log is not rolled in safe mode.
   if (view?.safeMode !== "" || !["standby", "observer"].includes(standing.kind) || answer.kind !== "value") return null;
   const [count, ageMs] = [view.transaction - answer.value.transaction, answer.value.sinceFollowedMs];
   // A lag of one is normal, because starting the open segment is itself a transaction.
-  return count > 1 && ageMs > followsWithinMs ? { count, ageMs } : null;
+  return count > 1 && ageMs > maxStandbyLagMs ? { count, ageMs } : null;
 }
 
 /** Lists the reasons why a NameNode cannot take over now; empty if it is ready. */
-export function whyNotReady(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Sentence[] {
+export function listReadinessBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Message[] {
   const { member, standing, answer, readiness, health } = nameNode;
-  const reasons: Sentence[] = [];
-  if (standing.kind !== "standby") reasons.push(sentence("hdfs/not-standby", { member }));
-  if (answer.kind === "value" && answer.value.safeMode !== "") reasons.push(sentence("hdfs/in-safe-mode", { member }));
+  const reasons: Message[] = [];
+  if (standing.kind !== "standby") reasons.push(createMessage("hdfs/not-standby", { member }));
+  if (answer.kind === "value" && answer.value.safeMode !== "") reasons.push(createMessage("hdfs/in-safe-mode", { member }));
   if (readiness?.kind === "value" && readiness.value.notReady !== null)
-    reasons.push(sentence("hdfs/says-not-ready", { member, said: readiness.value.notReady }));
+    reasons.push(createMessage("hdfs/says-not-ready", { member, said: readiness.value.notReady }));
   if (readiness !== null && readiness.kind !== "value") reasons.push(readiness.reason);
-  const unfit = whyUnfit(health);
-  if (unfit !== null) reasons.push(sentence("hdfs/says-not-ready", { member, said: unfit }));
-  const lag = lagOf(snapshot, nameNode);
-  if (lag !== null) reasons.push(sentence("hdfs/StandbyBehind", { member, ...lag }));
-  const needs = journalQuorum(snapshot);
-  const has = journalsInSync(snapshot).length;
-  if (needs !== null && has < needs) reasons.push(sentence("hdfs/journals-short", { has, needs }));
+  const unfit = getHealthCheckError(health);
+  if (unfit !== null) reasons.push(createMessage("hdfs/says-not-ready", { member, said: unfit }));
+  const lag = findStandbyLag(snapshot, nameNode);
+  if (lag !== null) reasons.push(createMessage("hdfs/StandbyBehind", { member, ...lag }));
+  const needs = getJournalQuorumSize(snapshot);
+  const has = listInSyncJournalNodes(snapshot).length;
+  if (needs !== null && has < needs) reasons.push(createMessage("hdfs/journals-short", { has, needs }));
   return reasons;
 }
 
@@ -309,32 +309,32 @@ export function whyNotReady(snapshot: HdfsSnapshot, nameNode: NameNode): readonl
  * A DataNode counts as unresponsive after this long. By default it sends a heartbeat every three seconds and is
  * declared dead after 10.5 minutes.
  */
-export const silentWatchMs = 10_000;
+export const heartbeatWarningMs = 10_000;
 
 /**
  * A DataNode on one NameNode's host (`by`) has had no recent response from another NameNode (`of`), so the two hosts
  * may be partitioned.
  */
-export interface Unheard {
+export interface NameNodeContactLoss {
   readonly by: string;
   readonly of: string;
   readonly silentMs: number;
 }
 
-export function unheard({ dataNodes }: HdfsSnapshot, one: NameNode, other: NameNode): Unheard | null {
+export function findContactLoss({ dataNodes }: HdfsSnapshot, one: NameNode, other: NameNode): NameNodeContactLoss | null {
   for (const [by, of] of [
     [one, other],
     [other, one],
   ] as const)
     for (const { node, answer } of dataNodes) {
-      const told = node === by.node && answer.kind === "value" ? answer.value.nameNodes : [];
-      const silentMs = told.find(({ address }) => isAt(of.site, address))?.silentMs ?? 0;
-      if (silentMs >= silentWatchMs) return { by: by.member, of: of.member, silentMs };
+      const reports = node === by.node && answer.kind === "value" ? answer.value.nameNodes : [];
+      const silentMs = reports.find(({ address }) => isNameNodeAddress(of.site, address))?.silentMs ?? 0;
+      if (silentMs >= heartbeatWarningMs) return { by: by.member, of: of.member, silentMs };
     }
   return null;
 }
 
 /** Returns the member name of a DataNode listed by a NameNode, or null if it is not in the inventory. */
-export function dataNodeMember({ byListedName }: HdfsSnapshot, { name }: ListedDataNode): string | null {
+export function findDataNodeMember({ byListedName }: HdfsSnapshot, { name }: ListedDataNode): string | null {
   return byListedName.get(name) ?? null;
 }

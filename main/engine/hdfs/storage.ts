@@ -1,19 +1,19 @@
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere, ParseError, type Probe, type Readings } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
-import { listOf } from "../shared/hadoop/configuration";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError, type Probe, type Readings } from "../../probe/probe";
+import { quoteShellArgs } from "../../ssh/quote";
+import { splitCommaList } from "../shared/hadoop/configuration";
 import type { NameNodeView } from "./name-node";
-import type { HdfsSite } from "./settings";
+import type { HdfsMemberConfig } from "./settings";
 import type { Liveness } from "../shared/process-liveness";
 
 /**
  * Measures the free bytes on the fullest disk of a NameNode's directories. The probe starts `df`, so it runs only while
  * the NameNode reports low resources.
  */
-export function createFreeSpaceProbe({ settings }: HdfsSite): Probe<number> {
+export function createFreeSpaceProbe({ settings }: HdfsMemberConfig): Probe<number> {
   return {
-    ask: { kind: "run", command: { argv: ["df", "-Pk", "--", ...listOf(settings.nameDirectories)] } },
-    parse: (text) => parseFreeSpace(text, listOf(settings.nameDirectories).length),
+    ask: { kind: "run", command: { argv: ["df", "-Pk", "--", ...splitCommaList(settings.nameDirectories)] } },
+    parse: (text) => parseFreeSpace(text, splitCommaList(settings.nameDirectories).length),
     isNeeded: ({ nameNode }: Readings<{ nameNode: Probe<NameNodeView> }>) =>
       nameNode.kind === "value" && nameNode.value.safeMode.includes("Resources are low"),
   };
@@ -30,8 +30,8 @@ export function parseFreeSpace(text: string, directoryCount: number): number {
  * Reads the cluster IDs in a stopped DataNode's directories. A DataNode exits on startup if none of them matches the
  * NameNode's.
  */
-export function createStoredIdsProbe({ settings }: HdfsSite): Probe<readonly string[]> {
-  const script = `for directory in ${quote(listOf(settings.dataDirectories))}; do
+export function createStoredIdsProbe({ settings }: HdfsMemberConfig): Probe<readonly string[]> {
+  const script = `for directory in ${quoteShellArgs(splitCommaList(settings.dataDirectories))}; do
 [ ! -r "$directory/current/VERSION" ] || while read -r line; do case $line in clusterID=*) echo "$line";; esac; done <"$directory/current/VERSION"
 done`;
   return {
@@ -39,7 +39,7 @@ done`;
     ask: { kind: "read", script, runAs: settings.account },
     parse: (text) => {
       const ids = [...text.matchAll(/^clusterID=(.+)$/gm)].map(([, id = ""]) => id.replaceAll("\\", ""));
-      if (ids.length === 0) throw new NotThere(sentence("probe/not-told"));
+      if (ids.length === 0) throw new ValueUnavailableError(createMessage("probe/not-told"));
       return ids;
     },
     isNeeded: ({ liveness }: Readings<{ liveness: Probe<Liveness> }>) =>

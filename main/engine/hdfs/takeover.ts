@@ -1,8 +1,8 @@
-import { addressIn } from "../shared/hadoop/configuration";
+import { parseAddress } from "../shared/hadoop/configuration";
 import type { ElectionServer } from "./election";
-import { isKeyListed, whyNoSsh, worksWithoutSsh, type SshFault } from "./fencing";
-import { whyUnfit } from "./probes";
-import { controllerOf, type Controller, type HdfsSnapshot, type NameNode } from "./snapshot";
+import { checkKeyAuthorized, findSshFault, canFenceWithoutSsh, type SshFault } from "./fencing";
+import { getHealthCheckError } from "./probes";
+import { findFailoverController, type FailoverController, type HdfsSnapshot, type NameNode } from "./snapshot";
 
 /**
  * A failover controller leaves the election while its NameNode is unhealthy, and rejoins within seconds of its
@@ -13,50 +13,50 @@ const electedAfterMs = 30_000;
 /**
  * Returns true if the failover controller is running but has no ZooKeeper session, so its NameNode cannot take over.
  */
-export function hasNoZooKeeper({ nameNodes }: HdfsSnapshot, controller: Controller): boolean {
+export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: FailoverController): boolean {
   const { node, standing, zooKeepers, zooKeepersBefore, servers } = controller;
   if (standing.kind !== "running") return false;
   // A slow link also makes servers appear unreachable, so the host must additionally have no ZooKeeper connection.
   const hasNone = zooKeepers?.kind === "value" && zooKeepers.value.length === 0;
   const isLost = ({ state }: ElectionServer): boolean => state === "out" || (state === "unreached" && hasNone);
-  if ((servers.length > 0 && servers.every(isLost)) || withoutQuorum([controller]).length > 0) return true;
+  if ((servers.length > 0 && servers.every(isLost)) || listServersWithoutQuorum([controller]).length > 0) return true;
   const nameNode = nameNodes.find((one) => one.node === node);
   const isServing = nameNode?.standing.kind === "active" || nameNode?.standing.kind === "standby";
-  if (!isServing || whyUnfit(nameNode.health) !== null) return false;
+  if (!isServing || getHealthCheckError(nameNode.health) !== null) return false;
   const { liveness } = nameNode;
-  const isSettled =
+  const isPastStartup =
     liveness.kind === "value" && liveness.value.kind === "running" && (liveness.value.ageMs ?? 0) > electedAfterMs;
-  return isSettled && [zooKeepers, zooKeepersBefore].every((one) => one?.kind === "value" && one.value.length === 0);
+  return isPastStartup && [zooKeepers, zooKeepersBefore].every((one) => one?.kind === "value" && one.value.length === 0);
 }
 
 /**
  * Lists the ZooKeeper servers confirmed out of service if quorum is lost (none is serving and the rest are not a
  * majority). Returns an empty list if ZooKeeper may still have quorum.
  */
-export function withoutQuorum(controllers: readonly Controller[]): readonly ElectionServer[] {
-  const met = controllers.flatMap(({ servers }) => servers);
-  if (met.some(({ state }) => state === "serving")) return [];
-  const out = new Map(met.filter(({ state }) => state === "out").map((one) => [one.name, one]));
+export function listServersWithoutQuorum(controllers: readonly FailoverController[]): readonly ElectionServer[] {
+  const allServers = controllers.flatMap(({ servers }) => servers);
+  if (allServers.some(({ state }) => state === "serving")) return [];
+  const out = new Map(allServers.filter(({ state }) => state === "out").map((one) => [one.name, one]));
   // A powered-off host cannot be confirmed down, but a surviving server reports that it has no quorum.
-  const isTold = met.some(({ state, answer }) => state === "out" && answer.kind === "value");
-  if (isTold && met.every(({ state }) => state !== "unknown")) return [...out.values()];
-  return out.size * 2 >= new Set(met.map(({ name }) => name)).size ? [...out.values()] : [];
+  const isReported = allServers.some(({ state, answer }) => state === "out" && answer.kind === "value");
+  if (isReported && allServers.every(({ state }) => state !== "unknown")) return [...out.values()];
+  return out.size * 2 >= new Set(allServers.map(({ name }) => name)).size ? [...out.values()] : [];
 }
 
 /**
  * Lists the other NameNodes that this NameNode's host cannot fence. If one of them crashes while active, this NameNode
  * never takes over.
  */
-export function unfenced(
+export function listUnfenceableNameNodes(
   snapshot: HdfsSnapshot,
   nameNode: NameNode,
 ): readonly { readonly other: NameNode; readonly fault: SshFault }[] {
   const { fencing } = nameNode;
-  if (fencing.kind !== "value" || !fencing.value.isAutomatic || worksWithoutSsh(fencing.value)) return [];
+  if (fencing.kind !== "value" || !fencing.value.isAutomatic || canFenceWithoutSsh(fencing.value)) return [];
   return snapshot.nameNodes.flatMap((other) => {
     if (other === nameNode) return [];
     const fault =
-      whyNoSsh(fencing.value, other.fencing) ?? (isKeyListed(fencing.value, other) === false ? "not-listed" : null);
+      findSshFault(fencing.value, other.fencing) ?? (checkKeyAuthorized(fencing.value, other) === false ? "not-listed" : null);
     return fault === null ? [] : [{ other, fault }];
   });
 }
@@ -65,27 +65,27 @@ export function unfenced(
  * Returns true if `sshfence` is the only fencing method. Such a NameNode never takes over from a host that has lost
  * power or network.
  */
-export function needsOthersHost({ fencing }: NameNode): boolean {
-  return fencing.kind === "value" && fencing.value.isAutomatic && !worksWithoutSsh(fencing.value);
+export function reliesOnSshFence({ fencing }: NameNode): boolean {
+  return fencing.kind === "value" && fencing.value.isAutomatic && !canFenceWithoutSsh(fencing.value);
 }
 
 /**
  * Returns true if ZooKeeper, as seen from the candidate's host, would lose quorum when the other NameNode's host fails.
  */
-export function losesElectionWith(snapshot: HdfsSnapshot, heir: NameNode, { node, site }: NameNode): boolean {
-  const servers = controllerOf(snapshot, heir)?.servers ?? [];
-  const hosts = [node, addressIn(site.settings.name, 0).host].map(shortName);
-  const isThere = ({ name }: ElectionServer): boolean => hosts.includes(shortName(addressIn(name, 0).host));
-  const left = servers.filter((one) => !isThere(one) && one.state !== "out" && one.state !== "unreached");
-  return servers.some(isThere) && left.length * 2 <= servers.length;
+export function wouldLoseZooKeeperQuorum(snapshot: HdfsSnapshot, candidate: NameNode, { node, site }: NameNode): boolean {
+  const servers = findFailoverController(snapshot, candidate)?.servers ?? [];
+  const hosts = [node, parseAddress(site.settings.name, 0).host].map(toShortHostName);
+  const isOnFailedHost = ({ name }: ElectionServer): boolean => hosts.includes(toShortHostName(parseAddress(name, 0).host));
+  const left = servers.filter((one) => !isOnFailedHost(one) && one.state !== "out" && one.state !== "unreached");
+  return servers.some(isOnFailedHost) && left.length * 2 <= servers.length;
 }
 
 /** Shortens `n1.example.org` to `n1`. An IP address is returned unchanged. */
-const shortName = (host: string): string => host.replace(/^([a-z][^.:]*)\..*/i, "$1");
+const toShortHostName = (host: string): string => host.replace(/^([a-z][^.:]*)\..*/i, "$1");
 
 /** Returns whether automatic failover is enabled; null if the configuration could not be read. */
-export function isAutomatic(snapshot: HdfsSnapshot): boolean | null {
-  const told = snapshot.nameNodes.map(({ fencing }) => (fencing.kind === "value" ? fencing.value.isAutomatic : null));
-  if (told.includes(true)) return true;
-  return told.includes(null) ? null : false;
+export function isAutoFailoverEnabled(snapshot: HdfsSnapshot): boolean | null {
+  const flags = snapshot.nameNodes.map(({ fencing }) => (fencing.kind === "value" ? fencing.value.isAutomatic : null));
+  if (flags.includes(true)) return true;
+  return flags.includes(null) ? null : false;
 }

@@ -1,5 +1,5 @@
 import type { VersionSupport } from "../shared/versions";
-import { daemonIn, type HdfsSnapshot } from "./snapshot";
+import { findDaemon, type HdfsSnapshot } from "./snapshot";
 
 export const hdfsVersions: VersionSupport<HdfsSnapshot> = {
   products: { Hadoop: { reads: ["2.7", "3.4"], recovers: ["2.7", "3.4"] } },
@@ -10,5 +10,5 @@ export const hdfsVersions: VersionSupport<HdfsSnapshot> = {
         : [{ member, product: "Hadoop", version: answer.value.version, evidence: answer.evidence.id }],
     ),
   isVersionIndependent: (action, target, snapshot) =>
-    action === "hdfs/restart-daemon" && ["stopped", "hung"].includes(daemonIn(snapshot, target)?.standing.kind ?? ""),
+    action === "hdfs/restart-daemon" && ["stopped", "hung"].includes(findDaemon(snapshot, target)?.standing.kind ?? ""),
 };

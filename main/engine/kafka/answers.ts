@@ -1,26 +1,26 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { requireField } from "../../probe/parse/optional";
-import { NotThere, ParseError } from "../../probe/probe";
+import { ValueUnavailableError, ParseError } from "../../probe/probe";
 
-/** Parses a Kafka response. Throws `NotThere` if the response contains an error code. */
-export function answered(what: string, text: string): JsonObject {
-  const answer = parseJsonObject(what, text);
-  refuse(answer);
-  return answer;
+/** Parses a Kafka response. Throws `ValueUnavailableError` if the response contains an error code. */
+export function parseKafkaResponse(what: string, text: string): JsonObject {
+  const response = parseJsonObject(what, text);
+  throwOnErrorCode(response);
+  return response;
 }
 
 /**
  * `NOT_LEADER_OR_FOLLOWER`. Controllers return this error because only the active controller can describe the quorum.
  */
-export const notLeader = 6;
+export const notLeaderErrorCode = 6;
 /** `UNKNOWN_TOPIC_OR_PARTITION`: the topic was deleted after it was listed. */
-export const deleted = 3;
+export const unknownTopicErrorCode = 3;
 
-export function refuse(part: JsonObject): void {
+export function throwOnErrorCode(part: JsonObject): void {
   const error = part.has("errorCode") ? part.number("errorCode") : 0;
-  if (error === notLeader) throw new NotThere(sentence("kafka/not-leading"));
-  if (error !== 0) throw new NotThere(sentence("kafka/answered-error", { error }));
+  if (error === notLeaderErrorCode) throw new ValueUnavailableError(createMessage("kafka/not-leading"));
+  if (error !== 0) throw new ValueUnavailableError(createMessage("kafka/answered-error", { error }));
 }
 
 export interface Partition {
@@ -33,25 +33,25 @@ export interface Partition {
   readonly inSync: readonly number[];
 }
 
-export interface Layout {
+export interface ClusterLayout {
   /** The active brokers. Fenced brokers are not listed. */
   readonly brokers: readonly { readonly id: number; readonly host: string; readonly rack: string | null }[];
   readonly partitions: readonly Partition[];
 }
 
-const wantedOfPartition = { errorCode: {}, partitionIndex: {}, leaderId: {}, replicaNodes: {}, isrNodes: {} };
-export const wantedOfLayout = {
+const partitionFields = { errorCode: {}, partitionIndex: {}, leaderId: {}, replicaNodes: {}, isrNodes: {} };
+export const layoutFields = {
   errorCode: {},
   brokers: { nodeId: {}, host: {}, rack: {} },
-  topics: { name: {}, partitions: wantedOfPartition },
+  topics: { name: {}, partitions: partitionFields },
 };
 
 /**
  * Recently parsed layouts, newest first. Several are cached because brokers report different layouts while partitions
  * change.
  */
-let toldLast: readonly { readonly text: string; readonly layout: Layout }[] = [];
-const mostTold = 4;
+let layoutCache: readonly { readonly text: string; readonly layout: ClusterLayout }[] = [];
+const maxCachedLayouts = 4;
 
 /**
  * Parses a `Metadata` response:
@@ -59,19 +59,19 @@ const mostTold = 4;
  * usually return the same text, so the result is cached and shared. Separate copies would take gigabytes for a large
  * cluster.
  */
-export function parseLayout(text: string): Layout {
-  const known = toldLast.find((one) => one.text === text);
-  const layout = known?.layout ?? layoutFrom(text);
-  toldLast = [known ?? { text, layout }, ...toldLast.filter((one) => one !== known)].slice(0, mostTold);
+export function parseLayout(text: string): ClusterLayout {
+  const known = layoutCache.find((one) => one.text === text);
+  const layout = known?.layout ?? parseUncachedLayout(text);
+  layoutCache = [known ?? { text, layout }, ...layoutCache.filter((one) => one !== known)].slice(0, maxCachedLayouts);
   return layout;
 }
 
-function layoutFrom(text: string): Layout {
-  const answer = answered("the partitions", text);
-  requireField("the partitions", answer, "brokers");
-  requireField("the partitions", answer, "topics");
+function parseUncachedLayout(text: string): ClusterLayout {
+  const response = parseKafkaResponse("the partitions", text);
+  requireField("the partitions", response, "brokers");
+  requireField("the partitions", response, "topics");
   return {
-    brokers: answer
+    brokers: response
       .objects("brokers")
       .map((broker) => ({
         id: broker.count("nodeId"),
@@ -79,8 +79,8 @@ function layoutFrom(text: string): Layout {
         rack: broker.textOrNull("rack"),
       }))
       .sort((one, other) => one.id - other.id),
-    partitions: keptOnce(
-      answer
+    partitions: reuseUnchangedPartitions(
+      response
         .objects("topics")
         .map((found) => [found.text("name"), found] as const)
         // Sort the topics, because each broker returns its own order, and both the responses and regenerated plans are
@@ -103,15 +103,15 @@ function layoutFrom(text: string): Layout {
 }
 
 /** Kafka's `LISTENER_NOT_FOUND` error code. */
-const listenerNotFound = 72;
+const listenerNotFoundErrorCode = 72;
 
 /**
  * Reads a partition's leader. Throws if a broker lacks the caller's listener, because that broker is omitted from the
  * response and its partitions wrongly appear leaderless.
  */
 function readLeader(partition: JsonObject): number {
-  if (partition.has("errorCode") && partition.number("errorCode") === listenerNotFound)
-    throw new NotThere(sentence("kafka/listener-not-on-all"));
+  if (partition.has("errorCode") && partition.number("errorCode") === listenerNotFoundErrorCode)
+    throw new ValueUnavailableError(createMessage("kafka/listener-not-on-all"));
   return partition.number("leaderId");
 }
 
@@ -130,8 +130,8 @@ export function isSamePartition(one: Partition, other: Partition | undefined): b
 }
 
 /** Reuses the objects of unchanged partitions from the previous layout, to save memory. */
-function keptOnce(partitions: readonly Partition[]): readonly Partition[] {
-  const before = toldLast[0]?.layout.partitions ?? [];
+function reuseUnchangedPartitions(partitions: readonly Partition[]): readonly Partition[] {
+  const before = layoutCache[0]?.layout.partitions ?? [];
   return partitions.map((one, at) => {
     const earlier = before[at];
     return earlier !== undefined && isSamePartition(one, earlier) ? earlier : one;
@@ -160,43 +160,43 @@ export interface Quorum {
 /** `DescribeQuorum`: `{"topics":[{"partitions":[{"errorCode":0,"leaderId":101,"leaderEpoch":6,"currentVoters":[…],"observers":[…]}]}]}` */
 export function parseQuorum(text: string): Quorum {
   const what = "the controllers' quorum";
-  const answer = answered(what, text);
-  const [partition] = answer.objects("topics")[0]?.objects("partitions") ?? [];
+  const response = parseKafkaResponse(what, text);
+  const [partition] = response.objects("topics")[0]?.objects("partitions") ?? [];
   if (partition === undefined) throw new ParseError(what, text);
-  refuse(partition);
-  if (partition.number("leaderId") < 0) throw new NotThere(sentence("kafka/not-leading"));
+  throwOnErrorCode(partition);
+  if (partition.number("leaderId") < 0) throw new ValueUnavailableError(createMessage("kafka/not-leading"));
   const leader = partition.count("leaderId");
   const voters = requireField(what, partition, "currentVoters").objects("currentVoters");
-  const caughtUp = (voter: JsonObject): number =>
+  const readCaughtUpTime = (voter: JsonObject): number =>
     voter.has("lastCaughtUpTimestamp") ? voter.number("lastCaughtUpTimestamp") : -1;
-  const now = Math.max(...voters.map(caughtUp));
-  const behind = (one: JsonObject): Voter => {
+  const now = Math.max(...voters.map(readCaughtUpTime));
+  const parseVoter = (one: JsonObject): Voter => {
     const id = one.count("replicaId");
-    return { id, behindMs: id === leader ? 0 : now < 0 ? null : Math.max(0, now - caughtUp(one)) };
+    return { id, behindMs: id === leader ? 0 : now < 0 ? null : Math.max(0, now - readCaughtUpTime(one)) };
   };
   return {
     leader,
     epoch: partition.count("leaderEpoch"),
-    voters: voters.map(behind),
+    voters: voters.map(parseVoter),
     // Kafka 3.9 added the `nodes` field with the controllers' endpoints.
-    isBefore39: !answer.has("nodes"),
-    read: new Map([...voters, ...partition.objects("observers")].map(behind).map(({ id, behindMs }) => [id, behindMs])),
+    isBefore39: !response.has("nodes"),
+    read: new Map([...voters, ...partition.objects("observers")].map(parseVoter).map(({ id, behindMs }) => [id, behindMs])),
   };
 }
 
 /** The partitions being reassigned, keyed by `topic-index`, with the replicas that are still being added. */
-export type Moving = ReadonlyMap<string, readonly number[]>;
+export type Reassignments = ReadonlyMap<string, readonly number[]>;
 
-export const nameOfPartition = ({ topic, index }: Pick<Partition, "topic" | "index">): string => `${topic}-${index}`;
+export const formatPartitionName = ({ topic, index }: Pick<Partition, "topic" | "index">): string => `${topic}-${index}`;
 
 /** Parses a `ListPartitionReassignments` response. */
-export function parseMoving(text: string): Moving {
+export function parseReassignments(text: string): Reassignments {
   return new Map(
-    answered("partitions that are being moved", text)
+    parseKafkaResponse("partitions that are being moved", text)
       .objects("topics")
       .flatMap((topic) =>
         topic.objects("partitions").map((partition) => {
-          const name = nameOfPartition({ topic: topic.text("name"), index: partition.count("partitionIndex") });
+          const name = formatPartitionName({ topic: topic.text("name"), index: partition.count("partitionIndex") });
           return [name, partition.numbers("addingReplicas")] as const;
         }),
       ),
@@ -214,12 +214,12 @@ export interface Throttle {
   readonly value: string;
 }
 
-export const topicResource = 2;
-export const brokerResource = 4;
-export const throttleLists = ["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"];
-export const throttleRates = ["leader.replication.throttled.rate", "follower.replication.throttled.rate"];
+export const topicResourceType = 2;
+export const brokerResourceType = 4;
+export const throttledReplicaSettings = ["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"];
+export const throttleRateSettings = ["leader.replication.throttled.rate", "follower.replication.throttled.rate"];
 
-export interface Configs {
+export interface TopicConfigs {
   /** The `min.insync.replicas` of each topic: the number of in-sync replicas required for a write with `acks=all`. */
   readonly leastInSync: ReadonlyMap<string, number>;
   /** The topics that have unclean leader election enabled. */
@@ -227,51 +227,51 @@ export interface Configs {
   readonly throttles: readonly Throttle[];
 }
 
-const uncleanSetting = "unclean.leader.election.enable";
-export const topicSettings = ["min.insync.replicas", uncleanSetting, ...throttleLists];
+const uncleanElectionSetting = "unclean.leader.election.enable";
+export const topicSettings = ["min.insync.replicas", uncleanElectionSetting, ...throttledReplicaSettings];
 
 /** Parses the `DescribeConfigs` response for all topics. */
-export function parseConfigs(text: string): Configs {
-  const topics = answered("the topics' settings", text)
+export function parseConfigs(text: string): TopicConfigs {
+  const topics = parseKafkaResponse("the topics' settings", text)
     .objects("results")
-    .filter((topic) => topic.number("errorCode") !== deleted);
-  topics.forEach(refuse);
+    .filter((topic) => topic.number("errorCode") !== unknownTopicErrorCode);
+  topics.forEach(throwOnErrorCode);
   return {
     leastInSync: new Map(
       topics.map((topic) => {
-        const value = Number(settingOf(topic, "min.insync.replicas"));
+        const value = Number(findConfigValue(topic, "min.insync.replicas"));
         if (!Number.isInteger(value) || value < 1) throw new ParseError("min.insync.replicas", text);
         return [topic.text("resourceName"), value];
       }),
     ),
     unclean: topics
-      .filter((topic) => settingOf(topic, uncleanSetting)?.toLowerCase() === "true")
+      .filter((topic) => findConfigValue(topic, uncleanElectionSetting)?.toLowerCase() === "true")
       .map((topic) => topic.text("resourceName")),
-    throttles: topics.flatMap((topic) => throttlesOf(topic, throttleLists)),
+    throttles: topics.flatMap((topic) => parseThrottles(topic, throttledReplicaSettings)),
   };
 }
 
-const settingOf = (resource: JsonObject, name: string): string | null =>
+const findConfigValue = (resource: JsonObject, name: string): string | null =>
   resource
     .objects("configs")
     .find((one) => one.text("name") === name)
     ?.textOrNull("value") ?? null;
 
 /** Parses the throttle rates from a broker's `DescribeConfigs` response, which includes a rate only if one is set. */
-export function parseRates(text: string): readonly Throttle[] {
-  const brokers = answered("how fast the broker may copy", text).objects("results");
-  brokers.forEach(refuse);
-  return brokers.flatMap((broker) => throttlesOf(broker, throttleRates));
+export function parseThrottleRates(text: string): readonly Throttle[] {
+  const brokers = parseKafkaResponse("how fast the broker may copy", text).objects("results");
+  brokers.forEach(throwOnErrorCode);
+  return brokers.flatMap((broker) => parseThrottles(broker, throttleRateSettings));
 }
 
 /** The `configSource` value of a setting that was set as the default for all brokers. */
-const ofAllBrokers = 3;
+const clusterDefaultConfigSource = 3;
 
-function throttlesOf(resource: JsonObject, names: readonly string[]): readonly Throttle[] {
+function parseThrottles(resource: JsonObject, names: readonly string[]): readonly Throttle[] {
   return resource.objects("configs").flatMap((config) => {
     const [name, value] = [config.text("name"), config.textOrNull("value") ?? ""];
     if (value === "" || !names.includes(name)) return [];
-    const resourceName = config.number("configSource") === ofAllBrokers ? "" : resource.text("resourceName");
+    const resourceName = config.number("configSource") === clusterDefaultConfigSource ? "" : resource.text("resourceName");
     return [{ resourceType: resource.number("resourceType"), resourceName, name, value }];
   });
 }
@@ -291,17 +291,17 @@ export interface LogDirectory {
 }
 
 /** Kafka's `KAFKA_STORAGE_ERROR` error code. */
-const storageError = 56;
+const storageErrorCode = 56;
 
 /** `DescribeLogDirs`: `{"results":[{"errorCode":0,"logDir":"/var/lib/kafka/a","topics":[…],"totalBytes":…,"usableBytes":…}]}` */
 export function parseLogDirectories(text: string): readonly LogDirectory[] {
-  const results = answered("the log directories", text).objects("results");
+  const results = parseKafkaResponse("the log directories", text).objects("results");
   // Every broker has at least one directory. Before 3.2, a login without permission to describe them gets an empty list
   // instead of an error.
-  if (results.length === 0) throw new NotThere(sentence("kafka/directories-denied"));
+  if (results.length === 0) throw new ValueUnavailableError(createMessage("kafka/directories-denied"));
   return results.map((directory) => {
-    const hasFailed = directory.number("errorCode") === storageError;
-    if (!hasFailed) refuse(directory);
+    const hasFailed = directory.number("errorCode") === storageErrorCode;
+    if (!hasFailed) throwOnErrorCode(directory);
     const total = directory.has("totalBytes") ? directory.number("totalBytes") : -1;
     const sizes = new Map(
       directory
@@ -325,7 +325,7 @@ export function parseLogDirectories(text: string): readonly LogDirectory[] {
 }
 
 /** A server's response to `DescribeCluster`, which is used to check that the server is serving. */
-export interface Served {
+export interface ClusterDescription {
   /**
    * The ID of the active controller, or -1 if there is none. Null for a KRaft broker, which returns an arbitrary broker
    * in this field.
@@ -335,21 +335,21 @@ export interface Served {
 }
 
 /** `DescribeCluster`: `{"errorCode":0,"endpointType":2,"clusterId":"ZXZlbmtlZWwta2Fma2EtMQ","controllerId":102,"brokers":[…]}` */
-export function parseServed(text: string, usesZooKeeper: boolean): Served {
-  const answer = answered("what the server knows of its cluster", text);
-  const isOfController = usesZooKeeper || (answer.has("endpointType") && answer.number("endpointType") === 2);
-  return { leader: isOfController ? answer.number("controllerId") : null, clusterId: answer.text("clusterId") };
+export function parseClusterDescription(text: string, usesZooKeeper: boolean): ClusterDescription {
+  const response = parseKafkaResponse("what the server knows of its cluster", text);
+  const isOfController = usesZooKeeper || (response.has("endpointType") && response.number("endpointType") === 2);
+  return { leader: isOfController ? response.number("controllerId") : null, clusterId: response.text("clusterId") };
 }
 
 /** The quorum leader and epoch as recorded in a controller's local state file. */
-export interface OwnView {
+export interface LocalQuorumState {
   readonly leader: number;
   readonly epoch: number;
 }
 
 /** `{"leaderId":102,"leaderEpoch":11,"votedId":-1,"data_version":1}` */
-export function parseOwnView(text: string): OwnView {
-  if (text.trim() === "closed") throw new NotThere(sentence("kafka/file-closed"));
+export function parseLocalQuorumState(text: string): LocalQuorumState {
+  if (text.trim() === "closed") throw new ValueUnavailableError(createMessage("kafka/file-closed"));
   const state = parseJsonObject("the controller's own view", text);
   return { leader: state.number("leaderId"), epoch: state.count("leaderEpoch") };
 }

@@ -1,10 +1,10 @@
 import { partitionStates, type DataStates, type PartitionMap } from "../../../contract/model/consistency";
-import { sentence } from "../../../contract/i18n/message";
-import { known, missing } from "../shared/figure-of";
-import type { JudgedPartition } from "./partitions";
-import { nameOf, type KafkaSnapshot } from "./snapshot";
+import { createMessage } from "../../../contract/i18n/message";
+import { createKnownMetric, createMissingMetric } from "../shared/figure-of";
+import type { EvaluatedPartition } from "./partitions";
+import { getServerName, type KafkaSnapshot } from "./snapshot";
 
-type State = (typeof partitionStates)[number];
+type PartitionHealthState = (typeof partitionStates)[number];
 
 /**
  * Limits the partition details, because the map is sent and may be stored on every poll. Above this size, only
@@ -16,7 +16,7 @@ const maxDetails = 1_000;
  * Determines a partition's state. Stopped brokers are not counted, although Kafka lists them as leader and in sync for
  * a few more seconds.
  */
-function classify({ leader, inSync, lacking, least }: JudgedPartition, gone: ReadonlySet<number>): State {
+function classifyPartition({ leader, inSync, lacking, least }: EvaluatedPartition, gone: ReadonlySet<number>): PartitionHealthState {
   if (leader < 0 || gone.has(leader)) return "offline";
   const liveCount = gone.size === 0 ? inSync.length : inSync.filter((id) => !gone.has(id)).length;
   const lacksReplicas = lacking.length > 0 || liveCount < inSync.length;
@@ -24,7 +24,7 @@ function classify({ leader, inSync, lacking, least }: JudgedPartition, gone: Rea
   return least !== null && liveCount < least ? "below-min-isr" : "under-replicated";
 }
 
-const levels = {
+const levelByState = {
   offline: "critical",
   "below-min-isr": "critical",
   "under-replicated": "degraded",
@@ -37,15 +37,15 @@ export function describePartitions(snapshot: KafkaSnapshot): {
   readonly partitions?: PartitionMap;
 } {
   const { layout, partitions, gone } = snapshot;
-  const all = partitions.map((partition) => ({ partition, state: classify(partition, gone) }));
+  const all = partitions.map((partition) => ({ partition, state: classifyPartition(partition, gone) }));
   const evidence = layout?.from.layout.evidence.id ?? null;
   const counts = partitionStates.map((state) => ({
     state,
-    level: levels[state],
+    level: levelByState[state],
     count:
       evidence === null
-        ? missing(sentence("kafka/partitions-untold"), null)
-        : known(all.filter((one) => one.state === state).length, "count", evidence),
+        ? createMissingMetric(createMessage("kafka/partitions-untold"), null)
+        : createKnownMetric(all.filter((one) => one.state === state).length, "count", evidence),
   }));
   const states: DataStates[] = [{ of: "partitions", counts }];
   if (evidence === null) return { states };
@@ -57,7 +57,7 @@ export function describePartitions(snapshot: KafkaSnapshot): {
     topics.set(partition.topic, own);
   }
   const names = new Map<number, string>();
-  const name = (id: number): string => names.get(id) ?? (names.set(id, nameOf(snapshot, id)).get(id) as string);
+  const name = (id: number): string => names.get(id) ?? (names.set(id, getServerName(snapshot, id)).get(id) as string);
   const detailed = (all.length <= maxDetails ? all : all.filter(({ state }) => state !== "in-sync"))
     .toSorted((one, other) => partitionStates.indexOf(one.state) - partitionStates.indexOf(other.state))
     .slice(0, maxDetails);

@@ -1,7 +1,7 @@
-import { nameOfPartition, type LogDirectory } from "./answers";
-import type { KafkaSnapshot, Server } from "./snapshot";
+import { formatPartitionName, type LogDirectory } from "./answers";
+import type { KafkaSnapshot, KafkaServer } from "./snapshot";
 
-export function failedOn({ directories }: Server): readonly LogDirectory[] {
+export function listFailedDirectories({ directories }: KafkaServer): readonly LogDirectory[] {
   return directories.kind === "value" ? directories.value.filter(({ hasFailed }) => hasFailed) : [];
 }
 
@@ -9,11 +9,11 @@ export function failedOn({ directories }: Server): readonly LogDirectory[] {
  * Lists the replicas that were in a broker's failed directories. Kafka no longer reports them, so they are inferred:
  * assigned to the broker but in none of its working directories. Returns null if the partitions are unknown.
  */
-export function lostWithFailed({ layout, partitions }: KafkaSnapshot, server: Server): readonly string[] | null {
+export function listLostReplicas({ layout, partitions }: KafkaSnapshot, server: KafkaServer): readonly string[] | null {
   if (layout === null || server.directories.kind !== "value") return null;
   const working = server.directories.value.filter(({ hasFailed }) => !hasFailed);
   return partitions
     .filter(({ replicas }) => replicas.includes(server.nodeId))
     .filter(({ topic, index }) => !working.some(({ sizes }) => sizes.get(topic)?.has(index) === true))
-    .map(nameOfPartition);
+    .map(formatPartitionName);
 }

@@ -1,20 +1,20 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import { parseJsonObject } from "../../probe/parse/json";
 import type { NodeAccess } from "../../ssh/access";
-import type { Discovered, Discovery, DiscoveryAsk, HostProcess } from "../engine";
+import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProcess } from "../engine";
 import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
-import { processPath } from "../shared/control/host-access";
-import { foundTogether } from "../shared/found-together";
+import { toProcessFilePath } from "../shared/control/host-access";
+import { mergeDiscoveryResults } from "../shared/found-together";
 import { findSystemProperty, mapAddress, mapToHost } from "../shared/java-process";
-import { dialled, isLoopback } from "../shared/loopback";
+import { listenToConnectHost, isLoopback } from "../shared/loopback";
 import { readAsOwner } from "../shared/read-as-owner";
-import { controlText } from "../shared/service-control";
-import { givenTls } from "../shared/tls";
-import { findKafkaControl, findStartScript, mainClass } from "./launch";
-import { callOf, type KafkaSite } from "./settings";
+import { serializeControl } from "../shared/service-control";
+import { getInitialTlsSettings } from "../shared/tls";
+import { findKafkaControl, findStartScript, kafkaMainClass } from "./launch";
+import { buildKafkaCall, type KafkaMemberConfig } from "./settings";
 
 /** Only these settings leave the host, because the file also contains keystore and login passwords. */
-const wantedSettings = [
+const requiredSettings = [
   "process.roles",
   "node.id",
   "broker.id",
@@ -35,7 +35,7 @@ const wantedSettings = [
   "zookeeper.ssl.client.enable",
 ];
 
-const configureScript = `if [ -r "$1" ]; then ${buildPropertiesFilter("line", wantedSettings)} <"$1"; else echo closed; fi
+const readConfigScript = `if [ -r "$1" ]; then ${buildPropertiesFilter("line", requiredSettings)} <"$1"; else echo closed; fi
 [ ! -x "$2" ] || echo startable`;
 /**
  * Reads the cluster and node IDs from meta.properties. Every directory is tried, because a failed directory has no
@@ -45,7 +45,7 @@ const storageScript = `for directory; do
   [ ! -r "$directory/meta.properties" ] || ${buildPropertiesFilter("meta", ["cluster.id", "node.id", "broker.id"])} <"$directory/meta.properties"
 done; exit 0`;
 
-export interface Configured {
+export interface DiscoveredConfig {
   readonly isWhole: boolean;
   readonly clusterId: string;
   /**
@@ -63,7 +63,7 @@ export interface Configured {
  * meta cluster.id=ZXZlbmtlZWwta2Fma2EtMQ
  * ```
  */
-export function parseConfigured(text: string, argv: readonly string[] = []): Configured {
+export function parseDiscoveredConfig(text: string, argv: readonly string[] = []): DiscoveredConfig {
   const settings = new Map([...parseFilteredProperties("line", text), ...listOverrides(argv)]);
   const meta = parseFilteredProperties("meta", text);
   return {
@@ -85,7 +85,7 @@ function listOverrides(argv: readonly string[]): readonly (readonly [string, str
   });
 }
 
-function listLogDirectories({ setting }: Configured): readonly string[] {
+function listLogDirectories({ setting }: DiscoveredConfig): readonly string[] {
   return (setting("log.dirs") ?? setting("log.dir") ?? "/tmp/kafka-logs").split(",").map((path) => path.trim());
 }
 
@@ -100,7 +100,7 @@ export interface Listener {
  * Parses listeners such as `PLAINTEXT://k1:9092,CONTROLLER://k1:9093` and maps each name to its security protocol.
  * Names are case-insensitive, as in Kafka.
  */
-export function listenersOf({ setting }: Configured): readonly Listener[] {
+export function parseListeners({ setting }: DiscoveredConfig): readonly Listener[] {
   const protocols = new Map(
     (setting("listener.security.protocol.map") ?? "")
       .toUpperCase()
@@ -115,41 +115,41 @@ export function listenersOf({ setting }: Configured): readonly Listener[] {
     const [, written, host, port] = /^\s*([^:]+):\/\/(.*):(\d+)\s*$/.exec(text) ?? [];
     if (written === undefined || host === undefined) return [];
     const name = written.toUpperCase();
-    return [{ name, protocol: protocols.get(name) ?? name, host: dialled(host), port: Number(port) }];
+    return [{ name, protocol: protocols.get(name) ?? name, host: listenToConnectHost(host), port: Number(port) }];
   });
 }
 
-export const kafkaDiscovery: Discovery = {
+export const kafkaDiscovery: EngineDiscovery = {
   processNames: ["java"],
   look: async (access, ask) => {
-    const processes = (await ask.processes()).filter(({ argv }) => argv.includes(mainClass));
-    return foundTogether(await Promise.all(processes.map((process) => lookAt(access, ask, process))));
+    const processes = (await ask.processes()).filter(({ argv }) => argv.includes(kafkaMainClass));
+    return mergeDiscoveryResults(await Promise.all(processes.map((process) => discoverProcess(access, ask, process))));
   },
 };
 
-async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProcess): Promise<Discovered> {
-  const given = process.argv[process.argv.indexOf(mainClass) + 1] ?? "";
+async function discoverProcess(access: NodeAccess, ask: DiscoveryContext, process: HostProcess): Promise<HostDiscoveryResult> {
+  const given = process.argv[process.argv.indexOf(kafkaMainClass) + 1] ?? "";
   const read = (script: string, paths: readonly string[], isComplete: (output: string) => boolean) =>
     readAsOwner(
       access,
       process,
-      ["/bin/sh", "-c", script, "sh", ...paths.map((path) => processPath(process, path))],
+      ["/bin/sh", "-c", script, "sh", ...paths.map((path) => toProcessFilePath(process, path))],
       isComplete,
     );
   const { node } = access;
   const startScript = findStartScript(process);
-  const file = await read(configureScript, [given, startScript ?? ""], (output) => parseConfigured(output).isWhole);
-  if (!parseConfigured(file.text).isWhole)
-    return { members: [], peers: [], problems: [sentence("kafka/configuration-closed", { node }), ...file.problems] };
-  const directories = listLogDirectories(parseConfigured(file.text, process.argv));
+  const file = await read(readConfigScript, [given, startScript ?? ""], (output) => parseDiscoveredConfig(output).isWhole);
+  if (!parseDiscoveredConfig(file.text).isWhole)
+    return { members: [], peers: [], problems: [createMessage("kafka/configuration-closed", { node }), ...file.problems] };
+  const directories = listLogDirectories(parseDiscoveredConfig(file.text, process.argv));
   const storage = await read(storageScript, directories, (output) => output !== "");
-  const configured = parseConfigured(file.text + storage.text, process.argv);
+  const configured = parseDiscoveredConfig(file.text + storage.text, process.argv);
   const control = findKafkaControl(process, /^startable$/m.test(file.text) ? startScript : null);
-  const settings = { ...settingsOf(ask, process, configured, given), control: controlText(control) };
-  const problems: Sentence[] = [...storage.problems];
-  const neighbours = async (): Promise<readonly string[]> => {
+  const settings = { ...buildSettings(ask, process, configured, given), control: serializeControl(control) };
+  const problems: Message[] = [...storage.problems];
+  const fetchBrokerHosts = async (): Promise<readonly string[]> => {
     try {
-      const call = callOf({ member: "", node, settings }, { request: "DescribeCluster", body: { endpointType: 1 } });
+      const call = buildKafkaCall({ member: "", node, settings }, { request: "DescribeCluster", body: { endpointType: 1 } });
       return parseJsonObject("the brokers", await ask.call(call))
         .objects("brokers")
         .map((broker) => broker.text("host"));
@@ -160,11 +160,11 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
     }
   };
   // A controller does not report the brokers' addresses.
-  if (!settings.isBroker) problems.push(sentence("kafka/begin-at-a-broker", { node }));
-  const brokers = settings.isBroker ? await neighbours() : [];
+  if (!settings.isBroker) problems.push(createMessage("kafka/begin-at-a-broker", { node }));
+  const brokers = settings.isBroker ? await fetchBrokerHosts() : [];
   return {
     members: [{ clusterKeys: [configured.clusterId], clusterName: "kafka", member: { node, settings } }],
-    peers: [...new Set([...brokers, ...controllersIn(configured)])]
+    peers: [...new Set([...brokers, ...listControllerHosts(configured)])]
       .filter((host) => !isLoopback(host))
       .map((host) => ({ names: [host] })),
     problems,
@@ -174,59 +174,59 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProces
 /**
  * Lists the controller hosts from a setting such as `101@q1:9093,102@q2:9093`. A dynamic quorum lists them without IDs.
  */
-function controllersIn({ setting }: Configured): readonly string[] {
+function listControllerHosts({ setting }: DiscoveredConfig): readonly string[] {
   const text = `${setting("controller.quorum.voters") ?? ""},${setting("controller.quorum.bootstrap.servers") ?? ""}`;
   return text.split(",").flatMap((one) => /^\s*(?:\d+@)?\[?(.+?)\]?:\d+\s*$/.exec(one)?.[1] ?? []);
 }
 
-function settingsOf(
-  ask: DiscoveryAsk,
+function buildSettings(
+  ask: DiscoveryContext,
   process: HostProcess,
-  configured: Configured,
+  configured: DiscoveredConfig,
   configFile: string,
-): Omit<KafkaSite["settings"], "control"> {
+): Omit<KafkaMemberConfig["settings"], "control"> {
   const { setting } = configured;
   const roles = (setting("process.roles") ?? "").split(",").map((role) => role.trim());
   const controllerNames = (setting("controller.listener.names") ?? "")
     .toUpperCase()
     .split(",")
     .map((name) => name.trim());
-  const all = listenersOf(configured).map((listener) => ({
+  const all = parseListeners(configured).map((listener) => ({
     ...listener,
     ...mapAddress(process, listener.host, listener.port),
   }));
-  const ofControllers = all.find(({ name }) => controllerNames.includes(name));
+  const controllerListener = all.find(({ name }) => controllerNames.includes(name));
   // Prefer a listener that needs no login, then the inter-broker listener, because metadata omits brokers that lack the
   // caller's listener.
   const interBroker = setting("inter.broker.listener.name") ?? setting("security.inter.broker.protocol") ?? "PLAINTEXT";
   const rank = ({ name, protocol }: Listener): number =>
     2 * Number(protocol.startsWith("SASL")) + Number(name !== interBroker.toUpperCase());
-  const [ofClients] = all
+  const [clientListener] = all
     .filter(({ name }) => !controllerNames.includes(name))
     .sort((one, other) => rank(one) - rank(other));
   const usesZooKeeper = (setting("process.roles") ?? "") === "";
   const isBroker = usesZooKeeper || roles.includes("broker");
-  const main = isBroker ? ofClients : ofControllers;
-  const speaksTls = (listener: Listener | undefined): boolean => listener?.protocol.endsWith("SSL") ?? false;
-  const wantsLogin = (listener: Listener | undefined): boolean => listener?.protocol.startsWith("SASL") ?? false;
+  const main = isBroker ? clientListener : controllerListener;
+  const usesTls = (listener: Listener | undefined): boolean => listener?.protocol.endsWith("SSL") ?? false;
+  const requiresLogin = (listener: Listener | undefined): boolean => listener?.protocol.startsWith("SASL") ?? false;
   const logs = findSystemProperty(process, "kafka.logs.dir");
   const metadataDirectory = setting("metadata.log.dir") ?? listLogDirectories(configured)[0] ?? "";
   return {
     host: main?.host ?? "127.0.0.1",
     port: main?.port ?? 9092,
-    ...givenTls(ask),
-    tls: speaksTls(main),
-    user: wantsLogin(main) ? ask.given.user : "",
+    ...getInitialTlsSettings(ask),
+    tls: usesTls(main),
+    user: requiresLogin(main) ? ask.given.user : "",
     isBroker,
     usesZooKeeper,
     zooKeepers:
       usesZooKeeper && setting("zookeeper.ssl.client.enable")?.toLowerCase() !== "true"
         ? (setting("zookeeper.connect") ?? "")
         : "",
-    controllerHost: ofControllers?.host ?? "127.0.0.1",
-    controllerPort: roles.includes("controller") ? (ofControllers?.port ?? 0) : 0,
-    controllerTls: speaksTls(ofControllers),
-    controllerUser: isBroker && wantsLogin(ofControllers) ? ask.given.user : "",
+    controllerHost: controllerListener?.host ?? "127.0.0.1",
+    controllerPort: roles.includes("controller") ? (controllerListener?.port ?? 0) : 0,
+    controllerTls: usesTls(controllerListener),
+    controllerUser: isBroker && requiresLogin(controllerListener) ? ask.given.user : "",
     nodeId: Number(configured.nodeId ?? setting("node.id") ?? setting("broker.id") ?? -1),
     configFile,
     logDirectories: isBroker ? mapToHost(process, listLogDirectories(configured).join(",")) : "",

@@ -1,30 +1,30 @@
-import type { Drawing, Link } from "../../../contract/model/topology";
-import { known } from "../shared/figure-of";
-import { kafkaVoting, quorumEvidence } from "./quorum";
-import { controllersOf, type KafkaSnapshot } from "./snapshot";
+import type { TopologyLayout, ReplicationLink } from "../../../contract/model/topology";
+import { createKnownMetric } from "../shared/figure-of";
+import { kafkaVoting, listQuorumEvidence } from "./quorum";
+import { listControllers, type KafkaSnapshot } from "./snapshot";
 
 /**
  * Draws the controllers, linked to the active controller, and the brokers. A server with both roles is drawn with the
  * controllers.
  */
-export function kafkaDrawing(snapshot: KafkaSnapshot): Drawing {
-  const controllers = controllersOf(snapshot).map(({ member }) => member);
+export function buildKafkaDiagram(snapshot: KafkaSnapshot): TopologyLayout {
+  const controllers = listControllers(snapshot).map(({ member }) => member);
   const brokers = snapshot.servers.map(({ member }) => member).filter((member) => !controllers.includes(member));
   return {
     figures: ["kafka/figure.leaders", "kafka/figure.replicas"],
     parts: [
-      { title: "kafka/drawn.controllers", members: controllers, links: quorumLinks(snapshot) },
+      { title: "kafka/drawn.controllers", members: controllers, links: buildQuorumLinks(snapshot) },
       { title: "kafka/drawn.brokers", members: brokers, links: [] },
     ],
   };
 }
 
-function quorumLinks(snapshot: KafkaSnapshot): Link[] {
-  const controllers = controllersOf(snapshot);
+function buildQuorumLinks(snapshot: KafkaSnapshot): ReplicationLink[] {
+  const controllers = listControllers(snapshot);
   const leader = controllers.find(({ nodeId }) => nodeId === snapshot.quorum?.leader);
   if (leader === undefined) return [];
   const close = new Set(kafkaVoting.inSync(snapshot).map(({ member }) => member));
-  const [fetched = ""] = quorumEvidence(snapshot);
+  const [fetched = ""] = listQuorumEvidence(snapshot);
   const evidence = leader.quorum.kind === "value" ? leader.quorum.evidence.id : fetched;
   return controllers
     .filter((one) => one !== leader)
@@ -34,7 +34,7 @@ function quorumLinks(snapshot: KafkaSnapshot): Link[] {
         from: leader.member,
         to: member,
         state: standing.kind === "stopped" ? "cut" : close.has(member) ? "flows" : "unknown",
-        lag: behindMs === null ? null : known(behindMs, "duration", evidence),
+        lag: behindMs === null ? null : createKnownMetric(behindMs, "duration", evidence),
       };
     });
 }

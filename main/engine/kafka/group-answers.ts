@@ -1,5 +1,5 @@
 import { ParseError } from "../../probe/probe";
-import { answered, nameOfPartition } from "./answers";
+import { parseKafkaResponse, formatPartitionName } from "./answers";
 import type { JsonObject } from "../../probe/parse/json";
 
 export interface ListedGroup {
@@ -10,15 +10,15 @@ export interface ListedGroup {
 
 /** `ListGroups`: `{"errorCode":0,"groups":[{"groupId":"billing","protocolType":"consumer","groupState":"Stable","groupType":"Classic"}]}` */
 export function parseGroups(text: string): readonly ListedGroup[] {
-  return answered("the consumer groups", text)
+  return parseKafkaResponse("the consumer groups", text)
     .objects("groups")
     .map((group) => ({ name: group.text("groupId"), state: group.textOrNull("groupState") ?? "Unknown" }));
 }
 
 /** Offsets keyed by `topic-index`. */
-export type Offsets = ReadonlyMap<string, number>;
+export type PartitionOffsets = ReadonlyMap<string, number>;
 
-function offsetsOf(topics: readonly JsonObject[], offsetName: string): Offsets {
+function parseOffsets(topics: readonly JsonObject[], offsetName: string): PartitionOffsets {
   return new Map(
     topics.flatMap((topic) =>
       topic
@@ -27,7 +27,7 @@ function offsetsOf(topics: readonly JsonObject[], offsetName: string): Offsets {
         // nothing was committed.
         .filter((partition) => partition.number("errorCode") === 0 && partition.number(offsetName) >= 0)
         .map((partition) => {
-          const name = nameOfPartition({ topic: topic.text("name"), index: partition.count("partitionIndex") });
+          const name = formatPartitionName({ topic: topic.text("name"), index: partition.count("partitionIndex") });
           return [name, partition.count(offsetName)] as const;
         }),
     ),
@@ -35,60 +35,60 @@ function offsetsOf(topics: readonly JsonObject[], offsetName: string): Offsets {
 }
 
 /** The committed offsets of each group, or null for a group that this broker cannot currently report. */
-export interface Committed extends ReadonlyMap<string, Offsets | null> {
+export interface CommittedOffsets extends ReadonlyMap<string, PartitionOffsets | null> {
   /** Groups that the login may list but not describe. */
   readonly denied: readonly string[];
 }
 
 /** Kafka's `GROUP_AUTHORIZATION_FAILED` error code. */
-const groupDenied = 30;
+const groupDeniedErrorCode = 30;
 
 /** Parses an `OffsetFetch` response in the version 8 format. Older versions are converted to that format first. */
-export function parseCommitted(text: string): Committed {
+export function parseCommittedOffsets(text: string): CommittedOffsets {
   const what = "the committed offsets";
-  const answer = answered(what, text);
-  if (!answer.has("groups")) throw new ParseError(what, text);
-  const groups = answer.objects("groups");
+  const response = parseKafkaResponse(what, text);
+  if (!response.has("groups")) throw new ParseError(what, text);
+  const groups = response.objects("groups");
   const offsets = new Map(
     groups.map((group) => [
       group.text("groupId"),
-      group.number("errorCode") === 0 ? offsetsOf(group.objects("topics"), "committedOffset") : null,
+      group.number("errorCode") === 0 ? parseOffsets(group.objects("topics"), "committedOffset") : null,
     ]),
   );
   const denied = groups
-    .filter((group) => group.number("errorCode") === groupDenied)
+    .filter((group) => group.number("errorCode") === groupDeniedErrorCode)
     .map((group) => group.text("groupId"));
   return Object.assign(offsets, { denied });
 }
 
 /** Parses a `ListOffsets` response: the end offset of each partition that the broker leads. */
-export function parseEnds(text: string): Offsets {
-  return offsetsOf(answered("the ends of the partitions", text).objects("topics"), "offset");
+export function parseEndOffsets(text: string): PartitionOffsets {
+  return parseOffsets(parseKafkaResponse("the ends of the partitions", text).objects("topics"), "offset");
 }
 
 /**
  * The partitions assigned to each group's consumers, as `topic-index`. Null for a group that this broker cannot
  * currently report.
  */
-export type Assigned = ReadonlyMap<string, readonly string[] | null>;
+export type GroupAssignments = ReadonlyMap<string, readonly string[] | null>;
 
 /** `DescribeGroups`: `{"groups":[{"groupId":"billing","protocolType":"consumer","members":[{"memberAssignment":"AAAAAAABAAZvcmRlcnM…"}]}]}` */
-export function parseAssigned(text: string): Assigned {
+export function parseAssignments(text: string): GroupAssignments {
   return new Map(
-    answered("what the consumers read", text)
+    parseKafkaResponse("what the consumers read", text)
       .objects("groups")
       .filter((group) => group.text("protocolType") === "consumer")
       .map((group) => [
         group.text("groupId"),
         group.number("errorCode") === 0
-          ? group.objects("members").flatMap((member) => assignmentOf(member.text("memberAssignment")))
+          ? group.objects("members").flatMap((member) => decodeAssignment(member.text("memberAssignment")))
           : null,
       ]),
   );
 }
 
 /** Decodes a consumer protocol assignment: a version, followed by each topic's name and partition numbers. */
-function assignmentOf(base64: string): readonly string[] {
+function decodeAssignment(base64: string): readonly string[] {
   const bytes = Buffer.from(base64, "base64");
   // A consumer that has just joined has no assignment yet.
   if (bytes.length === 0) return [];
@@ -103,7 +103,7 @@ function assignmentOf(base64: string): readonly string[] {
       const length = next(2);
       const topic = bytes.toString("utf8", at, at + length);
       at += length;
-      for (let left = next(4); left > 0; left -= 1) partitions.push(nameOfPartition({ topic, index: next(4) }));
+      for (let left = next(4); left > 0; left -= 1) partitions.push(formatPartitionName({ topic, index: next(4) }));
     }
     return partitions;
   } catch {
@@ -115,9 +115,9 @@ function assignmentOf(base64: string): readonly string[] {
  * Parses `ConsumerGroupDescribe`, for groups that use server-side assignment:
  * `{"groups":[{"groupId":"…","members":[{"assignment":{"topicPartitions":[…]}}]}]}`
  */
-export function parseAssignedByBroker(text: string): Assigned {
+export function parseServerSideAssignments(text: string): GroupAssignments {
   return new Map(
-    answered("what the consumers read", text)
+    parseKafkaResponse("what the consumers read", text)
       .objects("groups")
       .map((group) => [
         group.text("groupId"),
@@ -127,7 +127,7 @@ export function parseAssignedByBroker(text: string): Assigned {
                 .object("assignment")
                 .objects("topicPartitions")
                 .flatMap((one) =>
-                  one.numbers("partitions").map((index) => nameOfPartition({ topic: one.text("topicName"), index })),
+                  one.numbers("partitions").map((index) => formatPartitionName({ topic: one.text("topicName"), index })),
                 ),
             )
           : null,
@@ -139,7 +139,7 @@ export function parseAssignedByBroker(text: string): Assigned {
  * Counts the messages written between two readings of a broker's end offsets, over the partitions that it led in both.
  * Returns null if it now leads only other partitions.
  */
-export function written(before: Offsets, now: Offsets): number | null {
+export function countWrittenMessages(before: PartitionOffsets, now: PartitionOffsets): number | null {
   let count = now.size === 0 ? 0 : null;
   for (const [partition, end] of now) {
     const earlier = before.get(partition);

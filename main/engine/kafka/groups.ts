@@ -1,17 +1,17 @@
 import type { EvidenceId } from "../../../contract/model/figure";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
-import type { ListedGroup, Offsets } from "./group-answers";
+import type { ListedGroup, PartitionOffsets } from "./group-answers";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
 
 /** A consumer group, as reported by its coordinator. */
-export interface Group {
+export interface ConsumerGroup {
   readonly name: string;
   readonly state: string;
   readonly keptBy: string;
   /** The committed offset of every partition that the group has ever committed to. */
-  readonly committed: Offsets | null;
+  readonly committed: PartitionOffsets | null;
   /**
    * The group's total lag in messages, over every topic that it has committed to. Null if an end offset or committed
    * offset is unknown, or the group has never committed.
@@ -21,7 +21,7 @@ export interface Group {
    * The progress on the assigned partitions since the previous reading. Null until there are two readings, or if the
    * assignment is unknown.
    */
-  readonly since: Since | null;
+  readonly since: ProgressInterval | null;
   /**
    * True if the group has no members. In that case `since` covers every partition that the group has ever committed to.
    */
@@ -29,13 +29,13 @@ export interface Group {
   readonly evidence: EvidenceId;
 }
 
-interface Since {
+interface ProgressInterval {
   readonly seconds: number;
-  readonly partitions: readonly Read[];
+  readonly partitions: readonly PartitionProgress[];
 }
 
 /** A consumer group's progress on one partition. */
-export interface Read {
+export interface PartitionProgress {
   readonly partition: string;
   /** The committed offset. */
   readonly at: number;
@@ -49,45 +49,45 @@ export interface Read {
 }
 
 /** Kafka's state name for a group without members. */
-const empty = "Empty";
+const emptyGroupState = "Empty";
 
 type Member = MemberReadings<typeof kafkaSettings, KafkaProbes>;
-type Told = Member["readings"];
+type ServerReadings = Member["readings"];
 
-const valueOf = <T>(reading: Reading<T> | undefined): T | null => (reading?.kind === "value" ? reading.value : null);
+const getValue = <T>(reading: Reading<T> | undefined): T | null => (reading?.kind === "value" ? reading.value : null);
 
 /** Lists all consumer groups, largest lag first. */
-export function groupsIn(members: readonly Member[]): readonly Group[] {
-  const ends = endsIn(members.map(({ readings }) => readings));
-  const endsBefore = endsIn(members.flatMap(({ previous }) => previous ?? []));
+export function listConsumerGroups(members: readonly Member[]): readonly ConsumerGroup[] {
+  const ends = mergeEndOffsets(members.map(({ readings }) => readings));
+  const endsBefore = mergeEndOffsets(members.flatMap(({ previous }) => previous ?? []));
   return members
     .flatMap(({ site, readings, previous }) =>
-      (valueOf(readings.groups) ?? []).map(({ name, state }): Group => ({
+      (getValue(readings.groups) ?? []).map(({ name, state }): ConsumerGroup => ({
         name,
         state,
         keptBy: site.member,
-        committed: valueOf(readings.committed)?.get(name) ?? null,
-        waiting: waitingOf(valueOf(readings.committed)?.get(name) ?? null, ends),
-        since: previous === undefined ? null : sinceOf({ name, state }, readings, previous, ends, endsBefore),
-        isEmpty: state === empty,
+        committed: getValue(readings.committed)?.get(name) ?? null,
+        waiting: computeLag(getValue(readings.committed)?.get(name) ?? null, ends),
+        since: previous === undefined ? null : computeProgressInterval({ name, state }, readings, previous, ends, endsBefore),
+        isEmpty: state === emptyGroupState,
         evidence: readings.committed.evidence.id,
       })),
     )
-    .sort((one, other) => weightOf(other) - weightOf(one) || one.name.localeCompare(other.name));
+    .sort((one, other) => getSortWeight(other) - getSortWeight(one) || one.name.localeCompare(other.name));
 }
 
 /** An unknown lag sorts first, because it may be the largest. */
-const weightOf = ({ waiting, committed }: Group): number => waiting ?? (committed?.size === 0 ? 0 : Infinity);
+const getSortWeight = ({ waiting, committed }: ConsumerGroup): number => waiting ?? (committed?.size === 0 ? 0 : Infinity);
 
 /** Merges the end offsets that each partition's leader reports. */
-function endsIn(all: readonly Told[]): Offsets {
+function mergeEndOffsets(all: readonly ServerReadings[]): PartitionOffsets {
   const ends = new Map<string, number>();
   // Avoid an intermediate array, because there can be tens of thousands of partitions.
-  for (const told of all) valueOf(told.ends)?.forEach((end, partition) => ends.set(partition, end));
+  for (const serverReadings of all) getValue(serverReadings.ends)?.forEach((end, partition) => ends.set(partition, end));
   return ends;
 }
 
-function waitingOf(read: Offsets | null, ends: Offsets): number | null {
+function computeLag(read: PartitionOffsets | null, ends: PartitionOffsets): number | null {
   if (read === null || read.size === 0) return null;
   let waiting = 0;
   for (const [partition, offset] of read) {
@@ -99,22 +99,22 @@ function waitingOf(read: Offsets | null, ends: Offsets): number | null {
   return waiting;
 }
 
-function sinceOf(
+function computeProgressInterval(
   { name, state }: ListedGroup,
-  now: Told,
-  before: Told,
-  ends: Offsets,
-  endsBefore: Offsets,
-): Since | null {
-  const offsets = valueOf(now.committed)?.get(name);
-  const offsetsBefore = valueOf(before.committed)?.get(name);
+  now: ServerReadings,
+  before: ServerReadings,
+  ends: PartitionOffsets,
+  endsBefore: PartitionOffsets,
+): ProgressInterval | null {
+  const offsets = getValue(now.committed)?.get(name);
+  const offsetsBefore = getValue(before.committed)?.get(name);
   // No partitions are assigned during a rebalance. If that lasts for two readings, treat all previously committed
   // partitions as not being consumed.
-  const isUnread = state === empty || [now, before].every((told) => assignedTo(name, told)?.length === 0);
-  const assigned = isUnread ? [...(offsets?.keys() ?? [])] : assignedTo(name, now);
+  const isUnread = state === emptyGroupState || [now, before].every((serverReadings) => getAssignedPartitions(name, serverReadings)?.length === 0);
+  const assigned = isUnread ? [...(offsets?.keys() ?? [])] : getAssignedPartitions(name, now);
   const seconds = (now.committed.evidence.takenAt - before.committed.evidence.takenAt) / 1000;
   if (assigned === null || seconds <= 0) return null;
-  const partitions = assigned.flatMap((partition): readonly Read[] => {
+  const partitions = assigned.flatMap((partition): readonly PartitionProgress[] => {
     const [at, end] = [offsets?.get(partition), ends.get(partition)];
     const [atBefore, endBefore] = [offsetsBefore?.get(partition), endsBefore.get(partition)];
     if (at === undefined || end === undefined || atBefore === undefined || endBefore === undefined) return [];
@@ -124,24 +124,24 @@ function sinceOf(
   return partitions.length === 0 ? null : { seconds, partitions };
 }
 
-const assignedTo = (name: string, { assigned, assignedByBroker }: Told): readonly string[] | null =>
-  valueOf(assigned)?.get(name) ?? valueOf(assignedByBroker)?.get(name) ?? null;
+const getAssignedPartitions = (name: string, { assigned, assignedByBroker }: ServerReadings): readonly string[] | null =>
+  getValue(assigned)?.get(name) ?? getValue(assignedByBroker)?.get(name) ?? null;
 
-const sumOf = (reads: readonly Read[], pick: (one: Read) => number): number =>
+const sumBy = (reads: readonly PartitionProgress[], pick: (one: PartitionProgress) => number): number =>
   reads.reduce((sum, one) => sum + pick(one), 0);
 
 /** A consumer group's progress, summed over all its assigned partitions. */
-export interface Progress extends Pick<Read, "read" | "waiting" | "waitingBefore">, Pick<Since, "seconds"> {}
+export interface GroupProgress extends Pick<PartitionProgress, "read" | "waiting" | "waitingBefore">, Pick<ProgressInterval, "seconds"> {}
 
 /** Returns the group's progress between the last two readings, or null if it is not known yet. */
-export function progressOf({ since }: Group): Progress | null {
+export function computeGroupProgress({ since }: ConsumerGroup): GroupProgress | null {
   if (since === null) return null;
   const { partitions, seconds } = since;
   return {
     seconds,
-    read: sumOf(partitions, ({ read }) => read),
-    waiting: sumOf(partitions, ({ waiting }) => waiting),
-    waitingBefore: sumOf(partitions, ({ waitingBefore }) => waitingBefore),
+    read: sumBy(partitions, ({ read }) => read),
+    waiting: sumBy(partitions, ({ waiting }) => waiting),
+    waitingBefore: sumBy(partitions, ({ waitingBefore }) => waitingBefore),
   };
 }
 
@@ -149,8 +149,8 @@ export function progressOf({ since }: Group): Progress | null {
  * Estimates the age of the group's next unread message from the recent write rate. Returns null if no estimate is
  * possible.
  */
-export function behindMs(group: Group): number | null {
-  const progress = progressOf(group);
+export function estimateLagMs(group: ConsumerGroup): number | null {
+  const progress = computeGroupProgress(group);
   if (progress === null) return null;
   const { read, waiting, waitingBefore, seconds } = progress;
   if (waiting === 0) return 0;
@@ -159,7 +159,7 @@ export function behindMs(group: Group): number | null {
 }
 
 /** Lists the assigned partitions that had lag in both readings and no new commits. */
-export function standingStill({ since, isEmpty }: Group): readonly Read[] {
+export function listStalledPartitions({ since, isEmpty }: ConsumerGroup): readonly PartitionProgress[] {
   if (isEmpty) return [];
   // Ignore a lag of 1, because the last record may be a transaction marker, which is never consumed.
   return (since?.partitions ?? []).filter(
@@ -168,14 +168,14 @@ export function standingStill({ since, isEmpty }: Group): readonly Read[] {
 }
 
 /** Matches the group names that the console consumer generates on each start and never reuses. */
-const madeUpName = /^console-consumer-\d+$/;
+const consoleConsumerPattern = /^console-consumer-\d+$/;
 
 /**
  * Returns true if the group has no members, committed nothing, and its lag grew. Commits are checked because consumers
  * with manually assigned partitions commit without being members.
  */
-export function isLeftAlone(group: Group): boolean {
-  const progress = progressOf(group);
-  if (!group.isEmpty || progress === null || madeUpName.test(group.name)) return false;
+export function isGroupAbandoned(group: ConsumerGroup): boolean {
+  const progress = computeGroupProgress(group);
+  if (!group.isEmpty || progress === null || consoleConsumerPattern.test(group.name)) return false;
   return progress.read === 0 && progress.waiting > progress.waitingBefore;
 }

@@ -1,52 +1,52 @@
-import type { IfGone } from "../../../contract/model/tolerance";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { votingIfGone } from "../shared/voting";
-import { nameOfPartition } from "./answers";
-import type { Group } from "./groups";
-import type { JudgedPartition } from "./partitions";
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { assessQuorumFailureImpact } from "../shared/voting";
+import { formatPartitionName } from "./answers";
+import type { ConsumerGroup } from "./groups";
+import type { EvaluatedPartition } from "./partitions";
 import { kafkaVoting } from "./quorum";
-import { serverIn, unwatchedBrokers, type KafkaSnapshot, type Server } from "./snapshot";
-import { firstOf } from "./told";
+import { findServer, listUnmonitoredBrokers, type KafkaSnapshot, type KafkaServer } from "./snapshot";
+import { formatShortList } from "./told";
 
 /**
  * Assesses the impact of losing each server. A combined broker and controller gets the worse of its two results, and no
  * result if only one role is known to be safe to lose.
  */
-export function kafkaIfGone(snapshot: KafkaSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
-  const endedBrokers = new Set([
+export function assessKafkaFailureImpact(snapshot: KafkaSnapshot, alsoDown: ReadonlySet<string>): readonly FailureImpact[] {
+  const downBrokers = new Set([
     ...snapshot.gone,
-    ...snapshot.servers.flatMap((one) => (ended.has(one.member) ? [one.nodeId] : [])),
+    ...snapshot.servers.flatMap((one) => (alsoDown.has(one.member) ? [one.nodeId] : [])),
   ]);
   const lost =
-    snapshot.layout === null ? null : lostWithEach(snapshot.partitions, new Set(brokersOf(snapshot)), endedBrokers);
-  const unsure = unsureWithout(snapshot.partitions);
-  const feltBy = feltIn(snapshot);
-  const ofBrokers =
+    snapshot.layout === null ? null : computeLossPerBroker(snapshot.partitions, new Set(listBrokerIds(snapshot)), downBrokers);
+  const unsure = findBrokersWithUnknownImpact(snapshot.partitions);
+  const describeImpact = createImpactDescriber(snapshot);
+  const brokerImpacts =
     lost === null
       ? []
-      : snapshot.servers.flatMap((one) => brokerGone(one, lost.get(one.nodeId), unsure.has(one.nodeId), feltBy));
-  const spared = new Set(ofBrokers.filter(({ level }) => level === "ok").map(({ member }) => member));
+      : snapshot.servers.flatMap((one) => assessBrokerLoss(one, lost.get(one.nodeId), unsure.has(one.nodeId), describeImpact));
+  const spared = new Set(brokerImpacts.filter(({ level }) => level === "ok").map(({ member }) => member));
   const isSpared = (name: string): boolean =>
-    spared.has(name) || serverIn(snapshot, name)?.site.settings.isBroker !== true;
-  const controllers = votingIfGone("kafka", kafkaVoting, snapshot, ended).filter(
+    spared.has(name) || findServer(snapshot, name)?.site.settings.isBroker !== true;
+  const controllers = assessQuorumFailureImpact("kafka", kafkaVoting, snapshot, alsoDown).filter(
     ({ member, level }) => level === "critical" || isSpared(member),
   );
-  const told = new Set(controllers.map(({ member }) => member));
-  return [...controllers, ...ofBrokers.filter(({ member }) => !told.has(member))];
+  const reportedMembers = new Set(controllers.map(({ member }) => member));
+  return [...controllers, ...brokerImpacts.filter(({ member }) => !reportedMembers.has(member))];
 }
 
-const brokersOf = ({ layout }: KafkaSnapshot): readonly number[] => (layout?.brokers ?? []).map(({ id }) => id);
+const listBrokerIds = ({ layout }: KafkaSnapshot): readonly number[] => (layout?.brokers ?? []).map(({ id }) => id);
 
 /**
  * Finds the in-sync brokers of partitions whose `min.insync.replicas` is unknown. Losing such a broker may make those
  * partitions reject writes.
  */
-function unsureWithout(partitions: readonly JudgedPartition[]): ReadonlySet<number> {
+function findBrokersWithUnknownImpact(partitions: readonly EvaluatedPartition[]): ReadonlySet<number> {
   return new Set(partitions.flatMap(({ least, inSync }) => (least === null ? inSync : [])));
 }
 
 /** The partitions that are affected when one broker stops. */
-export interface Lost<P> {
+export interface AffectedPartitions<P> {
   /** The partitions that would have no in-sync replica left to become leader. */
   readonly offline: readonly P[];
   /** The partitions that accept `acks=all` writes but would start rejecting them. */
@@ -59,21 +59,21 @@ export interface Lost<P> {
  * Computes the affected partitions for each active broker in a single pass, because a large cluster has tens of
  * thousands of partitions.
  */
-export function lostWithEach<P extends Pick<JudgedPartition, "leader" | "replicas" | "inSync" | "least">>(
+export function computeLossPerBroker<P extends Pick<EvaluatedPartition, "leader" | "replicas" | "inSync" | "least">>(
   partitions: readonly P[],
   inService: ReadonlySet<number>,
-  ended: ReadonlySet<number>,
-): ReadonlyMap<number, Lost<P>> {
+  alsoDown: ReadonlySet<number>,
+): ReadonlyMap<number, AffectedPartitions<P>> {
   const lost = new Map(
     [...inService].map((id) => [id, { offline: [] as P[], readOnly: [] as P[], withoutCopy: [] as P[] }]),
   );
   for (const partition of partitions) {
     const { leader, replicas, inSync, least } = partition;
     const running = replicas.filter((id) => inService.has(id));
-    for (const id of running) if (leftWithout(running, id, ended) === 0) lost.get(id)?.withoutCopy.push(partition);
+    for (const id of running) if (countRemaining(running, id, alsoDown) === 0) lost.get(id)?.withoutCopy.push(partition);
     if (leader < 0) continue;
     for (const id of inSync) {
-      const left = leftWithout(inSync, id, ended);
+      const left = countRemaining(inSync, id, alsoDown);
       if (left === 0) lost.get(id)?.offline.push(partition);
       else if (least !== null && left < least && inSync.length >= least) lost.get(id)?.readOnly.push(partition);
     }
@@ -81,58 +81,58 @@ export function lostWithEach<P extends Pick<JudgedPartition, "leader" | "replica
   return lost;
 }
 
-function leftWithout(ids: readonly number[], gone: number, ended: ReadonlySet<number>): number {
+function countRemaining(ids: readonly number[], gone: number, alsoDown: ReadonlySet<number>): number {
   let left = 0;
-  for (const id of ids) if (id !== gone && !ended.has(id)) left += 1;
+  for (const id of ids) if (id !== gone && !alsoDown.has(id)) left += 1;
   return left;
 }
 
-function brokerGone(
-  { member, standing }: Server,
-  lost: Lost<JudgedPartition> | undefined,
+function assessBrokerLoss(
+  { member, standing }: KafkaServer,
+  lost: AffectedPartitions<EvaluatedPartition> | undefined,
   isUnsure: boolean,
-  feltBy: Felt,
-): readonly IfGone[] {
+  describeImpact: ImpactDescriber,
+): readonly FailureImpact[] {
   if (lost === undefined || (standing.kind !== "broker" && standing.kind !== "combined")) return [];
   const { offline, readOnly, withoutCopy } = lost;
   const hit = [...offline, ...readOnly, ...withoutCopy];
-  if (hit.length === 0) return isUnsure ? [] : [{ member, level: "ok", outcome: sentence("kafka/gone.others") }];
-  const felt = feltBy(hit);
-  const critical = (outcome: Sentence): readonly IfGone[] => [{ member, level: "critical", outcome }];
+  if (hit.length === 0) return isUnsure ? [] : [{ member, level: "ok", outcome: createMessage("kafka/gone.others") }];
+  const impact = describeImpact(hit);
+  const critical = (outcome: Message): readonly FailureImpact[] => [{ member, level: "critical", outcome }];
   if (withoutCopy.length > 0 || (offline.length > 0 && readOnly.length > 0)) {
     const counts = { offline: offline.length, readOnly: readOnly.length, withoutCopy: withoutCopy.length };
-    return critical(sentence("kafka/gone.several", { ...counts, ...felt }));
+    return critical(createMessage("kafka/gone.several", { ...counts, ...impact }));
   }
   return critical(
-    sentence(offline.length > 0 ? "kafka/gone.offline" : "kafka/gone.read-only", { count: hit.length, ...felt }),
+    createMessage(offline.length > 0 ? "kafka/gone.offline" : "kafka/gone.read-only", { count: hit.length, ...impact }),
   );
 }
 
-type Felt = (partitions: readonly JudgedPartition[]) => { readonly topics: string; readonly groups: string };
+type ImpactDescriber = (partitions: readonly EvaluatedPartition[]) => { readonly topics: string; readonly groups: string };
 
 /**
  * Returns a function that names the topics of the given partitions and the consumer groups that read them. The group
  * index is built once, on first use.
  */
-function feltIn(snapshot: KafkaSnapshot): Felt {
+function createImpactDescriber(snapshot: KafkaSnapshot): ImpactDescriber {
   const { groups, servers } = snapshot;
   const isRead =
-    unwatchedBrokers(snapshot).length === 0 &&
+    listUnmonitoredBrokers(snapshot).length === 0 &&
     servers
       .filter(({ site, standing }) => site.settings.isBroker && standing.kind !== "stopped")
       .every(({ groupReadings }) => groupReadings.every(({ kind }) => kind === "value"));
   let readers: ReadonlyMap<string, readonly string[]> | undefined;
   return (partitions) => {
-    readers ??= readersOf(groups);
-    const names = new Set(partitions.flatMap((one) => readers?.get(nameOfPartition(one)) ?? []));
+    readers ??= mapGroupsByPartition(groups);
+    const names = new Set(partitions.flatMap((one) => readers?.get(formatPartitionName(one)) ?? []));
     return {
-      topics: firstOf([...new Set(partitions.map(({ topic }) => topic))]),
-      groups: names.size === 0 && !isRead ? "kafka/groups-unread" : firstOf([...names].sort()),
+      topics: formatShortList([...new Set(partitions.map(({ topic }) => topic))]),
+      groups: names.size === 0 && !isRead ? "kafka/groups-unread" : formatShortList([...names].sort()),
     };
   };
 }
 
-function readersOf(groups: readonly Group[]): ReadonlyMap<string, readonly string[]> {
+function mapGroupsByPartition(groups: readonly ConsumerGroup[]): ReadonlyMap<string, readonly string[]> {
   const readers = new Map<string, string[]>();
   for (const { name, committed } of groups)
     for (const partition of committed?.keys() ?? []) {

@@ -1,32 +1,32 @@
-import { checkBy, defineEngine } from "../engine";
+import { createConditionEvaluator, defineEngine } from "../engine";
 import { withSharedMessages } from "../shared/messages";
-import { kafkaBalance } from "./balance";
-import { kafkaConsistency } from "./consistency";
+import { assessKafkaBalance } from "./balance";
+import { assessKafkaConsistency } from "./consistency";
 import { kafkaDiscovery } from "./discovery";
-import { kafkaDrawing } from "./drawing";
-import { kafkaHealth } from "./health";
+import { buildKafkaDiagram } from "./drawing";
+import { kafkaHealthRules } from "./health";
 import { kafkaLogs } from "./logs";
-import { kafkaMembers } from "./members";
+import { listKafkaMembers } from "./members";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
-import { kafkaProbes } from "./probes";
+import { createKafkaProbes } from "./probes";
 import { abortTransaction } from "./recovery/abort-transaction";
 import { demoteBroker } from "./recovery/demote";
-import { electPreferred } from "./recovery/elect-preferred";
-import { electUnclean } from "./recovery/elect-unclean";
-import { endHungServer } from "./recovery/end-hung";
-import { kafkaJudges } from "./recovery/judges";
-import { emptyBroker, relieveBroker, spreadPartitions } from "./recovery/move-partitions";
+import { electPreferredLeaders } from "./recovery/elect-preferred";
+import { electUncleanLeaders } from "./recovery/elect-unclean";
+import { killHungServer } from "./recovery/end-hung";
+import { kafkaEvaluators } from "./recovery/judges";
+import { drainBroker, offloadBroker, rebalancePartitions } from "./recovery/move-partitions";
 import { removeThrottle } from "./recovery/remove-throttle";
-import { renewDirectories } from "./recovery/renew-directories";
+import { restoreLogDirectories } from "./recovery/renew-directories";
 import { restartServer } from "./recovery/restart";
 import { rollingRestart, rollingRestartByRack } from "./recovery/rolling-restart";
 import { limitInZooKeeperMode } from "./recovery/zookeeper-mode";
 import { kafkaSettings } from "./settings";
-import { snapshotKafka } from "./snapshot";
-import { kafkaIfGone } from "./if-gone";
+import { buildKafkaSnapshot } from "./snapshot";
+import { assessKafkaFailureImpact } from "./if-gone";
 import { kafkaVersions } from "./supported-versions";
-import { kafkaTolerance } from "./tolerance";
+import { assessKafkaTolerance } from "./tolerance";
 
 /** The engine for Kafka in KRaft or ZooKeeper mode. It uses the Kafka wire protocol. */
 export const kafka = defineEngine({
@@ -35,31 +35,31 @@ export const kafka = defineEngine({
   messages: withSharedMessages("kafka", { en, "zh-CN": zhCN }),
   discovery: kafkaDiscovery,
   versions: kafkaVersions,
-  probes: kafkaProbes,
-  snapshot: snapshotKafka,
-  members: kafkaMembers,
-  drawing: kafkaDrawing,
-  health: kafkaHealth,
-  balance: kafkaBalance,
-  consistency: kafkaConsistency,
-  tolerance: kafkaTolerance,
-  ifGone: kafkaIfGone,
+  probes: createKafkaProbes,
+  snapshot: buildKafkaSnapshot,
+  members: listKafkaMembers,
+  drawing: buildKafkaDiagram,
+  health: kafkaHealthRules,
+  balance: assessKafkaBalance,
+  consistency: assessKafkaConsistency,
+  tolerance: assessKafkaTolerance,
+  ifGone: assessKafkaFailureImpact,
   logs: kafkaLogs,
   recoveries: [
     restartServer,
-    endHungServer,
+    killHungServer,
     rollingRestart,
     rollingRestartByRack,
-    electPreferred,
+    electPreferredLeaders,
     demoteBroker,
-    electUnclean,
+    electUncleanLeaders,
     abortTransaction,
-    renewDirectories,
-    emptyBroker,
-    spreadPartitions,
-    relieveBroker,
+    restoreLogDirectories,
+    drainBroker,
+    rebalancePartitions,
+    offloadBroker,
     removeThrottle,
   ].map(limitInZooKeeperMode),
   preflight: { routine: ["kafka/restart-server", "kafka/rolling-restart"] },
-  judge: checkBy(kafkaJudges),
+  judge: createConditionEvaluator(kafkaEvaluators),
 });

@@ -1,15 +1,15 @@
 import type { HostProcess } from "../engine";
-import { scriptControl } from "../shared/control/launch";
+import { createScriptControl } from "../shared/control/launch";
 import { findSystemProperty, listClassPath, resolvePath } from "../shared/java-process";
 import type { ServiceControl } from "../shared/service-control";
 
-export const mainClass = "kafka.Kafka";
+export const kafkaMainClass = "kafka.Kafka";
 
 /**
  * Matches the class path entries that Kafka's scripts add relative to their own directory: `bin/../libs/` for Apache
  * and `bin/../share/java/` for Confluent.
  */
-const scriptsOwnEntry = /^((?:.*\/)?(?:bin|\.))\/\.\.\/(libs|share\/java)\//;
+const scriptClassPathPattern = /^((?:.*\/)?(?:bin|\.))\/\.\.\/(libs|share\/java)\//;
 
 /**
  * Returns the start script that the server's class path points to, or null if the server was not started by Kafka's
@@ -18,7 +18,7 @@ const scriptsOwnEntry = /^((?:.*\/)?(?:bin|\.))\/\.\.\/(libs|share\/java)\//;
 export function findStartScript(process: HostProcess): string | null {
   const [, directory, layout] =
     listClassPath(process)
-      .map((entry) => scriptsOwnEntry.exec(entry))
+      .map((entry) => scriptClassPathPattern.exec(entry))
       .find((found) => found !== null) ?? [];
   return directory === undefined
     ? null
@@ -30,14 +30,14 @@ export function findStartScript(process: HostProcess): string | null {
  * configuration file and overrides.
  */
 export function findKafkaControl(process: HostProcess, script: string | null): ServiceControl {
-  const [file, ...overrides] = process.argv.slice(process.argv.indexOf(mainClass) + 1);
+  const [file, ...overrides] = process.argv.slice(process.argv.indexOf(kafkaMainClass) + 1);
   const logs = findSystemProperty(process, "kafka.logs.dir");
   if (script === null || file === undefined || logs === undefined) return process.service;
-  return scriptControl(process, {
+  return createScriptControl(process, {
     start: [script, "-daemon", file, ...overrides],
     environment: restoreEnvironment,
     files: [file],
-    match: [`${mainClass}${file}`],
+    match: [`${kafkaMainClass}${file}`],
     outputFile: resolvePath(process, `${logs}/kafkaServer.out`),
   });
 }
@@ -53,7 +53,7 @@ function restoreEnvironment(found: Readonly<Record<string, string>>): Readonly<R
     ...(classPath !== undefined && {
       CLASSPATH: classPath
         .split(":")
-        .filter((entry) => !scriptsOwnEntry.test(entry))
+        .filter((entry) => !scriptClassPathPattern.test(entry))
         .join(":"),
     }),
     ...(logging !== undefined && { KAFKA_LOG4J_OPTS: logging.replace(/^-Dkafka\.logs\.dir=\S* ?/, "") }),

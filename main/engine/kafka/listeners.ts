@@ -1,5 +1,5 @@
 import { isLoopback } from "../shared/loopback";
-import { answered, refuse } from "./answers";
+import { parseKafkaResponse, throwOnErrorCode } from "./answers";
 
 export const listenerSettings = ["listeners", "advertised.listeners"];
 
@@ -7,9 +7,9 @@ export const listenerSettings = ["listeners", "advertised.listeners"];
  * Returns the listeners that accept remote connections but advertise a loopback address, from the broker's
  * `DescribeConfigs` response. A listener that is also bound to loopback is intentionally local and is skipped.
  */
-export function parseMisadvertised(text: string): readonly string[] {
-  const results = answered("the broker's listeners", text).objects("results");
-  results.forEach(refuse);
+export function parseMisadvertisedListeners(text: string): readonly string[] {
+  const results = parseKafkaResponse("the broker's listeners", text).objects("results");
+  results.forEach(throwOnErrorCode);
   const configs = results.flatMap((result) => result.objects("configs"));
   const list = (setting: string) =>
     (configs.find((one) => one.text("name") === setting)?.textOrNull("value") ?? "").split(",").flatMap((entry) => {

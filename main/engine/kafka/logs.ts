@@ -1,6 +1,6 @@
 import type { EngineLogs } from "../engine";
-import { controlLogSources } from "../shared/control/logs";
-import { hostTimeBy } from "../shared/log-time";
+import { listServiceLogSources } from "../shared/control/logs";
+import { createLocalTimeParser } from "../shared/log-time";
 
 import type { kafkaSettings } from "./settings";
 
@@ -13,14 +13,14 @@ import type { kafkaSettings } from "./settings";
 export const kafkaLogs: EngineLogs<typeof kafkaSettings> = {
   sources: ({ settings }) => {
     // With Kafka's default logging configuration, a controller logs the fencing of brokers to controller.log.
-    const ofController = settings.isBroker ? "" : settings.logFile.replace(/[^/]+$/, "controller.log");
+    const controllerLog = settings.isBroker ? "" : settings.logFile.replace(/[^/]+$/, "controller.log");
     return [
-      ...(ofController === "" ? [] : [{ kind: "file", path: ofController } as const]),
+      ...(controllerLog === "" ? [] : [{ kind: "file", path: controllerLog } as const]),
       ...(settings.logFile === "" ? [] : [{ kind: "file", path: settings.logFile } as const]),
-      ...controlLogSources(settings.control),
+      ...listServiceLogSources(settings.control),
     ];
   },
-  timeOf: hostTimeBy(/\[(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})\]/),
+  timeOf: createLocalTimeParser(/\[(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})\]/),
   patterns: [
     {
       code: "kafka/log.cluster-id-mismatch",

@@ -1,20 +1,20 @@
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere, ParseError } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
-import { answered, nameOfPartition } from "./answers";
-import type { Offsets } from "./group-answers";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError } from "../../probe/probe";
+import { quoteShellArgs } from "../../ssh/quote";
+import { parseKafkaResponse, formatPartitionName } from "./answers";
+import type { PartitionOffsets } from "./group-answers";
 
 /** For each leaderless partition, the brokers that Kafka would elect as leader if they came back. */
-export type Eligible = ReadonlyMap<string, readonly number[]>;
+export type EligibleLeaders = ReadonlyMap<string, readonly number[]>;
 
 /** `DescribeTopicPartitions`: `{"topics":[{"name":"drafts","partitions":[{"isrNodes":[],"eligibleLeaderReplicas":[1],"lastKnownElr":[1]}]}]}` */
-export function parseEligible(text: string): Eligible {
+export function parseEligibleLeaders(text: string): EligibleLeaders {
   return new Map(
-    answered("who may lead the offline partitions", text)
+    parseKafkaResponse("who may lead the offline partitions", text)
       .objects("topics")
       .flatMap((topic) =>
         topic.objects("partitions").map((partition) => {
-          const name = nameOfPartition({ topic: topic.text("name"), index: partition.count("partitionIndex") });
+          const name = formatPartitionName({ topic: topic.text("name"), index: partition.count("partitionIndex") });
           const ids = [...partition.numbers("isrNodes"), ...partition.numbers("eligibleLeaderReplicas")];
           // Use the last known leader only if no replica is eligible, because it may have lost unflushed data.
           return [name, ids.length > 0 ? ids : partition.numbers("lastKnownElr")] as const;
@@ -27,16 +27,16 @@ export function parseEligible(text: string): Eligible {
  * Builds a script that reads the high watermarks, which a broker checkpoints every five seconds. The script uses only
  * shell builtins.
  */
-export function checkpointScript(directories: readonly string[]): string {
-  const files = directories.map((one) => quote([`${one}/replication-offset-checkpoint`]));
+export function buildCheckpointScript(directories: readonly string[]): string {
+  const files = directories.map((one) => quoteShellArgs([`${one}/replication-offset-checkpoint`]));
   return `for f in ${files.join(" ")}; do
  [ -r "$f" ] && while read -r topic index offset; do [ "$offset" ] && echo "$topic-$index $offset"; done <"$f"
 done 2>/dev/null; :`;
 }
 
 /** Parses lines of partition name and high watermark, such as `drafts-0 10`. */
-export function parseCheckpoint(text: string): Offsets {
-  if (text.trim() === "") throw new NotThere(sentence("probe/not-told"));
+export function parseCheckpoint(text: string): PartitionOffsets {
+  if (text.trim() === "") throw new ValueUnavailableError(createMessage("probe/not-told"));
   return new Map(
     text
       .trim()

@@ -1,6 +1,6 @@
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere, ParseError, type Probe } from "../../probe/probe";
-import { logDirectoriesOf, type KafkaSite } from "./settings";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
+import { getLogDirectoryPaths, type KafkaMemberConfig } from "./settings";
 
 /**
  * The state of a log directory on the host's file system. A broker does not report this for a directory that it has
@@ -26,7 +26,7 @@ export interface DirectoryOnDisk {
 /**
  * Inspects the log directories as Kafka's account. The script starts several processes, so it runs only for recoveries.
  */
-const onDiskScript = `
+const inspectDirectoriesScript = `
 for d do
  holds=closed cluster= node=
  if [ -d "$d" ] && [ -w "$d" ] && inside=$(ls -A "$d"); then
@@ -43,20 +43,20 @@ for d do
  printf 'directory %s cluster=%s node=%s mount=%s %s\\n' "$holds" "$cluster" "$node" "$mount" "$d"
 done`.trim();
 
-export function onDiskProbe(site: KafkaSite): Probe<readonly DirectoryOnDisk[]> {
+export function createDiskInspectionProbe(site: KafkaMemberConfig): Probe<readonly DirectoryOnDisk[]> {
   const { account } = site.settings;
-  const paths = logDirectoriesOf(site);
+  const paths = getLogDirectoryPaths(site);
   return {
-    ask: { kind: "run", command: { argv: ["/bin/sh", "-c", onDiskScript, "sh", ...paths], runAs: account } },
-    parse: parseOnDisk,
+    ask: { kind: "run", command: { argv: ["/bin/sh", "-c", inspectDirectoriesScript, "sh", ...paths], runAs: account } },
+    parse: parseDirectoriesOnDisk,
     asked: "for-recoveries",
   };
 }
 
 /** `directory formatted cluster=ZXZlbmtlZWwta2Fma2EtMQ node=3 mount= /var/lib/kafka/a` */
-export function parseOnDisk(text: string): readonly DirectoryOnDisk[] {
+export function parseDirectoriesOnDisk(text: string): readonly DirectoryOnDisk[] {
   // Empty output means that the login is not allowed to run the script as Kafka's account.
-  if (text.trim() === "") throw new NotThere(sentence("kafka/disk-unread"));
+  if (text.trim() === "") throw new ValueUnavailableError(createMessage("kafka/disk-unread"));
   return text
     .trim()
     .split("\n")

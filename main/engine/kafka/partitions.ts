@@ -1,7 +1,7 @@
 import type { Partition } from "./answers";
 
 /** A partition together with its topic's replication requirements. */
-export interface JudgedPartition extends Partition {
+export interface EvaluatedPartition extends Partition {
   /** The replicas that should be in sync but are not. Replicas being added by a reassignment are excluded. */
   readonly lacking: readonly number[];
   /** The number of in-sync replicas required for an `acks=all` write, or null if the setting could not be read. */
@@ -9,7 +9,7 @@ export interface JudgedPartition extends Partition {
 }
 
 /** The partition counts of one broker. */
-export interface Held {
+export interface BrokerPartitionCounts {
   readonly leaders: number;
   readonly replicas: number;
   readonly lacking: number;
@@ -26,7 +26,7 @@ export interface Held {
   readonly leaderless: number;
 }
 
-export const holdsNothing: Held = {
+export const emptyPartitionCounts: BrokerPartitionCounts = {
   leaders: 0,
   replicas: 0,
   lacking: 0,
@@ -40,17 +40,17 @@ export const holdsNothing: Held = {
  * Computes the counts for all brokers in a single pass. Rules, metrics and recoveries need them for every broker, and a
  * large cluster has tens of thousands of partitions.
  */
-export function heldByEach(
-  partitions: readonly JudgedPartition[],
+export function countPartitionsPerBroker(
+  partitions: readonly EvaluatedPartition[],
   inService: ReadonlySet<number>,
   gone: ReadonlySet<number>,
-): ReadonlyMap<number, Held> {
-  const counts = new Map<number, { -readonly [N in keyof Held]: number }>();
+): ReadonlyMap<number, BrokerPartitionCounts> {
+  const counts = new Map<number, { -readonly [N in keyof BrokerPartitionCounts]: number }>();
   for (const { leader, replicas, inSync, lacking, least } of partitions) {
     const isEverywhere = replicas.filter((id) => inService.has(id)).length === inService.size;
     const living = gone.size === 0 ? inSync : inSync.filter((id) => !gone.has(id));
     for (const id of replicas) {
-      const held = counts.get(id) ?? { ...holdsNothing };
+      const held = counts.get(id) ?? { ...emptyPartitionCounts };
       counts.set(id, held);
       const isLacking = lacking.includes(id);
       held.replicas += 1;

@@ -1,30 +1,30 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { nameOfPartition, type LogDirectory } from "./answers";
-import { nameOf, type KafkaSnapshot } from "./snapshot";
-import type { Place, Placed } from "./board";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { formatPartitionName, type LogDirectory } from "./answers";
+import { getServerName, type KafkaSnapshot } from "./snapshot";
+import type { PlacementBroker, PartitionPlacement } from "./board";
 
 /** A disk counts as nearly full at this usage, and reassignments never fill it further. */
-export const fullShare = 0.85;
+export const maxDiskUsageShare = 0.85;
 
 /**
  * Lists the active brokers with their available space. Returns a blocker if the space of any broker is unknown, because
  * a full disk takes its replicas offline.
  */
-export function placesIn(snapshot: KafkaSnapshot): readonly Place[] | Sentence {
+export function listPlacementBrokers(snapshot: KafkaSnapshot): readonly PlacementBroker[] | Message {
   const { layout } = snapshot;
-  if (layout === null) return sentence("kafka/partitions-untold");
-  const places: Place[] = [];
+  if (layout === null) return createMessage("kafka/partitions-untold");
+  const places: PlacementBroker[] = [];
   for (const { id, rack } of layout.brokers) {
-    const roomBytes = roomOn(snapshot, id);
-    if (roomBytes === null) return sentence("kafka/room-untold", { member: nameOf(snapshot, id) });
+    const roomBytes = getBrokerCapacityBytes(snapshot, id);
+    if (roomBytes === null) return createMessage("kafka/room-untold", { member: getServerName(snapshot, id) });
     places.push({ id, rack, roomBytes });
   }
   return places;
 }
 
-function roomOn({ servers }: KafkaSnapshot, id: number): number | null {
+function getBrokerCapacityBytes({ servers }: KafkaSnapshot, id: number): number | null {
   const directories = servers.find(({ nodeId }) => nodeId === id)?.directories;
-  return directories?.kind === "value" ? roomOf(directories.value) : null;
+  return directories?.kind === "value" ? computeCapacityBytes(directories.value) : null;
 }
 
 /**
@@ -32,11 +32,11 @@ function roomOn({ servers }: KafkaSnapshot, id: number): number | null {
  * fewest replicas, not the most space. Directories with the same size and usage (to 0.1%) are assumed to share one
  * disk. This may underestimate new disks but never overfills one.
  */
-function roomOf(directories: readonly LogDirectory[]): number | null {
+function computeCapacityBytes(directories: readonly LogDirectory[]): number | null {
   const disks = directories.map(({ disk, hasFailed }) => (hasFailed ? null : disk));
   const known = disks.filter((disk) => disk !== null);
   if (known.length === 0 || known.length < disks.length) return null;
-  const rooms = known.map(({ totalBytes, freeBytes }) => freeBytes - totalBytes * (1 - fullShare));
+  const rooms = known.map(({ totalBytes, freeBytes }) => freeBytes - totalBytes * (1 - maxDiskUsageShare));
   const apart = new Set(
     known.map(({ totalBytes, freeBytes }) => `${totalBytes} ${Math.round((1000 * freeBytes) / totalBytes)}`),
   );
@@ -47,7 +47,7 @@ function roomOf(directories: readonly LogDirectory[]): number | null {
  * Lists every partition with the size of its largest replica. A partition for which no broker reports a size counts as
  * empty.
  */
-export function placedIn({ partitions, servers }: KafkaSnapshot): readonly Placed[] {
+export function listPartitionPlacements({ partitions, servers }: KafkaSnapshot): readonly PartitionPlacement[] {
   const largest = new Map<string, Map<number, number>>();
   for (const { directories } of servers)
     for (const { sizes } of directories.kind === "value" ? directories.value : [])
@@ -65,23 +65,23 @@ export function placedIn({ partitions, servers }: KafkaSnapshot): readonly Place
 }
 
 /** Returns the bytes copied so far and the total bytes to copy for the out-of-sync replicas of the named partitions. */
-export function copiedOf(
+export function computeCopyProgress(
   { partitions, servers }: KafkaSnapshot,
   names: readonly string[],
 ): { readonly copiedBytes: number; readonly bytes: number } {
   const wanted = new Set(names);
-  const sizeOn = (id: number, topic: string, index: number): number => {
+  const getReplicaSize = (id: number, topic: string, index: number): number => {
     const directories = servers.find(({ nodeId }) => nodeId === id)?.directories;
-    const told = directories?.kind === "value" ? directories.value : [];
-    return told.reduce((sum, { sizes }) => sum + (sizes.get(topic)?.get(index) ?? 0), 0);
+    const logDirectories = directories?.kind === "value" ? directories.value : [];
+    return logDirectories.reduce((sum, { sizes }) => sum + (sizes.get(topic)?.get(index) ?? 0), 0);
   };
   let [copiedBytes, bytes] = [0, 0];
   for (const partition of partitions) {
-    if (!wanted.has(nameOfPartition(partition))) continue;
+    if (!wanted.has(formatPartitionName(partition))) continue;
     const { topic, index, leader, replicas, inSync } = partition;
-    const size = sizeOn(leader, topic, index);
+    const size = getReplicaSize(leader, topic, index);
     for (const id of replicas.filter((one) => !inSync.includes(one))) {
-      copiedBytes += Math.min(size, sizeOn(id, topic, index));
+      copiedBytes += Math.min(size, getReplicaSize(id, topic, index));
       bytes += size;
     }
   }
@@ -89,14 +89,14 @@ export function copiedOf(
 }
 
 /** Formats a placement as it is stored in a condition: `orders-0:2,3 orders-1:3,1`. */
-export function placementText(
+export function formatPlacement(
   partitions: readonly { readonly topic: string; readonly index: number; readonly replicas: readonly number[] }[],
 ): string {
-  return partitions.map((one) => `${nameOfPartition(one)}:${one.replicas.join(",")}`).join(" ");
+  return partitions.map((one) => `${formatPartitionName(one)}:${one.replicas.join(",")}`).join(" ");
 }
 
 /** Parses a placement string into a map from partition name to replica list. */
-function wantedBy(placement: string): ReadonlyMap<string, string> {
+function parsePlacement(placement: string): ReadonlyMap<string, string> {
   return new Map(
     placement.split(" ").map((one) => {
       const colon = one.lastIndexOf(":");
@@ -106,43 +106,43 @@ function wantedBy(placement: string): ReadonlyMap<string, string> {
 }
 
 /** Lists the partitions that do not match a placement. Partitions that have since been deleted are ignored. */
-export function misplaced(
+export function listMisplacedPartitions(
   { partitions }: KafkaSnapshot,
   placement: string,
   isPlaced: (partition: KafkaSnapshot["partitions"][number], replicas: string) => boolean,
 ): readonly string[] {
-  const wanted = wantedBy(placement);
+  const wanted = parsePlacement(placement);
   return partitions.flatMap((partition) => {
-    const name = nameOfPartition(partition);
+    const name = formatPartitionName(partition);
     const replicas = wanted.get(name);
     return replicas === undefined || isPlaced(partition, replicas) ? [] : [name];
   });
 }
 
 /** Computes the bytes that each broker would receive for its new replicas under a placement. */
-function laidOnEach(snapshot: KafkaSnapshot, placement: string): ReadonlyMap<number, number> {
-  const wanted = wantedBy(placement);
-  const laid = new Map<number, number>();
-  for (const partition of placedIn(snapshot)) {
-    const then = wanted.get(nameOfPartition(partition))?.split(",").map(Number) ?? [];
-    for (const id of then) if (!partition.replicas.includes(id)) laid.set(id, (laid.get(id) ?? 0) + partition.bytes);
+function computeIncomingBytes(snapshot: KafkaSnapshot, placement: string): ReadonlyMap<number, number> {
+  const wanted = parsePlacement(placement);
+  const incomingBytes = new Map<number, number>();
+  for (const partition of listPartitionPlacements(snapshot)) {
+    const then = wanted.get(formatPartitionName(partition))?.split(",").map(Number) ?? [];
+    for (const id of then) if (!partition.replicas.includes(id)) incomingBytes.set(id, (incomingBytes.get(id) ?? 0) + partition.bytes);
   }
-  return laid;
+  return incomingBytes;
 }
 
 /**
  * Returns a blocker if a broker that would receive replicas is inactive or lacks disk space. Other brokers are not
  * checked.
  */
-export function whyNoRoom(snapshot: KafkaSnapshot, placement: string): Sentence | null {
+export function checkPlacementCapacity(snapshot: KafkaSnapshot, placement: string): Message | null {
   const { layout } = snapshot;
-  if (layout === null) return sentence("kafka/partitions-untold");
-  for (const [id, bytes] of laidOnEach(snapshot, placement)) {
-    const member = nameOf(snapshot, id);
-    if (!layout.brokers.some((one) => one.id === id)) return sentence("kafka/does-not-serve", { member });
-    const roomBytes = roomOn(snapshot, id);
-    if (roomBytes === null) return sentence("kafka/room-untold", { member });
-    if (roomBytes < bytes) return sentence("kafka/no-room", { member, bytes, roomBytes });
+  if (layout === null) return createMessage("kafka/partitions-untold");
+  for (const [id, bytes] of computeIncomingBytes(snapshot, placement)) {
+    const member = getServerName(snapshot, id);
+    if (!layout.brokers.some((one) => one.id === id)) return createMessage("kafka/does-not-serve", { member });
+    const roomBytes = getBrokerCapacityBytes(snapshot, id);
+    if (roomBytes === null) return createMessage("kafka/room-untold", { member });
+    if (roomBytes < bytes) return createMessage("kafka/no-room", { member, bytes, roomBytes });
   }
   return null;
 }

@@ -1,63 +1,63 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import type { Move, Place, Placed } from "./board";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { PartitionMove, PlacementBroker, PartitionPlacement } from "./board";
 
-export const addedBy = ({ replicas, to }: Move): readonly number[] => to.filter((id) => !replicas.includes(id));
+export const listAddedReplicas = ({ replicas, to }: PartitionMove): readonly number[] => to.filter((id) => !replicas.includes(id));
 
-export const copiedBytes = (moves: readonly Move[]): number =>
-  moves.reduce((sum, move) => sum + move.bytes * addedBy(move).length, 0);
+export const sumBytesToCopy = (moves: readonly PartitionMove[]): number =>
+  moves.reduce((sum, move) => sum + move.bytes * listAddedReplicas(move).length, 0);
 
 /**
  * Builds the warnings shown before moves are approved: how much data is copied, how long that takes, and the resulting
  * distribution.
  */
-export function previewOf(
-  moves: readonly Move[],
-  partitions: readonly Placed[],
-  places: readonly Place[],
+export function previewMoves(
+  moves: readonly PartitionMove[],
+  partitions: readonly PartitionPlacement[],
+  places: readonly PlacementBroker[],
   bytesPerSecond: number,
-): readonly Sentence[] {
+): readonly Message[] {
   const moved = new Map(moves.map((move) => [`${move.topic}-${move.index}`, move.to]));
   const then = partitions.map((one) => ({ ...one, replicas: moved.get(`${one.topic}-${one.index}`) ?? one.replicas }));
-  const count = moves.filter((move) => addedBy(move).length > 0).length;
-  const bytes = copiedBytes(moves);
-  const atLeastMs = 1000 * Math.max(1, Math.ceil(busiest(moves) / bytesPerSecond));
-  const spread = (what: "replicas" | "leaders", countOf: Amount): Sentence => {
-    const facts = { what: `kafka/balance.${what}`, ...ranges(partitions, then, places, countOf) };
-    return sentence("kafka/warning.spread", facts);
+  const count = moves.filter((move) => listAddedReplicas(move).length > 0).length;
+  const bytes = sumBytesToCopy(moves);
+  const atLeastMs = 1000 * Math.max(1, Math.ceil(computeMaxTransferBytes(moves) / bytesPerSecond));
+  const describeSpread = (what: "replicas" | "leaders", countOf: AmountGetter): Message => {
+    const facts = { what: `kafka/balance.${what}`, ...computeRanges(partitions, then, places, countOf) };
+    return createMessage("kafka/warning.spread", facts);
   };
   return [
     count === 0
-      ? sentence("kafka/warning.nothing-copied", { count: moves.length })
-      : sentence("kafka/warning.copies", { count, bytes, bytesPerSecond, atLeastMs }),
-    spread("replicas", () => 1),
-    spread("leaders", (_partition, at) => (at === 0 ? 1 : 0)),
+      ? createMessage("kafka/warning.nothing-copied", { count: moves.length })
+      : createMessage("kafka/warning.copies", { count, bytes, bytesPerSecond, atLeastMs }),
+    describeSpread("replicas", () => 1),
+    describeSpread("leaders", (_partition, at) => (at === 0 ? 1 : 0)),
     ...(bytes === 0
       ? []
       : [
-          sentence(
+          createMessage(
             "kafka/warning.spread-bytes",
-            ranges(partitions, then, places, (one) => one.bytes),
+            computeRanges(partitions, then, places, (one) => one.bytes),
           ),
         ]),
   ];
 }
 
 /** Returns the most bytes that any one broker sends or receives. The throttle applies per broker and per direction. */
-function busiest(moves: readonly Move[]): number {
+function computeMaxTransferBytes(moves: readonly PartitionMove[]): number {
   const sent = new Map<string, number>();
-  const add = (way: string, bytes: number): void => void sent.set(way, (sent.get(way) ?? 0) + bytes);
+  const add = (direction: string, bytes: number): void => void sent.set(direction, (sent.get(direction) ?? 0) + bytes);
   for (const move of moves)
-    for (const id of addedBy(move)) {
+    for (const id of listAddedReplicas(move)) {
       add(`to ${id}`, move.bytes);
       add(`from ${move.replicas[0]}`, move.bytes);
     }
   return Math.max(0, ...sent.values());
 }
 
-type Amount = (partition: Placed, at: number) => number;
+type AmountGetter = (partition: PartitionPlacement, at: number) => number;
 
-function ranges(now: readonly Placed[], then: readonly Placed[], places: readonly Place[], amountOf: Amount) {
-  const range = (partitions: readonly Placed[]): readonly [number, number] => {
+function computeRanges(now: readonly PartitionPlacement[], then: readonly PartitionPlacement[], places: readonly PlacementBroker[], amountOf: AmountGetter) {
+  const range = (partitions: readonly PartitionPlacement[]): readonly [number, number] => {
     const amounts = new Map(places.map(({ id }) => [id, 0]));
     for (const partition of partitions)
       partition.replicas.forEach((id, at) => amounts.set(id, (amounts.get(id) ?? 0) + amountOf(partition, at)));
@@ -72,7 +72,7 @@ function ranges(now: readonly Placed[], then: readonly Placed[], places: readonl
  * Estimates how much `kafka-reassign-partitions --generate` would copy on average for these brokers. That tool
  * reassigns every partition from a random starting broker, ignoring its current placement.
  */
-export function besideKafkasTool(partitions: readonly Placed[], brokers: readonly number[]): Sentence {
+export function compareWithReassignTool(partitions: readonly PartitionPlacement[], brokers: readonly number[]): Message {
   const among = new Set(brokers);
   let [replicas, bytes] = [0, 0];
   for (const one of partitions) {
@@ -80,5 +80,5 @@ export function besideKafkasTool(partitions: readonly Placed[], brokers: readonl
     replicas += moved;
     bytes += moved * one.bytes;
   }
-  return sentence("kafka/warning.own-tool", { replicas: Math.round(replicas), bytes: Math.round(bytes) });
+  return createMessage("kafka/warning.own-tool", { replicas: Math.round(replicas), bytes: Math.round(bytes) });
 }

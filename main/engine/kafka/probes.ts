@@ -1,142 +1,142 @@
-import { sentence, type Code } from "../../../contract/i18n/message";
-import { NotThere, type KafkaCall, type KafkaList, type Probe, type Readings } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
-import { keeperProbe, type Keeper } from "../shared/keeper";
-import { activityProbe, type Activity } from "../shared/process-activity";
-import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
-import { listenerSettings, parseMisadvertised } from "./listeners";
-import { callOf, controllerCall, logDirectoriesOf, type KafkaSite } from "./settings";
+import { createMessage, type MessageCode } from "../../../contract/i18n/message";
+import { ValueUnavailableError, type KafkaCall, type KafkaItemSelector, type Probe, type Readings } from "../../probe/probe";
+import { quoteShellArgs } from "../../ssh/quote";
+import { createServiceManagerProbe, type ServiceManagerState } from "../shared/keeper";
+import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
+import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { listenerSettings, parseMisadvertisedListeners } from "./listeners";
+import { buildKafkaCall, buildControllerCall, getLogDirectoryPaths, type KafkaMemberConfig } from "./settings";
 import {
-  type Layout,
+  type ClusterLayout,
   parseLayout,
-  wantedOfLayout,
+  layoutFields,
   type Quorum,
   parseQuorum,
-  type Moving,
-  parseMoving,
-  type Configs,
+  type Reassignments,
+  parseReassignments,
+  type TopicConfigs,
   parseConfigs,
   type Throttle,
-  parseRates,
+  parseThrottleRates,
   type LogDirectory,
   parseLogDirectories,
-  type Served,
-  parseServed,
-  type OwnView,
-  parseOwnView,
-  brokerResource,
+  type ClusterDescription,
+  parseClusterDescription,
+  type LocalQuorumState,
+  parseLocalQuorumState,
+  brokerResourceType,
   topicSettings,
-  throttleRates,
+  throttleRateSettings,
 } from "./answers";
 import {
   type ListedGroup,
   parseGroups,
-  type Offsets,
-  parseCommitted,
-  parseEnds,
-  parseAssigned,
-  parseAssignedByBroker,
-  type Assigned,
-  type Committed,
+  type PartitionOffsets,
+  parseCommittedOffsets,
+  parseEndOffsets,
+  parseAssignments,
+  parseServerSideAssignments,
+  type GroupAssignments,
+  type CommittedOffsets,
 } from "./group-answers";
-import { checkpointScript, parseCheckpoint, parseEligible, type Eligible } from "./offline-answers";
-import { onDiskProbe, type DirectoryOnDisk } from "./on-disk";
+import { buildCheckpointScript, parseCheckpoint, parseEligibleLeaders, type EligibleLeaders } from "./offline-answers";
+import { createDiskInspectionProbe, type DirectoryOnDisk } from "./on-disk";
 import {
   parseIdleProducers,
-  parseOpenWrites,
+  parsePartitionTransactions,
   parseTransactions,
-  type OpenWrite,
-  type Transaction,
+  type PartitionTransaction,
+  type CoordinatorTransaction,
 } from "./transaction-answers";
-import { usageProbe, type Usage } from "./usage";
-import { parseVersions, type Versions } from "./versions";
+import { createUsageProbe, type ProcessUsage } from "./usage";
+import { parseVersions, type ServerVersions } from "./versions";
 import { createZooKeeperProbes, findZooKeeperOutage, listZooKeeperViews } from "./zookeeper";
 
 export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   /** Checks that the server is serving. Every broker and controller answers this request locally. */
-  readonly served: Probe<Served>;
-  readonly layout: Probe<Layout>;
+  readonly served: Probe<ClusterDescription>;
+  readonly layout: Probe<ClusterLayout>;
   readonly quorum: Probe<Quorum>;
   /**
    * The active controller's quorum description, forwarded by a broker. Used if Evenkeel cannot query that controller
    * directly.
    */
   readonly quorumByBroker: Probe<Quorum>;
-  readonly moving: Probe<Moving>;
-  readonly configs: Probe<Configs>;
+  readonly moving: Probe<Reassignments>;
+  readonly configs: Probe<TopicConfigs>;
   readonly rates: Probe<readonly Throttle[]>;
   readonly misadvertised: Probe<readonly string[]>;
   readonly directories: Probe<readonly LogDirectory[]>;
   readonly groups: Probe<readonly ListedGroup[]>;
-  readonly committed: Probe<Committed>;
-  readonly ends: Probe<Offsets>;
+  readonly committed: Probe<CommittedOffsets>;
+  readonly ends: Probe<PartitionOffsets>;
   /**
    * The partition assignments of groups that use client-side assignment. `assignedByBroker` covers groups that use
    * server-side assignment.
    */
-  readonly assigned: Probe<Assigned>;
-  readonly assignedByBroker: Probe<Assigned>;
+  readonly assigned: Probe<GroupAssignments>;
+  readonly assignedByBroker: Probe<GroupAssignments>;
   /** The open transactions that block `read_committed` consumers, as reported by the partition leaders. */
-  readonly openWrites: Probe<readonly OpenWrite[]>;
-  readonly transactions: Probe<readonly Transaction[]>;
+  readonly openWrites: Probe<readonly PartitionTransaction[]>;
+  readonly transactions: Probe<readonly CoordinatorTransaction[]>;
   readonly idleProducers: Probe<ReadonlyMap<number, string>>;
-  readonly eligible: Probe<Eligible>;
+  readonly eligible: Probe<EligibleLeaders>;
   /** The end offsets of this broker's replicas of leaderless partitions. */
-  readonly ownEnds: Probe<Offsets>;
+  readonly ownEnds: Probe<PartitionOffsets>;
   /** The high watermarks that a stopped broker left in its checkpoint files. */
-  readonly checkpoint: Probe<Offsets>;
-  readonly versions: Probe<Versions>;
-  readonly usage: Probe<Usage>;
+  readonly checkpoint: Probe<PartitionOffsets>;
+  readonly versions: Probe<ServerVersions>;
+  readonly usage: Probe<ProcessUsage>;
   readonly onDisk: Probe<readonly DirectoryOnDisk[]>;
-  readonly ownView: Probe<OwnView>;
+  readonly ownView: Probe<LocalQuorumState>;
   readonly liveness: Probe<Liveness>;
-  readonly activity: Probe<Activity>;
-  readonly keeper: Probe<Keeper>;
+  readonly activity: Probe<ProcessActivityStats>;
+  readonly keeper: Probe<ServiceManagerState>;
 }
 
-const answerMs = 4_000;
+const requestTimeoutMs = 4_000;
 
-const largeBytes = 32 << 20;
+const maxResponseBytes = 32 << 20;
 
-const settingsEveryMs = 30_000;
+const settingsIntervalMs = 30_000;
 
 /**
  * The polling interval for consumer groups. It is long so that consumers that commit only once per batch do not appear
  * stalled.
  */
-const groupsEveryMs = 60_000;
+const groupsIntervalMs = 60_000;
 
 /** The Kafka transaction states in which a producer has no open transaction. */
-const ended = ["Empty", "CompleteCommit", "CompleteAbort"];
-const wantedOfIdle = { errorCode: {}, transactionStates: { transactionalId: {}, producerId: {} } };
+const finishedTransactionStates = ["Empty", "CompleteCommit", "CompleteAbort"];
+const idleProducerFields = { errorCode: {}, transactionStates: { transactionalId: {}, producerId: {} } };
 
 /** A server reports its features only to a client that sends its name and version. */
-const client = { clientSoftwareName: "evenkeel", clientSoftwareVersion: "1" };
+const clientIdentity = { clientSoftwareName: "evenkeel", clientSoftwareVersion: "1" };
 
 /** Creates a placeholder for a probe that does not apply to this kind of server. */
-function notAsked<T>(reason: Code): Probe<T> {
+function createInapplicableProbe<T>(reason: MessageCode): Probe<T> {
   return {
     ask: { kind: "read", script: ":" },
-    everyMs: groupsEveryMs,
+    everyMs: groupsIntervalMs,
     parse: () => {
-      throw new NotThere(sentence(reason));
+      throw new ValueUnavailableError(createMessage(reason));
     },
   };
 }
 
 /** Builds a request for one broker's own settings, which no other broker can report. */
-const settingsOf = (nodeId: number, configurationKeys: readonly string[]) =>
+const buildBrokerConfigRequest = (nodeId: number, configurationKeys: readonly string[]) =>
   ({
     request: "DescribeConfigs",
-    body: { resources: [{ resourceType: brokerResource, resourceName: String(nodeId), configurationKeys }] },
+    body: { resources: [{ resourceType: brokerResourceType, resourceName: String(nodeId), configurationKeys }] },
   }) as const;
 
-const ofQuorum = {
+const describeQuorumRequest = {
   request: "DescribeQuorum",
   body: { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] },
 } as const;
 
-const isAmongFirst = (count: number, { brokers }: Layout, nodeId: number): boolean =>
+const isAmongFirstBrokers = (count: number, { brokers }: ClusterLayout, nodeId: number): boolean =>
   brokers.slice(0, count).some(({ id }) => id === nodeId);
 
 /**
@@ -147,54 +147,54 @@ const hasFailedDirectory = ({ directories }: Readings<KafkaProbes>): boolean =>
   directories.kind === "value" && directories.value.some(({ hasFailed }) => hasFailed);
 
 function ask<T>(call: KafkaCall, parse: (text: string) => T): Probe<T> {
-  return { ask: call, parse, deadlineMs: answerMs, maxBytes: largeBytes };
+  return { ask: call, parse, deadlineMs: requestTimeoutMs, maxBytes: maxResponseBytes };
 }
 
 /** Returns a factory for broker-only probes that run at most once every `everyMs`. */
-function askerOf(site: KafkaSite, everyMs = 0) {
-  return <T>(call: Parameters<typeof callOf>[1], parse: (text: string) => T): Probe<T> =>
-    site.settings.isBroker ? { ...ask(callOf(site, call), parse), everyMs } : notAsked("kafka/no-broker");
+function createBrokerProbeFactory(site: KafkaMemberConfig, everyMs = 0) {
+  return <T>(call: Parameters<typeof buildKafkaCall>[1], parse: (text: string) => T): Probe<T> =>
+    site.settings.isBroker ? { ...ask(buildKafkaCall(site, call), parse), everyMs } : createInapplicableProbe("kafka/no-broker");
 }
 
-export function kafkaProbes(site: KafkaSite): KafkaProbes {
+export function createKafkaProbes(site: KafkaMemberConfig): KafkaProbes {
   const { isBroker, usesZooKeeper, nodeId, configFile, control, port } = site.settings;
-  const ofBroker = askerOf(site);
+  const createBrokerProbe = createBrokerProbeFactory(site);
   const process = { name: "java", words: ["kafka.Kafka", configFile].filter((one) => one !== ""), control };
-  const cluster = callOf(site, { request: "DescribeCluster", body: { endpointType: isBroker ? 1 : 2 } });
+  const cluster = buildKafkaCall(site, { request: "DescribeCluster", body: { endpointType: isBroker ? 1 : 2 } });
   return {
-    served: ask(cluster, (text) => parseServed(text, usesZooKeeper)),
-    layout: ofBroker(
-      { request: "Metadata", body: { topics: null, allowAutoTopicCreation: false }, wanted: wantedOfLayout },
+    served: ask(cluster, (text) => parseClusterDescription(text, usesZooKeeper)),
+    layout: createBrokerProbe(
+      { request: "Metadata", body: { topics: null, allowAutoTopicCreation: false }, wanted: layoutFields },
       parseLayout,
     ),
-    moving: ofBroker({ request: "ListPartitionReassignments", body: { topics: null } }, parseMoving),
+    moving: createBrokerProbe({ request: "ListPartitionReassignments", body: { topics: null } }, parseReassignments),
     configs: createConfigsProbe(site),
     misadvertised: {
-      ...askerOf(site, settingsEveryMs)(settingsOf(nodeId, listenerSettings), parseMisadvertised),
+      ...createBrokerProbeFactory(site, settingsIntervalMs)(buildBrokerConfigRequest(nodeId, listenerSettings), parseMisadvertisedListeners),
       asked: "in-cycles",
     },
     ...createZooKeeperProbes(site),
-    rates: ofBroker(settingsOf(nodeId, throttleRates), parseRates),
-    directories: ofBroker({ request: "DescribeLogDirs", body: { topics: null } }, parseLogDirectories),
-    ...clientProbes(site),
-    ...offlineProbes(site),
-    ...controllerProbes(site),
+    rates: createBrokerProbe(buildBrokerConfigRequest(nodeId, throttleRateSettings), parseThrottleRates),
+    directories: createBrokerProbe({ request: "DescribeLogDirs", body: { topics: null } }, parseLogDirectories),
+    ...createClientProbes(site),
+    ...createOfflineProbes(site),
+    ...createControllerProbes(site),
     quorumByBroker: {
-      ...ofBroker(ofQuorum, parseQuorum),
+      ...createBrokerProbe(describeQuorumRequest, parseQuorum),
       // Query only a broker that has just had a response from a controller, because any other would time out. Two
       // brokers are enough.
       isNeeded: ({ layout, moving }: Readings<KafkaProbes>) =>
-        !usesZooKeeper && moving.kind === "value" && layout.kind === "value" && isAmongFirst(2, layout.value, nodeId),
+        !usesZooKeeper && moving.kind === "value" && layout.kind === "value" && isAmongFirstBrokers(2, layout.value, nodeId),
     },
     versions: {
-      ...ask(callOf(site, { request: "ApiVersions", body: client }), parseVersions),
-      everyMs: settingsEveryMs,
+      ...ask(buildKafkaCall(site, { request: "ApiVersions", body: clientIdentity }), parseVersions),
+      everyMs: settingsIntervalMs,
     },
-    onDisk: isBroker ? { ...onDiskProbe(site), isNeeded: hasFailedDirectory } : notAsked("kafka/no-broker"),
-    liveness: { ask: { kind: "read", script: livenessScript(process) }, parse: parseLiveness },
-    usage: usageProbe(process),
-    activity: activityProbe(process, port),
-    keeper: keeperProbe(control),
+    onDisk: isBroker ? { ...createDiskInspectionProbe(site), isNeeded: hasFailedDirectory } : createInapplicableProbe("kafka/no-broker"),
+    liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
+    usage: createUsageProbe(process),
+    activity: createActivityProbe(process, port),
+    keeper: createServiceManagerProbe(control),
   };
 }
 
@@ -202,8 +202,8 @@ export function kafkaProbes(site: KafkaSite): KafkaProbes {
  * Creates the topic settings probe, which is skipped while ZooKeeper is down. A broker reads these settings from
  * ZooKeeper, so each request would block one of its few request threads.
  */
-function createConfigsProbe(site: KafkaSite): Probe<Configs> {
-  const probe = askerOf(site, settingsEveryMs)(
+function createConfigsProbe(site: KafkaMemberConfig): Probe<TopicConfigs> {
+  const probe = createBrokerProbeFactory(site, settingsIntervalMs)(
     { request: "DescribeConfigs", body: {}, ofEvery: { topic: topicSettings } },
     parseConfigs,
   );
@@ -212,51 +212,51 @@ function createConfigsProbe(site: KafkaSite): Probe<Configs> {
 }
 
 /** Creates the probes for consumer groups and transactions. */
-function clientProbes(site: KafkaSite) {
+function createClientProbes(site: KafkaMemberConfig) {
   const { nodeId } = site.settings;
-  const seldom = askerOf(site, groupsEveryMs);
-  const ofEvery = <T>(request: KafkaCall["request"], list: KafkaList, parse: (text: string) => T): Probe<T> =>
-    seldom({ request, body: {}, ofEvery: list }, parse);
+  const createSlowProbe = createBrokerProbeFactory(site, groupsIntervalMs);
+  const ofEvery = <T>(request: KafkaCall["request"], list: KafkaItemSelector, parse: (text: string) => T): Probe<T> =>
+    createSlowProbe({ request, body: {}, ofEvery: list }, parse);
   return {
-    groups: seldom({ request: "ListGroups", body: {} }, parseGroups),
-    committed: ofEvery("OffsetFetch", { group: "all" }, parseCommitted),
-    assigned: ofEvery("DescribeGroups", { group: "classic" }, parseAssigned),
-    assignedByBroker: ofEvery("ConsumerGroupDescribe", { group: "consumer" }, parseAssignedByBroker),
-    ends: ofEvery("ListOffsets", { partitionLedBy: nodeId }, parseEnds),
-    openWrites: ofEvery("DescribeProducers", { partitionHeldBackOn: nodeId }, parseOpenWrites),
+    groups: createSlowProbe({ request: "ListGroups", body: {} }, parseGroups),
+    committed: ofEvery("OffsetFetch", { group: "all" }, parseCommittedOffsets),
+    assigned: ofEvery("DescribeGroups", { group: "classic" }, parseAssignments),
+    assignedByBroker: ofEvery("ConsumerGroupDescribe", { group: "consumer" }, parseServerSideAssignments),
+    ends: ofEvery("ListOffsets", { partitionLedBy: nodeId }, parseEndOffsets),
+    openWrites: ofEvery("DescribeProducers", { partitionHeldBackOn: nodeId }, parsePartitionTransactions),
     transactions: ofEvery("DescribeTransactions", { transaction: "unfinished" }, parseTransactions),
-    idleProducers: seldom(
-      { request: "ListTransactions", body: { stateFilters: ended }, wanted: wantedOfIdle },
+    idleProducers: createSlowProbe(
+      { request: "ListTransactions", body: { stateFilters: finishedTransactionStates }, wanted: idleProducerFields },
       parseIdleProducers,
     ),
   };
 }
 
 /** Creates the probes for leaderless partitions. They send no Kafka requests while every partition has a leader. */
-function offlineProbes(site: KafkaSite): Pick<KafkaProbes, "eligible" | "ownEnds" | "checkpoint"> {
+function createOfflineProbes(site: KafkaMemberConfig): Pick<KafkaProbes, "eligible" | "ownEnds" | "checkpoint"> {
   const { nodeId } = site.settings;
-  const ofOffline = <T>(
+  const createOfflineProbe = <T>(
     request: KafkaCall["request"],
     parse: (text: string) => T,
-    isNeeded: (told: Layout) => boolean,
+    isNeeded: (reportedLayout: ClusterLayout) => boolean,
   ): Probe<T> => ({
-    ...askerOf(site, settingsEveryMs)({ request, body: {}, ofEvery: { partition: "offline" } }, parse),
+    ...createBrokerProbeFactory(site, settingsIntervalMs)({ request, body: {}, ofEvery: { partition: "offline" } }, parse),
     isNeeded: ({ layout }: Readings<KafkaProbes>) => layout.kind === "value" && isNeeded(layout.value),
   });
   return {
     // Query only three brokers, because all return the same result and each must first list every partition.
-    eligible: ofOffline(
+    eligible: createOfflineProbe(
       "DescribeTopicPartitions",
-      parseEligible,
-      (told) => isAmongFirst(3, told, nodeId) && told.partitions.some(({ leader }) => leader < 0),
+      parseEligibleLeaders,
+      (reportedLayout) => isAmongFirstBrokers(3, reportedLayout, nodeId) && reportedLayout.partitions.some(({ leader }) => leader < 0),
     ),
-    ownEnds: ofOffline("ListOffsets", parseEnds, ({ partitions }) =>
+    ownEnds: createOfflineProbe("ListOffsets", parseEndOffsets, ({ partitions }) =>
       partitions.some(({ leader, replicas }) => leader < 0 && replicas.includes(nodeId)),
     ),
     checkpoint: {
-      ask: { kind: "read", script: checkpointScript(logDirectoriesOf(site)) },
+      ask: { kind: "read", script: buildCheckpointScript(getLogDirectoryPaths(site)) },
       parse: parseCheckpoint,
-      everyMs: groupsEveryMs,
+      everyMs: groupsIntervalMs,
       // Read the checkpoint only on a stopped broker. A hung broker's disk may also be hung, which would block the
       // shell.
       isNeeded: ({ liveness }: Readings<KafkaProbes>) =>
@@ -265,14 +265,14 @@ function offlineProbes(site: KafkaSite): Pick<KafkaProbes, "eligible" | "ownEnds
   };
 }
 
-function controllerProbes(site: KafkaSite): Pick<KafkaProbes, "quorum" | "ownView"> {
+function createControllerProbes(site: KafkaMemberConfig): Pick<KafkaProbes, "quorum" | "ownView"> {
   const { controllerPort, dataDirectory } = site.settings;
   if (controllerPort === 0)
-    return { quorum: notAsked("kafka/no-controller"), ownView: notAsked("kafka/no-controller") };
-  const state = quote([`${dataDirectory}/__cluster_metadata-0/quorum-state`]);
+    return { quorum: createInapplicableProbe("kafka/no-controller"), ownView: createInapplicableProbe("kafka/no-controller") };
+  const state = quoteShellArgs([`${dataDirectory}/__cluster_metadata-0/quorum-state`]);
   const script = `line=; [ -r ${state} ] && read -r line <${state}; [ "$line" ] && echo "$line" || echo closed`;
   return {
-    quorum: ask(controllerCall(site, ofQuorum), parseQuorum),
-    ownView: { ask: { kind: "read", script }, parse: parseOwnView },
+    quorum: ask(buildControllerCall(site, describeQuorumRequest), parseQuorum),
+    ownView: { ask: { kind: "read", script }, parse: parseLocalQuorumState },
   };
 }

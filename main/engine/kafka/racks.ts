@@ -1,12 +1,12 @@
-import { hostsToLose } from "../shared/quorum";
-import type { Layout } from "./answers";
-import type { JudgedPartition } from "./partitions";
+import { computeHostTolerance } from "../shared/quorum";
+import type { ClusterLayout } from "./answers";
+import type { EvaluatedPartition } from "./partitions";
 
 /** How the partitions are distributed over the racks of the active brokers. */
-export interface Racks {
+export interface RackDistribution {
   readonly count: number;
   /** The partitions whose replicas span fewer racks than they could. */
-  readonly crowded: readonly JudgedPartition[];
+  readonly crowded: readonly EvaluatedPartition[];
   /**
    * The number of whole racks that can fail before a partition rejects `acks=all` writes. Null if a topic's
    * `min.insync.replicas` could not be read.
@@ -15,7 +15,7 @@ export interface Racks {
 }
 
 /** Computes the rack distribution. Returns null if the cluster has only one rack or if a broker has no rack. */
-export function racksOf(brokers: Layout["brokers"], partitions: readonly JudgedPartition[]): Racks | null {
+export function computeRackDistribution(brokers: ClusterLayout["brokers"], partitions: readonly EvaluatedPartition[]): RackDistribution | null {
   const racks = new Map(brokers.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack] as const])));
   const count = new Set(racks.values()).size;
   if (racks.size < brokers.length || count === 0) return null;
@@ -23,18 +23,18 @@ export function racksOf(brokers: Layout["brokers"], partitions: readonly JudgedP
   // another rack.
   if (count === 1 && partitions.every(({ replicas }) => replicas.every((id) => racks.has(id)))) return null;
   // Kafka does not report the rack of an inactive broker, so treat that broker as a rack of its own.
-  const rackOf = (id: number): string => racks.get(id) ?? `#${id}`;
-  const crowded: JudgedPartition[] = [];
+  const getRack = (id: number): string => racks.get(id) ?? `#${id}`;
+  const crowded: EvaluatedPartition[] = [];
   let tolerates: number | null = count - 1;
   for (const partition of partitions) {
     const { replicas, inSync, least, leader } = partition;
-    const used = replicas.map(rackOf).reduce((sum, rack, at, all) => sum + Number(all.indexOf(rack) === at), 0);
+    const used = replicas.map(getRack).reduce((sum, rack, at, all) => sum + Number(all.indexOf(rack) === at), 0);
     if (used < Math.min(count, replicas.length)) crowded.push(partition);
     if (tolerates === null || least === null) tolerates = null;
     else if (leader < 0) tolerates = -1;
     else {
       const own: number =
-        used === replicas.length ? inSync.length - least : hostsToLose(inSync.map(rackOf), least).tolerates;
+        used === replicas.length ? inSync.length - least : computeHostTolerance(inSync.map(getRack), least).tolerates;
       tolerates = Math.max(-1, Math.min(tolerates, own));
     }
   }

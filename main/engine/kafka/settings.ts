@@ -1,6 +1,6 @@
 import type { KafkaCall, KafkaLogin } from "../../probe/probe";
-import type { SettingFields, Site } from "../engine";
-import { tlsOf, tlsSettings } from "../shared/tls";
+import type { SettingFields, MemberConfig } from "../engine";
+import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The settings of one Kafka server, filled in by discovery. */
 export const kafkaSettings = {
@@ -40,25 +40,25 @@ export const kafkaSettings = {
   logFile: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
-export type KafkaSite = Site<typeof kafkaSettings>;
+export type KafkaMemberConfig = MemberConfig<typeof kafkaSettings>;
 
-export function logDirectoriesOf({ settings: { logDirectories, dataDirectory } }: KafkaSite): readonly string[] {
+export function getLogDirectoryPaths({ settings: { logDirectories, dataDirectory } }: KafkaMemberConfig): readonly string[] {
   return (logDirectories === "" ? dataDirectory : logDirectories).split(",").map((path) => path.trim());
 }
 
-type Asked = Pick<KafkaCall, "request" | "body" | "wanted" | "ofEvery">;
+type KafkaRequestSpec = Pick<KafkaCall, "request" | "body" | "wanted" | "ofEvery">;
 
-export function callOf({ settings }: KafkaSite, asked: Asked): KafkaCall {
-  return { kind: "kafka", login: loginTo(settings), ...asked };
+export function buildKafkaCall({ settings }: KafkaMemberConfig, requestSpec: KafkaRequestSpec): KafkaCall {
+  return { kind: "kafka", login: buildLogin(settings), ...requestSpec };
 }
 
-export function controllerCall({ settings }: KafkaSite, asked: Asked): KafkaCall {
+export function buildControllerCall({ settings }: KafkaMemberConfig, requestSpec: KafkaRequestSpec): KafkaCall {
   const { controllerHost: host, controllerPort: port, controllerTls: tls, isBroker } = settings;
   const user = isBroker ? settings.controllerUser : settings.user;
-  return { kind: "kafka", login: loginTo({ ...settings, host, port, tls, user }), ...asked };
+  return { kind: "kafka", login: buildLogin({ ...settings, host, port, tls, user }), ...requestSpec };
 }
 
-function loginTo({ host, port, user, ...settings }: KafkaSite["settings"]): KafkaLogin {
-  const login = { target: { kind: "tcp", host, port } as const, tls: tlsOf(settings) };
+function buildLogin({ host, port, user, ...settings }: KafkaMemberConfig["settings"]): KafkaLogin {
+  const login = { target: { kind: "tcp", host, port } as const, tls: getTlsOptions(settings) };
   return user === "" ? login : { ...login, user };
 }

@@ -1,14 +1,14 @@
 import type { Partition } from "./answers";
-import { Board, mostApart, mostMoves, type Move, type Place, type Placed } from "./board";
+import { PlacementModel, computeAllowedSpread, maxMovesPerRun, type PartitionMove, type PlacementBroker, type PartitionPlacement } from "./board";
 
-export interface Spread {
-  readonly moves: readonly Move[];
+export interface RebalanceResult {
+  readonly moves: readonly PartitionMove[];
   /** The partitions that no other broker can take. Partitions deferred by the per-run move limit are not included. */
-  readonly stuck: readonly Placed[];
+  readonly stuck: readonly PartitionPlacement[];
 }
 
 /** Returns true if the brokers' replica counts or preferred leader counts differ by more than the tolerance. */
-export function isUneven(partitions: readonly Pick<Placed, "replicas">[], places: readonly Place[]): boolean {
+export function isUneven(partitions: readonly Pick<PartitionPlacement, "replicas">[], places: readonly PlacementBroker[]): boolean {
   const [held, led] = [new Map(places.map(({ id }) => [id, 0])), new Map(places.map(({ id }) => [id, 0]))];
   for (const { replicas } of partitions)
     replicas.forEach((id, at) => {
@@ -17,7 +17,7 @@ export function isUneven(partitions: readonly Pick<Placed, "replicas">[], places
     });
   return [held, led].some((counts) => {
     const all = places.map(({ id }) => counts.get(id) ?? 0);
-    return Math.max(...all) - Math.min(...all) > mostApart(all);
+    return Math.max(...all) - Math.min(...all) > computeAllowedSpread(all);
   });
 }
 
@@ -26,84 +26,84 @@ export function isUneven(partitions: readonly Pick<Placed, "replicas">[], places
  * fewest replicas of its topic, then the fewest overall. It keeps its position in the replica list, so that the drained
  * broker's leaderships are spread over the other brokers.
  */
-export function emptied(partitions: readonly Placed[], places: readonly Place[], broker: number): Spread {
-  const board = new Board(partitions, places);
-  const stuck: Placed[] = [];
-  for (const placed of board.on(broker)) {
-    if (board.movedCount() >= mostMoves) break;
-    const takers = places
-      .filter(({ id }) => id !== broker && board.mayTake(placed, broker, id))
+export function planBrokerDrain(partitions: readonly PartitionPlacement[], places: readonly PlacementBroker[], broker: number): RebalanceResult {
+  const model = new PlacementModel(partitions, places);
+  const stuck: PartitionPlacement[] = [];
+  for (const placed of model.on(broker)) {
+    if (model.movedCount() >= maxMovesPerRun) break;
+    const destinations = places
+      .filter(({ id }) => id !== broker && model.mayTake(placed, broker, id))
       .sort(
         (one, other) =>
-          board.ofTopic(one.id, placed.topic) - board.ofTopic(other.id, placed.topic) || board.fewer(one, other),
+          model.ofTopic(one.id, placed.topic) - model.ofTopic(other.id, placed.topic) || model.fewer(one, other),
       );
-    const [taker] = takers;
-    if (taker === undefined) stuck.push(placed);
-    else board.give(placed, broker, taker.id);
+    const [destination] = destinations;
+    if (destination === undefined) stuck.push(placed);
+    else model.give(placed, broker, destination.id);
   }
-  board.evenLeaders((placed) => board.isMoved(placed));
-  return { moves: board.moves(), stuck };
+  model.evenLeaders((placed) => model.isMoved(placed));
+  return { moves: model.moves(), stuck };
 }
 
 /**
  * Plans a rebalance: fixes rack placement first, then balances replica counts (including new brokers), then leaders. To
  * keep moves few, replicas move only from heavier to lighter brokers, from the most unevenly spread topic.
  */
-export function evened(partitions: readonly Placed[], places: readonly Place[], mayShareRacks = true): Spread {
-  const board = new Board(partitions, places);
-  if (mayShareRacks) for (const placed of partitions) board.spreadOverRacks(placed);
-  board.evenReplicas();
-  board.evenLeaders(() => true);
-  return { moves: board.moves(), stuck: [] };
+export function planRebalance(partitions: readonly PartitionPlacement[], places: readonly PlacementBroker[], mayShareRacks = true): RebalanceResult {
+  const model = new PlacementModel(partitions, places);
+  if (mayShareRacks) for (const placed of partitions) model.spreadOverRacks(placed);
+  model.evenReplicas();
+  model.evenLeaders(() => true);
+  return { moves: model.moves(), stuck: [] };
 }
 
 /**
  * Plans moving a broker to the end of the replica list of every partition that it leads or is the preferred leader of.
  * The other in-sync replica with the fewest leaderships goes first.
  */
-export function demoted(partitions: readonly Partition[], broker: number): readonly Move[] {
+export function planBrokerDemotion(partitions: readonly Partition[], broker: number): readonly PartitionMove[] {
   const led = new Map<number, number>();
-  const ledBy = (id: number): number => led.get(id) ?? 0;
-  for (const { leader } of partitions) led.set(leader, ledBy(leader) + 1);
+  const getLeaderCount = (id: number): number => led.get(id) ?? 0;
+  for (const { leader } of partitions) led.set(leader, getLeaderCount(leader) + 1);
   return partitions.flatMap(({ topic, index, leader, replicas, inSync }) => {
     if (leader !== broker && replicas[0] !== broker) return [];
     const able = replicas.filter((id) => id !== broker && inSync.includes(id));
-    const [heir] = able[0] === replicas[0] ? able : able.sort((one, other) => ledBy(one) - ledBy(other));
-    if (heir === undefined) return [];
-    led.set(heir, ledBy(heir) + 1);
-    const to = [heir, ...replicas.filter((id) => id !== heir && id !== broker), broker];
+    const [candidate] = able[0] === replicas[0] ? able : able.sort((one, other) => getLeaderCount(one) - getLeaderCount(other));
+    if (candidate === undefined) return [];
+    led.set(candidate, getLeaderCount(candidate) + 1);
+    const to = [candidate, ...replicas.filter((id) => id !== candidate && id !== broker), broker];
     return [{ topic, index, replicas, bytes: 0, to }];
   });
 }
 
 /** Rounds a size to a power of two, so that small changes between polls rarely change the plan. */
-const rough = (bytes: number): number => (bytes < 1 ? 0 : 2 ** Math.round(Math.log2(bytes)));
+const roundToPowerOfTwo = (bytes: number): number => (bytes < 1 ? 0 : 2 ** Math.round(Math.log2(bytes)));
 
 /** Plans moving a few large partitions from a broker with more than its share of data to brokers that hold less. */
-export function relieved(partitions: readonly Placed[], places: readonly Place[], broker: number): Spread {
-  const board = new Board(partitions, places);
+export function planBrokerOffload(partitions: readonly PartitionPlacement[], places: readonly PlacementBroker[], broker: number): RebalanceResult {
+  const model = new PlacementModel(partitions, places);
   const data = new Map(places.map(({ id }) => [id, 0]));
   for (const { replicas, bytes } of partitions) for (const id of replicas) data.set(id, (data.get(id) ?? 0) + bytes);
-  const dataOn = (id: number): number => data.get(id) ?? 0;
-  const mean = places.reduce((sum, { id }) => sum + dataOn(id), 0) / places.length;
+  const getBrokerBytes = (id: number): number => data.get(id) ?? 0;
+  const mean = places.reduce((sum, { id }) => sum + getBrokerBytes(id), 0) / places.length;
   const taken = new Map<number, number>();
-  const takenBy = ({ id }: Place): number => taken.get(id) ?? 0;
-  let left = rough(dataOn(broker) - mean);
-  const largest = board.on(broker).toSorted((one, other) => rough(other.bytes) - rough(one.bytes));
+  const getReceivedBytes = ({ id }: PlacementBroker): number => taken.get(id) ?? 0;
+  let left = roundToPowerOfTwo(getBrokerBytes(broker) - mean);
+  const largest = model.on(broker).toSorted((one, other) => roundToPowerOfTwo(other.bytes) - roundToPowerOfTwo(one.bytes));
   for (const placed of largest) {
-    const bytes = rough(placed.bytes);
-    if (bytes === 0 || bytes > left || board.movedCount() >= mostMoves) continue;
+    const bytes = roundToPowerOfTwo(placed.bytes);
+    if (bytes === 0 || bytes > left || model.movedCount() >= maxMovesPerRun) continue;
     // The destination must end up with less data than the source broker currently holds.
-    const isLighter = ({ id }: Place): boolean => dataOn(id) + placed.bytes < dataOn(broker);
-    const [taker] = places
-      .filter((place) => place.id !== broker && isLighter(place) && board.mayTake(placed, broker, place.id))
-      .sort((one, other) => takenBy(one) - takenBy(other) || board.fewer(one, other));
-    if (taker === undefined) continue;
-    board.give(placed, broker, taker.id);
-    taken.set(taker.id, takenBy(taker) + bytes);
-    data.set(taker.id, dataOn(taker.id) + placed.bytes);
-    data.set(broker, dataOn(broker) - placed.bytes);
+    const isLighter = ({ id }: PlacementBroker): boolean => getBrokerBytes(id) + placed.bytes < getBrokerBytes(broker);
+    const [destination] = places
+      .filter((place) => place.id !== broker && isLighter(place) && model.mayTake(placed, broker, place.id))
+      .sort((one, other) => getReceivedBytes(one) - getReceivedBytes(other) || model.fewer(one, other));
+    if (destination === undefined) continue;
+    model.give(placed, broker, destination.id);
+    taken.set(destination.id, getReceivedBytes(destination) + bytes);
+    data.set(destination.id, getBrokerBytes(destination.id) + placed.bytes);
+    data.set(broker, getBrokerBytes(broker) - placed.bytes);
     left -= bytes;
   }
-  return { moves: board.moves(), stuck: [] };
+  return { moves: model.moves(), stuck: [] };
 }

@@ -1,10 +1,10 @@
-import { answered, deleted, nameOfPartition, notLeader, refuse } from "./answers";
+import { parseKafkaResponse, unknownTopicErrorCode, formatPartitionName, notLeaderErrorCode, throwOnErrorCode } from "./answers";
 
 /**
  * An open transaction as seen by one partition's leader. The leader does not learn the outcome until a commit or abort
  * marker is written to the partition.
  */
-export interface OpenWrite {
+export interface PartitionTransaction {
   readonly topic: string;
   readonly index: number;
   readonly producerId: number;
@@ -17,14 +17,14 @@ export interface OpenWrite {
 }
 
 /** `DescribeProducers`: `{"topics":[{"name":"payments","partitions":[{"errorCode":0,"activeProducers":[{"producerId":7,"currentTxnStartOffset":42,…}]}]}]}` */
-export function parseOpenWrites(text: string): readonly OpenWrite[] {
-  return answered("the open transactions of the partitions", text)
+export function parsePartitionTransactions(text: string): readonly PartitionTransaction[] {
+  return parseKafkaResponse("the open transactions of the partitions", text)
     .objects("topics")
     .flatMap((topic) =>
       topic.objects("partitions").flatMap((partition) => {
         // Skip a partition that was deleted or has a new leader. The new leader reports it instead.
-        if ([notLeader, deleted].includes(partition.number("errorCode"))) return [];
-        refuse(partition);
+        if ([notLeaderErrorCode, unknownTopicErrorCode].includes(partition.number("errorCode"))) return [];
+        throwOnErrorCode(partition);
         return partition
           .objects("activeProducers")
           .filter((producer) => producer.number("currentTxnStartOffset") >= 0)
@@ -42,7 +42,7 @@ export function parseOpenWrites(text: string): readonly OpenWrite[] {
 }
 
 /** A transaction as reported by its coordinator. */
-export interface Transaction {
+export interface CoordinatorTransaction {
   readonly name: string;
   readonly producerId: number;
   /** The partitions in the transaction, as `topic-index`. */
@@ -50,15 +50,15 @@ export interface Transaction {
 }
 
 /** `TRANSACTIONAL_ID_NOT_FOUND`: the transaction ended and expired between the list and describe requests. */
-const forgotten = 105;
+const unknownTransactionErrorCode = 105;
 
 /** `DescribeTransactions`: `{"transactionStates":[{"errorCode":0,"transactionalId":"billing-1","producerId":7,"topics":[{"topic":"payments","partitions":[1]}]}]}` */
-export function parseTransactions(text: string): readonly Transaction[] {
-  return answered("the transactions that have not ended", text)
+export function parseTransactions(text: string): readonly CoordinatorTransaction[] {
+  return parseKafkaResponse("the transactions that have not ended", text)
     .objects("transactionStates")
-    .filter((one) => one.number("errorCode") !== forgotten)
+    .filter((one) => one.number("errorCode") !== unknownTransactionErrorCode)
     .map((one) => {
-      refuse(one);
+      throwOnErrorCode(one);
       return {
         name: one.text("transactionalId"),
         producerId: one.count("producerId"),
@@ -66,7 +66,7 @@ export function parseTransactions(text: string): readonly Transaction[] {
           one
             .objects("topics")
             .flatMap((own) =>
-              own.numbers("partitions").map((index) => nameOfPartition({ topic: own.text("topic"), index })),
+              own.numbers("partitions").map((index) => formatPartitionName({ topic: own.text("topic"), index })),
             ),
         ),
       };
@@ -79,6 +79,6 @@ export function parseTransactions(text: string): readonly Transaction[] {
  * `{"errorCode":0,"transactionStates":[{"transactionalId":"billing-1","producerId":7}]}`
  */
 export function parseIdleProducers(text: string): ReadonlyMap<number, string> {
-  const told = answered("the producers without an open transaction", text).objects("transactionStates");
-  return new Map(told.map((one) => [one.count("producerId"), one.text("transactionalId")]));
+  const states = parseKafkaResponse("the producers without an open transaction", text).objects("transactionStates");
+  return new Map(states.map((one) => [one.count("producerId"), one.text("transactionalId")]));
 }

@@ -1,18 +1,18 @@
 import type { EvidenceId } from "../../../contract/model/figure";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
-import { nameOfPartition } from "./answers";
-import type { JudgedPartition } from "./partitions";
+import { formatPartitionName } from "./answers";
+import type { EvaluatedPartition } from "./partitions";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
-import type { OpenWrite } from "./transaction-answers";
+import type { PartitionTransaction } from "./transaction-answers";
 
 /**
  * A transaction that is still open in one partition. Until it ends, `read_committed` consumers receive nothing from its
  * first offset onwards.
  */
-export interface OpenTransaction extends OpenWrite {
+export interface OpenTransaction extends PartitionTransaction {
   readonly partition: string;
   readonly leader: string;
   /**
@@ -29,50 +29,50 @@ export interface OpenTransaction extends OpenWrite {
   readonly heldBack: number | null;
   /** The consumer groups whose committed offset is exactly the transaction's first offset. */
   readonly groups: readonly string[];
-  readonly standing: Standing;
+  readonly standing: TransactionState;
   readonly evidence: EvidenceId;
 }
 
-type Standing =
+type TransactionState =
   /** The coordinator tracks the transaction and will end it on the producer's request or after its timeout. */
   | { readonly kind: "open"; readonly name: string }
   /**
    * The coordinator knows the producer but has no transaction for this partition, so the transaction will never end.
    */
   | { readonly kind: "hanging"; readonly name: string }
-  | { readonly kind: "unsettled"; readonly reason: Sentence };
+  | { readonly kind: "unsettled"; readonly reason: Message };
 
-type Readings = MemberReadings<typeof kafkaSettings, KafkaProbes>;
-type Look = readonly Pick<Readings, "site" | "readings">[];
+type ServerReadings = MemberReadings<typeof kafkaSettings, KafkaProbes>;
+type ClusterObservation = readonly Pick<ServerReadings, "site" | "readings">[];
 
-const coordinators = "__transaction_state";
+const transactionStateTopic = "__transaction_state";
 
 /**
  * Lists the open transactions. `inService` holds the active brokers, which can be coordinators, and `members` holds
  * those of them in the inventory. If the active brokers are unknown, `inService` is null and `members` holds all
  * servers.
  */
-export function openTransactionsIn(
-  members: readonly Readings[],
+export function listOpenTransactions(
+  members: readonly ServerReadings[],
   inService: ReadonlySet<number> | null,
-  partitions: readonly JudgedPartition[],
+  partitions: readonly EvaluatedPartition[],
 ): readonly OpenTransaction[] {
   if (!members.some(({ readings: { openWrites } }) => openWrites.kind === "value" && openWrites.value.length > 0))
     return [];
   const before = members.flatMap(({ site, previous }) =>
     previous === undefined ? [] : [{ site, readings: previous }],
   );
-  const unsettled = whyUnsettled(members, inService, partitions);
+  const unknownReason = checkCoordinatorsReadable(members, inService, partitions);
   return members
     .flatMap(({ site, readings }) =>
       readings.openWrites.kind !== "value"
         ? []
         : readings.openWrites.value.map((write): OpenTransaction => {
-            const partition = nameOfPartition(write);
+            const partition = formatPartitionName(write);
             const { id, takenAt } = readings.openWrites.evidence;
             const end = readings.ends.kind === "value" ? readings.ends.value.get(partition) : undefined;
-            const isLasting = before.some((one) => isAmong(one.readings.openWrites, write));
-            const known = nameWhereOpen(members, write);
+            const isLasting = before.some((one) => containsTransaction(one.readings.openWrites, write));
+            const known = findOpenTransactionId(members, write);
             return {
               ...write,
               partition,
@@ -80,13 +80,13 @@ export function openTransactionsIn(
               idleMs: Math.max(0, takenAt - write.lastWrittenAt),
               isLasting,
               heldBack: end === undefined ? null : Math.max(0, end - write.startOffset),
-              groups: groupsAt(members, partition, write.startOffset),
+              groups: listGroupsAtOffset(members, partition, write.startOffset),
               standing:
                 known !== null
                   ? { kind: "open", name: known }
-                  : unsettled !== null
-                    ? { kind: "unsettled", reason: unsettled }
-                    : whereNotOpen(members, isLasting ? before : [], write),
+                  : unknownReason !== null
+                    ? { kind: "unsettled", reason: unknownReason }
+                    : classifyUntrackedTransaction(members, isLasting ? before : [], write),
               evidence: id,
             };
           }),
@@ -98,12 +98,12 @@ export function openTransactionsIn(
  * Returns true if the reading contains this transaction. The start offset distinguishes it from other transactions of
  * the same producer.
  */
-function isAmong(openWrites: Reading<readonly OpenWrite[]>, write: OpenWrite): boolean {
+function containsTransaction(openWrites: Reading<readonly PartitionTransaction[]>, write: PartitionTransaction): boolean {
   return (
     openWrites.kind === "value" &&
     openWrites.value.some(
       (one) =>
-        nameOfPartition(one) === nameOfPartition(write) &&
+        formatPartitionName(one) === formatPartitionName(write) &&
         one.producerId === write.producerId &&
         one.startOffset === write.startOffset,
     )
@@ -111,9 +111,9 @@ function isAmong(openWrites: Reading<readonly OpenWrite[]>, write: OpenWrite): b
 }
 
 /** Returns the transactional ID if a coordinator tracks this transaction as open, otherwise null. */
-function nameWhereOpen(look: Look, write: OpenWrite): string | null {
-  const partition = nameOfPartition(write);
-  const [known] = look.flatMap(({ readings: { transactions } }) =>
+function findOpenTransactionId(observation: ClusterObservation, write: PartitionTransaction): string | null {
+  const partition = formatPartitionName(write);
+  const [known] = observation.flatMap(({ readings: { transactions } }) =>
     (transactions.kind === "value" ? transactions.value : []).filter(
       ({ producerId, partitions }) => producerId === write.producerId && partitions.has(partition),
     ),
@@ -126,23 +126,23 @@ function nameWhereOpen(look: Look, write: OpenWrite): string | null {
  * the coordinator's responses, so it counts as hanging only if, in two consecutive polls, it is open and a coordinator
  * lists its producer without it.
  */
-function whereNotOpen(now: Look, before: Look, write: OpenWrite): Standing {
-  const name = nameWhereIdle(now, write);
+function classifyUntrackedTransaction(now: ClusterObservation, before: ClusterObservation, write: PartitionTransaction): TransactionState {
+  const name = findIdleTransactionId(now, write);
   // A missing producer proves nothing, because a coordinator silently omits transactions that this login may not
   // describe.
   const { producerId } = write;
   if (name === null)
-    return { kind: "unsettled", reason: sentence("kafka/producer-untold", { producerId: String(producerId) }) };
-  const wasIdle = nameWhereOpen(before, write) === null && nameWhereIdle(before, write) !== null;
-  return wasIdle ? { kind: "hanging", name } : { kind: "unsettled", reason: sentence("kafka/needs-two-readings") };
+    return { kind: "unsettled", reason: createMessage("kafka/producer-untold", { producerId: String(producerId) }) };
+  const wasIdle = findOpenTransactionId(before, write) === null && findIdleTransactionId(before, write) !== null;
+  return wasIdle ? { kind: "hanging", name } : { kind: "unsettled", reason: createMessage("kafka/needs-two-readings") };
 }
 
 /**
  * Returns the producer's transactional ID if a coordinator lists it with no open transaction, or with one that does not
  * include this partition.
  */
-function nameWhereIdle(look: Look, { producerId, topic }: OpenWrite): string | null {
-  for (const { readings } of look) {
+function findIdleTransactionId(observation: ClusterObservation, { producerId, topic }: PartitionTransaction): string | null {
+  for (const { readings } of observation) {
     const { transactions, idleProducers, layout } = readings;
     const idle = idleProducers.kind === "value" ? idleProducers.value.get(producerId) : undefined;
     if (idle !== undefined) return idle;
@@ -159,27 +159,27 @@ function nameWhereIdle(look: Look, { producerId, topic }: OpenWrite): string | n
  * Returns the reason why a coordinator might track a transaction without Evenkeel seeing it, or null if all
  * coordinators were read.
  */
-function whyUnsettled(
-  members: readonly Readings[],
+function checkCoordinatorsReadable(
+  members: readonly ServerReadings[],
   inService: ReadonlySet<number> | null,
-  partitions: readonly JudgedPartition[],
-): Sentence | null {
-  if (inService === null) return sentence("kafka/partitions-untold");
-  if (partitions.some(({ topic, leader }) => topic === coordinators && leader < 0))
-    return sentence("kafka/coordinators-leaderless");
-  const told = new Set(
+  partitions: readonly EvaluatedPartition[],
+): Message | null {
+  if (inService === null) return createMessage("kafka/partitions-untold");
+  if (partitions.some(({ topic, leader }) => topic === transactionStateTopic && leader < 0))
+    return createMessage("kafka/coordinators-leaderless");
+  const reportingIds = new Set(
     members.flatMap(({ site, readings: { transactions, idleProducers } }) =>
       transactions.kind === "value" && idleProducers.kind === "value" ? [site.settings.nodeId] : [],
     ),
   );
-  const unread = [...inService].filter((id) => !told.has(id));
+  const unread = [...inService].filter((id) => !reportingIds.has(id));
   if (unread.length === 0) return null;
   const name = (id: number): string =>
     members.find(({ site }) => site.settings.nodeId === id)?.site.member ?? String(id);
-  return sentence("kafka/coordinators-unread", { members: unread.map(name).join(", ") });
+  return createMessage("kafka/coordinators-unread", { members: unread.map(name).join(", ") });
 }
 
-function groupsAt(members: readonly Readings[], partition: string, offset: number): readonly string[] {
+function listGroupsAtOffset(members: readonly ServerReadings[], partition: string, offset: number): readonly string[] {
   return members
     .flatMap(({ readings: { committed } }) => (committed.kind === "value" ? [...committed.value] : []))
     .filter(([, offsets]) => offsets?.get(partition) === offset)
@@ -193,7 +193,7 @@ export interface HangingTransaction extends OpenTransaction {
 }
 
 /** Groups the hanging transactions by partition. */
-export function hangingByPartition(
+export function groupHangingTransactions(
   transactions: readonly OpenTransaction[],
 ): ReadonlyMap<string, readonly [HangingTransaction, ...HangingTransaction[]]> {
   const hanging = new Map<string, [HangingTransaction, ...HangingTransaction[]]>();
@@ -211,13 +211,13 @@ export function hangingByPartition(
  * For each partition without a confirmed hanging transaction, returns one long-running transaction that no coordinator
  * reports, with the reason why its state is unknown.
  */
-export function mayHang(transactions: readonly OpenTransaction[]): readonly (readonly [OpenTransaction, Sentence])[] {
-  const hanging = hangingByPartition(transactions);
-  const doubts = new Map<string, readonly [OpenTransaction, Sentence]>();
+export function listPossiblyHangingTransactions(transactions: readonly OpenTransaction[]): readonly (readonly [OpenTransaction, Message])[] {
+  const hanging = groupHangingTransactions(transactions);
+  const unconfirmed = new Map<string, readonly [OpenTransaction, Message]>();
   for (const one of transactions) {
     const { partition, standing, isLasting } = one;
-    if (isLasting && standing.kind === "unsettled" && !hanging.has(partition) && !doubts.has(partition))
-      doubts.set(partition, [one, standing.reason]);
+    if (isLasting && standing.kind === "unsettled" && !hanging.has(partition) && !unconfirmed.has(partition))
+      unconfirmed.set(partition, [one, standing.reason]);
   }
-  return [...doubts.values()];
+  return [...unconfirmed.values()];
 }

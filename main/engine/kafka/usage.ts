@@ -1,9 +1,9 @@
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
-import { ofEachProcess, type WantedProcess } from "../shared/process-liveness";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError, type Probe, type Reading } from "../../probe/probe";
+import { buildProcessLoop, type ProcessMatcher } from "../shared/process-liveness";
 
 /** A server's resource usage, read from /proc because Kafka exposes these values only through JMX. */
-export interface Usage {
+export interface ProcessUsage {
   readonly pid: number;
   /** The number of open file descriptors. Each log segment and each connection uses one. */
   readonly openFiles: number;
@@ -17,9 +17,9 @@ const usageScript = `[ -r "$p/fd" ] || continue; set -- "$p/fd/"*; most= cold=
  [ -r "$p/io" ] && while read -r what count; do [ "$what" = read_bytes: ] && cold=$count; done <"$p/io"
  echo "usage \${p#/proc/} $# $most \${cold:--}"; set --; break`;
 
-export function usageProbe(process: WantedProcess): Probe<Usage> {
+export function createUsageProbe(process: ProcessMatcher): Probe<ProcessUsage> {
   return {
-    ask: { kind: "read", script: `${ofEachProcess(process, usageScript)}\n:` },
+    ask: { kind: "read", script: `${buildProcessLoop(process, usageScript)}\n:` },
     parse: parseUsage,
     // Poll infrequently, because a large broker has about 100,000 file descriptors to count.
     everyMs: 60_000,
@@ -28,8 +28,8 @@ export function usageProbe(process: WantedProcess): Probe<Usage> {
 }
 
 /** Parses a line of PID, open files, file limit and bytes read, such as `usage 214 187 524288 4096`. */
-function parseUsage(text: string): Usage {
-  if (text.trim() === "") throw new NotThere(sentence("kafka/usage-closed"));
+function parseUsage(text: string): ProcessUsage {
+  if (text.trim() === "") throw new ValueUnavailableError(createMessage("kafka/usage-closed"));
   const [, pid, openFiles, maxFiles, read] = /^usage (\d+) (\d+) (\d+) (\d+|-)$/.exec(text.trim()) ?? [];
   if (pid === undefined) throw new ParseError("what the process takes of its host", text);
   const diskReadBytes = read === "-" ? null : Number(read);
@@ -40,18 +40,18 @@ function parseUsage(text: string): Usage {
  * Returns the rate of increase per second between two readings. Returns null if a reading is missing or `grown` cannot
  * compare them.
  */
-export function perSecond<T>(
+export function computeRatePerSecond<T>(
   before: Reading<T> | undefined,
   now: Reading<T>,
-  grown: (before: T, now: T) => number | null,
+  getIncrease: (before: T, now: T) => number | null,
 ): number | null {
   if (before?.kind !== "value" || now.kind !== "value") return null;
   const seconds = (now.evidence.takenAt - before.evidence.takenAt) / 1000;
-  const amount = seconds > 0 ? grown(before.value, now.value) : null;
+  const amount = seconds > 0 ? getIncrease(before.value, now.value) : null;
   return amount === null || amount < 0 ? null : amount / seconds;
 }
 
-export function readFromDisk(before: Usage, now: Usage): number | null {
+export function computeDiskReadDelta(before: ProcessUsage, now: ProcessUsage): number | null {
   if (before.pid !== now.pid || before.diskReadBytes === null || now.diskReadBytes === null) return null;
   return now.diskReadBytes - before.diskReadBytes;
 }

@@ -1,20 +1,20 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { JsonObject } from "../../probe/parse/json";
-import { NotThere } from "../../probe/probe";
-import { answered } from "./answers";
+import { ValueUnavailableError } from "../../probe/probe";
+import { parseKafkaResponse } from "./answers";
 
 /**
  * A server's version. No Kafka request returns the release, so the minor version is inferred from the newest
  * `metadata.version` that the server supports.
  */
-export interface Versions {
+export interface ServerVersions {
   readonly release: string;
   /** The release of the cluster's finalized `metadata.version`, or null if the server does not know it yet. */
   readonly finalized: string | null;
 }
 
 /** The highest `metadata.version` level of each release, from Kafka's `MetadataVersion` class. */
-const lastLevels = {
+const lastMetadataLevels = {
   "3.3": 7,
   "3.4": 8,
   "3.5": 11,
@@ -33,7 +33,7 @@ const lastLevels = {
  * Identifies each release by a request version that it introduced, as [release, API key, version]. Used for
  * ZooKeeper-mode brokers, which have no `metadata.version`.
  */
-const firstRequests = [
+const releaseMarkers = [
   ["3.9", 1, 17],
   ["3.8", 66, 1],
   ["3.7", 1, 16],
@@ -55,24 +55,24 @@ const firstRequests = [
   ["2.0", 1, 8],
 ] as const;
 
-function inferRelease(answer: JsonObject): string {
-  const newest = new Map(answer.objects("apiKeys").map((one) => [one.count("apiKey"), one.count("maxVersion")]));
-  const [release] = firstRequests.find(([, key, version]) => (newest.get(key) ?? -1) >= version) ?? [];
-  if (release === undefined) throw new NotThere(sentence("probe/not-told"));
+function inferRelease(response: JsonObject): string {
+  const newest = new Map(response.objects("apiKeys").map((one) => [one.count("apiKey"), one.count("maxVersion")]));
+  const [release] = releaseMarkers.find(([, key, version]) => (newest.get(key) ?? -1) >= version) ?? [];
+  if (release === undefined) throw new ValueUnavailableError(createMessage("probe/not-told"));
   return release;
 }
 
-const releaseOf = (level: number): string =>
-  Object.entries(lastLevels).find(([, last]) => level <= last)?.[0] ?? `metadata.version ${level}`;
+const getReleaseForLevel = (level: number): string =>
+  Object.entries(lastMetadataLevels).find(([, last]) => level <= last)?.[0] ?? `metadata.version ${level}`;
 
 /** `ApiVersions`: `{"supportedFeatures":[{"name":"metadata.version","minVersion":7,"maxVersion":33}],"finalizedFeatures":[…]}` */
-export function parseVersions(text: string): Versions {
-  const answer = answered("the server's version", text);
-  const featureIn = (list: string) => answer.objects(list).find((one) => one.text("name") === "metadata.version");
-  const [supported, finalized] = [featureIn("supportedFeatures"), featureIn("finalizedFeatures")];
-  if (supported === undefined) return { release: inferRelease(answer), finalized: null };
+export function parseVersions(text: string): ServerVersions {
+  const response = parseKafkaResponse("the server's version", text);
+  const findMetadataFeature = (list: string) => response.objects(list).find((one) => one.text("name") === "metadata.version");
+  const [supported, finalized] = [findMetadataFeature("supportedFeatures"), findMetadataFeature("finalizedFeatures")];
+  if (supported === undefined) return { release: inferRelease(response), finalized: null };
   return {
-    release: releaseOf(supported.count("maxVersion")),
-    finalized: finalized === undefined ? null : releaseOf(finalized.count("maxVersionLevel")),
+    release: getReleaseForLevel(supported.count("maxVersion")),
+    finalized: finalized === undefined ? null : getReleaseForLevel(finalized.count("maxVersionLevel")),
   };
 }

@@ -1,14 +1,14 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { parseJsonObject } from "../../probe/parse/json";
-import { NotThere, type Probe, type Probes, type Reading, type Readings } from "../../probe/probe";
+import { ValueUnavailableError, type Probe, type Probes, type Reading, type Readings } from "../../probe/probe";
 import {
   classifyZooKeeper,
   createZooKeeperProbe,
   zooKeeperDeadlineMs,
   type ZooKeeperState,
 } from "../shared/zookeeper-status";
-import type { Served } from "./answers";
-import type { KafkaSite } from "./settings";
+import type { ClusterDescription } from "./answers";
+import type { KafkaMemberConfig } from "./settings";
 
 /** One ZooKeeper server from `zookeeper.connect`, as seen from one broker's host. */
 export interface ZooKeeperView {
@@ -20,7 +20,7 @@ export interface ZooKeeperView {
 }
 
 /** Parses a connection string such as `z1:2181,z2/kafka` into its servers and its chroot path. */
-function parseConnectString({ settings }: KafkaSite) {
+function parseConnectString({ settings }: KafkaMemberConfig) {
   const [, list = "", root = ""] = /^([^/]*)(.*?)\/?$/.exec(settings.usesZooKeeper ? settings.zooKeepers : "") ?? [];
   const names = list
     .split(",")
@@ -33,9 +33,9 @@ function parseConnectString({ settings }: KafkaSite) {
   return { servers, root };
 }
 
-export function createZooKeeperProbes(site: KafkaSite): Probes {
+export function createZooKeeperProbes(site: KafkaMemberConfig): Probes {
   const { servers, root } = parseConnectString(site);
-  const claimsController = ({ served }: Readings<{ served: Probe<Served> }>): boolean =>
+  const isClaimingController = ({ served }: Readings<{ served: Probe<ClusterDescription> }>): boolean =>
     served.kind === "value" && served.value.leader === site.settings.nodeId;
   return Object.fromEntries(
     servers.flatMap(({ address }, at): readonly (readonly [string, Probe<unknown>])[] => [
@@ -48,7 +48,7 @@ export function createZooKeeperProbes(site: KafkaSite): Probes {
           deadlineMs: zooKeeperDeadlineMs,
           // Poll at most every five seconds, because each read opens a session, which is a write in ZooKeeper.
           everyMs: 5_000,
-          isNeeded: claimsController,
+          isNeeded: isClaimingController,
         },
       ],
     ]),
@@ -63,11 +63,11 @@ function parseController(text: string): number {
   const what = "the controller in ZooKeeper";
   const answer = parseJsonObject(what, text);
   const error = answer.number("error");
-  if (error !== 0) throw new NotThere(sentence("kafka/controller-znode-unread", { error }));
+  if (error !== 0) throw new ValueUnavailableError(createMessage("kafka/controller-znode-unread", { error }));
   return parseJsonObject(what, Buffer.from(answer.text("data"), "hex").toString("utf8")).count("brokerid");
 }
 
-export function listZooKeeperViews(site: KafkaSite, readings: Readings<Probes>): readonly ZooKeeperView[] {
+export function listZooKeeperViews(site: KafkaMemberConfig, readings: Readings<Probes>): readonly ZooKeeperView[] {
   return parseConnectString(site).servers.flatMap(({ name }, at) => {
     const [answer, controller] = [readings[`zooKeeper${at}`], readings[`controller${at}`]];
     return answer ? [{ name, state: classifyZooKeeper(answer), answer, controller }] : [];

@@ -1,42 +1,42 @@
-import type { Figure } from "../../../contract/model/figure";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import type { NamedFigure } from "../../../contract/model/health";
-import { defineEngine, checkBy } from "../engine";
-import { figureOf, known, missing, nothing } from "../shared/figure-of";
-import { isForBooting, linuxHealth } from "./health";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { NamedMetric } from "../../../contract/model/health";
+import { defineEngine, createConditionEvaluator } from "../engine";
+import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/figure-of";
+import { isBootPartition, linuxHealthRules } from "./health";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { linuxProbes, type FileSystem } from "./probes";
-import { clockOffsetMs, snapshotHosts, type Host } from "./snapshot";
+import { getClockOffsetMs, buildHostsSnapshot, type HostSnapshot } from "./snapshot";
 
 /** Monitors the Linux hosts of every cluster, in addition to the cluster's own engine. */
-export const linux = defineEngine({
+export const linuxEngine = defineEngine({
   id: "linux",
   settings: {},
   messages: { en, "zh-CN": zhCN },
   discovery: null,
   probes: () => linuxProbes,
-  snapshot: snapshotHosts,
+  snapshot: buildHostsSnapshot,
   members: ({ hosts }) =>
     hosts.map((host) => ({
       member: host.node,
       node: host.node,
-      role: missing(sentence("linux/no-role"), null),
-      figures: figuresOf(host),
+      role: createMissingMetric(createMessage("linux/no-role"), null),
+      figures: buildHostMetrics(host),
     })),
-  health: linuxHealth,
+  health: linuxHealthRules,
   balance: () => [],
   consistency: () => ({ witnesses: [], tables: [], maps: [] }),
   tolerance: () => [],
   ifGone: () => [],
   logs: null,
   recoveries: [],
-  judge: checkBy({}),
+  judge: createConditionEvaluator({}),
 });
 
-function figuresOf(host: Host): readonly NamedFigure[] {
+function buildHostMetrics(host: HostSnapshot): readonly NamedMetric[] {
   const pulseId = host.pulse.evidence.id;
-  const clock = clockOffsetMs(host.facts);
+  const clock = getClockOffsetMs(host.facts);
   return [
     {
       name: "linux/figure.cpu",
@@ -44,54 +44,54 @@ function figuresOf(host: Host): readonly NamedFigure[] {
       notableRise: 0.3,
       figure:
         host.cpuBusyRatio !== null
-          ? known(host.cpuBusyRatio, "ratio", pulseId)
-          : figureOf(host.pulse, "ratio", () => sentence("linux/needs-two-readings")),
+          ? createKnownMetric(host.cpuBusyRatio, "ratio", pulseId)
+          : extractMetric(host.pulse, "ratio", () => createMessage("linux/needs-two-readings")),
     },
     {
       name: "linux/figure.memoryAvailable",
-      figure: figureOf(host.pulse, "bytes", (pulse) => pulse.memoryAvailableBytes),
+      figure: extractMetric(host.pulse, "bytes", (pulse) => pulse.memoryAvailableBytes),
     },
     {
       name: "linux/figure.memoryUsed",
       charted: "ratio",
-      figure: figureOf(host.pulse, "ratio", (pulse) => 1 - pulse.memoryAvailableBytes / pulse.memoryTotalBytes),
+      figure: extractMetric(host.pulse, "ratio", (pulse) => 1 - pulse.memoryAvailableBytes / pulse.memoryTotalBytes),
     },
     {
       name: "linux/figure.load",
       charted: "count",
       notableRise: 8,
-      figure: figureOf(host.pulse, "count", (pulse) => pulse.load1),
+      figure: extractMetric(host.pulse, "count", (pulse) => pulse.load1),
     },
     {
       name: "linux/figure.fullestDisk",
       fillsUp: true,
-      figure: figureOf(host.facts, "ratio", (facts) => fullest(facts.fileSystems)),
+      figure: extractMetric(host.facts, "ratio", (facts) => getMaxDiskUsage(facts.fileSystems)),
     },
     {
       name: "linux/figure.clockOffset",
-      figure: figureOf(host.facts, "duration", () => {
-        if (clock === null) return sentence("linux/no-clock");
+      figure: extractMetric(host.facts, "duration", () => {
+        if (clock === null) return createMessage("linux/no-clock");
         const { offsetMs, uncertainMs } = clock;
         // An offset within the measurement uncertainty is treated as no offset.
-        return Math.abs(offsetMs) > uncertainMs ? offsetMs : nothing(sentence("linux/clock-agrees", { uncertainMs }));
+        return Math.abs(offsetMs) > uncertainMs ? offsetMs : markNotApplicable(createMessage("linux/clock-agrees", { uncertainMs }));
       }),
     },
-    { name: "linux/figure.ioStalled", notableRise: 0.2, figure: stalledFigure(host, "io") },
-    { name: "linux/figure.memoryStalled", notableRise: 0.1, figure: stalledFigure(host, "memory") },
-    { name: "linux/figure.uptime", figure: figureOf(host.pulse, "duration", (pulse) => pulse.uptimeMs) },
+    { name: "linux/figure.ioStalled", notableRise: 0.2, figure: buildPressureMetric(host, "io") },
+    { name: "linux/figure.memoryStalled", notableRise: 0.1, figure: buildPressureMetric(host, "memory") },
+    { name: "linux/figure.uptime", figure: extractMetric(host.pulse, "duration", (pulse) => pulse.uptimeMs) },
   ];
 }
 
-function stalledFigure({ kernel }: Host, part: "io" | "memory"): Figure {
-  return figureOf(kernel, "ratio", ({ stalled }) => stalled[part] ?? sentence("linux/no-pressure"));
+function buildPressureMetric({ kernel }: HostSnapshot, part: "io" | "memory"): ObservedMetric {
+  return extractMetric(kernel, "ratio", ({ stalled }) => stalled[part] ?? createMessage("linux/no-pressure"));
 }
 
 /**
  * Returns the highest usage among the data file systems. Boot partitions are excluded, because a full but static
  * `/boot` would hide growing disks from the capacity forecast, which uses this metric.
  */
-function fullest(systems: readonly FileSystem[]): number | Sentence {
-  const kept = systems.filter(({ mountedOn }) => !isForBooting(mountedOn));
-  if (kept.length === 0) return sentence("linux/no-file-systems");
-  return Math.max(...kept.map((system) => system.usedBytes / Math.max(1, system.usedBytes + system.availableBytes)));
+function getMaxDiskUsage(systems: readonly FileSystem[]): number | Message {
+  const dataFileSystems = systems.filter(({ mountedOn }) => !isBootPartition(mountedOn));
+  if (dataFileSystems.length === 0) return createMessage("linux/no-file-systems");
+  return Math.max(...dataFileSystems.map((system) => system.usedBytes / Math.max(1, system.usedBytes + system.availableBytes)));
 }

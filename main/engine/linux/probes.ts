@@ -1,6 +1,6 @@
-import { sentence } from "../../../contract/i18n/message";
-import { countOf, decimalOf, linesOfWords } from "../../probe/parse/key-values";
-import { NotThere, ParseError, type Probe } from "../../probe/probe";
+import { createMessage } from "../../../contract/i18n/message";
+import { parseNonNegativeInt, parseDecimal, splitLinesIntoWords } from "../../probe/parse/key-values";
+import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 
 /**
  * Collects basic host metrics using only shell builtins, so it starts no process. Each output line begins with the name
@@ -8,7 +8,7 @@ import { NotThere, ParseError, type Probe } from "../../probe/probe";
  * reads one byte per system call, so the script reads only the first lines of each file and counts CPUs from the
  * shortest file that lists them. If /sys is not mounted, it uses the CPU lines of /proc/stat.
  */
-const pulseScript = `
+const hostMetricsScript = `
 [ -r /proc/stat ] || { echo absent; return 0 2>/dev/null; }
 nl='
 '
@@ -22,7 +22,7 @@ MemAvailable:*) all="\${all}mem $line$nl"; break;; esac; done </proc/meminfo
 printf %s "$all"
 `.trim();
 
-export interface Pulse {
+export interface HostMetrics {
   /** CPU time since boot, in jiffies. `cpuIdle` is the part spent idle or waiting for I/O. */
   readonly cpuTotal: number;
   readonly cpuIdle: number;
@@ -48,28 +48,28 @@ export interface Pulse {
  * ```
  * If the `online` line is missing, per-CPU lines such as `stat cpu0 2359 0 1120 …` follow the first `stat` line.
  */
-export function parsePulse(text: string): Pulse {
-  const lines = linesOfWords(text);
-  if (lines[0]?.[0] === "absent") throw new NotThere(sentence("linux/not-linux"));
-  const need = needed(lines, text);
-  const kibibytes = (key: string): number => countOf(key, need("mem", key)[0]) * 1024;
+export function parseHostMetrics(text: string): HostMetrics {
+  const lines = splitLinesIntoWords(text);
+  if (lines[0]?.[0] === "absent") throw new ValueUnavailableError(createMessage("linux/not-linux"));
+  const requireLine = createLineLookup(lines, text);
+  const readMemoryBytes = (key: string): number => parseNonNegativeInt(key, requireLine("mem", key)[0]) * 1024;
   // The columns are user, nice, system, idle, iowait, irq, softirq and steal. Guest time is already included in user.
-  const jiffies = need("stat", "cpu")
+  const jiffies = requireLine("stat", "cpu")
     .slice(0, 8)
-    .map((word) => countOf("cpu time", word));
+    .map((word) => parseNonNegativeInt("cpu time", word));
   const online = lines.find((words) => words[0] === "online");
   const counted = lines.filter((words) => words[0] === "stat" && /^cpu\d+$/.test(words[1] ?? "")).length;
   if (online === undefined && counted === 0) throw new ParseError("the answer names no processor", text);
   return {
     cpuTotal: jiffies.reduce((sum, part) => sum + part, 0),
     cpuIdle: (jiffies[3] ?? 0) + (jiffies[4] ?? 0),
-    cpuCount: online === undefined ? counted : countOfRanges(online[1] ?? ""),
-    load1: decimalOf("load", need("loadavg")[0]),
-    load15: decimalOf("load", need("loadavg")[2]),
-    uptimeMs: decimalOf("uptime", need("uptime")[0]) * 1000,
-    bootId: need("boot")[0] ?? "",
-    memoryTotalBytes: kibibytes("MemTotal:"),
-    memoryAvailableBytes: kibibytes("MemAvailable:"),
+    cpuCount: online === undefined ? counted : countCpusInRanges(online[1] ?? ""),
+    load1: parseDecimal("load", requireLine("loadavg")[0]),
+    load15: parseDecimal("load", requireLine("loadavg")[2]),
+    uptimeMs: parseDecimal("uptime", requireLine("uptime")[0]) * 1000,
+    bootId: requireLine("boot")[0] ?? "",
+    memoryTotalBytes: readMemoryBytes("MemTotal:"),
+    memoryAvailableBytes: readMemoryBytes("MemAvailable:"),
   };
 }
 
@@ -77,7 +77,7 @@ export function parsePulse(text: string): Pulse {
  * Returns a function that looks up the words following a source name and key. That function throws ParseError if the
  * line is missing.
  */
-function needed(lines: readonly (readonly string[])[], text: string) {
+function createLineLookup(lines: readonly (readonly string[])[], text: string) {
   return (source: string, key?: string): readonly string[] => {
     const words = lines.find((one) => one[0] === source && (key === undefined || one[1] === key));
     if (words === undefined) throw new ParseError(`the answer has no ${source} ${key ?? ""}`, text);
@@ -86,7 +86,7 @@ function needed(lines: readonly (readonly string[])[], text: string) {
 }
 
 /** Counts the CPUs in a range list. For example, `0-3,6` gives 5. */
-function countOfRanges(list: string): number {
+function countCpusInRanges(list: string): number {
   return list.split(",").reduce((sum, range) => {
     const [, from, to = from] = /^(\d+)(?:-(\d+))?$/.exec(range) ?? [];
     if (from === undefined) throw new ParseError("the processors online", list);
@@ -98,14 +98,14 @@ function countOfRanges(list: string): number {
  * Reads the OOM kill counter. It is about 2,000 bytes into /proc/vmstat and the shell reads one byte per system call,
  * so this script runs less often than the basic host metrics.
  */
-const killsScript = `
+const oomKillsScript = `
 [ -r /proc/stat ] || { echo absent; return 0 2>/dev/null; }
 read -r line </proc/sys/kernel/random/boot_id; echo "boot $line"
 while read -r line; do case $line in oom_kill\\ *) echo "vmstat $line"; break;; esac; done </proc/vmstat
 `.trim();
-const killsEveryMs = 30_000;
+const oomKillsIntervalMs = 30_000;
 
-export interface Kills {
+export interface OomKillCount {
   readonly bootId: string;
   /**
    * Number of processes killed by the OOM killer since boot. Null on kernels before 4.13, which have no such counter.
@@ -119,13 +119,13 @@ export interface Kills {
  * vmstat oom_kill 0
  * ```
  */
-export function parseKills(text: string): Kills {
-  const lines = linesOfWords(text);
-  if (lines[0]?.[0] === "absent") throw new NotThere(sentence("linux/not-linux"));
+export function parseOomKills(text: string): OomKillCount {
+  const lines = splitLinesIntoWords(text);
+  if (lines[0]?.[0] === "absent") throw new ValueUnavailableError(createMessage("linux/not-linux"));
   const counted = lines.find((words) => words[0] === "vmstat" && words[1] === "oom_kill");
   return {
-    bootId: needed(lines, text)("boot")[0] ?? "",
-    oomKills: counted === undefined ? null : countOf("oom_kill", counted[2]),
+    bootId: createLineLookup(lines, text)("boot")[0] ?? "",
+    oomKills: counted === undefined ? null : parseNonNegativeInt("oom_kill", counted[2]),
   };
 }
 
@@ -133,9 +133,9 @@ export function parseKills(text: string): Kills {
  * Reads the clock, disk usage and conntrack counters. Shell builtins cannot get the time or free space, and read only
  * the first digit of a number under /proc/sys. This script therefore starts processes and runs only once a minute.
  */
-const slowScript = `date +%s%N; df -PkT 2>/dev/null; echo inodes; df -Pi 2>/dev/null
+const hostDetailsScript = `date +%s%N; df -PkT 2>/dev/null; echo inodes; df -Pi 2>/dev/null
 cd /proc/sys/net/netfilter 2>/dev/null && echo tracked $(cat nf_conntrack_count nf_conntrack_max) || :`;
-const slowEveryMs = 60_000;
+const slowProbeIntervalMs = 60_000;
 
 export interface FileSystem {
   readonly mountedOn: string;
@@ -147,7 +147,7 @@ export interface FileSystem {
   readonly inodesUsedRatio: number | null;
 }
 
-export interface HostFacts {
+export interface HostDetails {
   /** The host's clock at the time of the response, in milliseconds since the Unix epoch. */
   readonly nodeClockMs: number;
   readonly fileSystems: readonly FileSystem[];
@@ -156,7 +156,7 @@ export interface HostFacts {
 }
 
 /** File system types that hold no persistent data, and read-only images, which always appear full. */
-const passing = new Set([
+const ignoredFileSystemTypes = new Set([
   "iso9660",
   "udf",
   "erofs",
@@ -187,20 +187,20 @@ const passing = new Set([
  * tracked 12 262144
  * ```
  */
-export function parseHostFacts(text: string): HostFacts {
-  const lines = linesOfWords(text);
+export function parseHostDetails(text: string): HostDetails {
+  const lines = splitLinesIntoWords(text);
   const clock = lines[0]?.[0] ?? "";
   if (!/^\d{19}$/.test(clock)) throw new ParseError("the node's clock in nanoseconds", clock);
   const divide = lines.findIndex((words) => words.length === 1 && words[0] === "inodes");
   if (divide < 0) throw new ParseError("the line between blocks and inodes", text.slice(-80));
   const inodeRatios = new Map(
-    lines.slice(divide + 2).map((words) => [words.slice(5).join(" "), ratioOf(words[2], words[1])] as const),
+    lines.slice(divide + 2).map((words) => [words.slice(5).join(" "), parseUsageRatio(words[2], words[1])] as const),
   );
   const fileSystems = lines.slice(2, divide).flatMap((words): readonly FileSystem[] => {
     const [, type = "", blocks, used, available] = words;
     const mountedOn = words.slice(6).join(" ");
-    if (passing.has(type)) return [];
-    const bytes = (count: string | undefined): number => countOf(`blocks of ${mountedOn}`, count) * 1024;
+    if (ignoredFileSystemTypes.has(type)) return [];
+    const bytes = (count: string | undefined): number => parseNonNegativeInt(`blocks of ${mountedOn}`, count) * 1024;
     const shared = { mountedOn, type, inodesUsedRatio: inodeRatios.get(mountedOn) ?? null };
     return [{ ...shared, sizeBytes: bytes(blocks), usedBytes: bytes(used), availableBytes: bytes(available) }];
   });
@@ -211,11 +211,11 @@ export function parseHostFacts(text: string): HostFacts {
     tracked:
       count === undefined
         ? null
-        : { count: countOf("tracked connections", count), most: countOf("the most that can be tracked", most) },
+        : { count: parseNonNegativeInt("tracked connections", count), most: parseNonNegativeInt("the most that can be tracked", most) },
   };
 }
 
-function ratioOf(used: string | undefined, total: string | undefined): number | null {
+function parseUsageRatio(used: string | undefined, total: string | undefined): number | null {
   if (used === undefined || total === undefined || !/^\d+$/.test(used) || !/^[1-9]\d*$/.test(total)) return null;
   return Number(used) / Number(total);
 }
@@ -266,20 +266,20 @@ export interface KernelState {
  * The options before the dash apply to one mount point. The options at the end apply to the file system itself.
  */
 export function parseKernelState(text: string): KernelState {
-  const lines = linesOfWords(text);
-  if (lines[0]?.[0] === "absent") throw new NotThere(sentence("linux/not-linux"));
+  const lines = splitLinesIntoWords(text);
+  if (lines[0]?.[0] === "absent") throw new ValueUnavailableError(createMessage("linux/not-linux"));
   const of = (source: string): readonly (readonly string[])[] =>
     lines.filter(([first]) => first === source).map((words) => words.slice(1));
-  const wanted = new Set(of("fstab").flatMap(([point = "", options = ""]) => (isReadOnly(options) ? [] : [point])));
+  const writableMounts = new Set(of("fstab").flatMap(([point = "", options = ""]) => (isReadOnly(options) ? [] : [point])));
   const readOnly = of("mount").flatMap((words) => {
     const [point, own] = [words[4], words[words.indexOf("-") + 3]];
     if (point === undefined || own === undefined) throw new ParseError("a mounted file system", words.join(" "));
-    return isReadOnly(own) && wanted.has(point) ? [point.replaceAll("\\040", " ")] : [];
+    return isReadOnly(own) && writableMounts.has(point) ? [point.replaceAll("\\040", " ")] : [];
   });
   return {
     readOnly: [...new Set(readOnly)],
-    stalled: { io: stalledIn(of("pressure"), "io"), memory: stalledIn(of("pressure"), "memory") },
-    degradedArrays: degradedIn(of("raid")),
+    stalled: { io: parsePressureRatio(of("pressure"), "io"), memory: parsePressureRatio(of("pressure"), "memory") },
+    degradedArrays: findDegradedArrays(of("raid")),
     inactiveArrays: of("raid").flatMap(([array = "", , state]) => (state === "inactive" ? [array] : [])),
   };
 }
@@ -288,13 +288,13 @@ function isReadOnly(options: string): boolean {
   return options.split(",").includes("ro");
 }
 
-function stalledIn(lines: readonly (readonly string[])[], part: string): number | null {
+function parsePressureRatio(lines: readonly (readonly string[])[], part: string): number | null {
   const percent = lines.find(([of, kind]) => of === part && kind === "full")?.[3];
-  return percent === undefined ? null : decimalOf("pressure", percent.replace("avg60=", "")) / 100;
+  return percent === undefined ? null : parseDecimal("pressure", percent.replace("avg60=", "")) / 100;
 }
 
 /** The second line of each array in /proc/mdstat gives the expected and the working number of disks. */
-function degradedIn(lines: readonly (readonly string[])[]): readonly string[] {
+function findDegradedArrays(lines: readonly (readonly string[])[]): readonly string[] {
   let array = "";
   return lines.flatMap((words) => {
     if (words[1] === ":") array = words[0] ?? "";
@@ -304,20 +304,20 @@ function degradedIn(lines: readonly (readonly string[])[]): readonly string[] {
 }
 
 export interface LinuxProbes extends Readonly<Record<string, Probe<unknown>>> {
-  readonly pulse: Probe<Pulse>;
-  readonly kills: Probe<Kills>;
-  readonly facts: Probe<HostFacts>;
+  readonly pulse: Probe<HostMetrics>;
+  readonly kills: Probe<OomKillCount>;
+  readonly facts: Probe<HostDetails>;
   readonly kernel: Probe<KernelState>;
 }
 
 export const linuxProbes: LinuxProbes = {
-  pulse: { ask: { kind: "read", script: pulseScript }, parse: parsePulse },
-  kills: { ask: { kind: "read", script: killsScript }, everyMs: killsEveryMs, parse: parseKills },
+  pulse: { ask: { kind: "read", script: hostMetricsScript }, parse: parseHostMetrics },
+  kills: { ask: { kind: "read", script: oomKillsScript }, everyMs: oomKillsIntervalMs, parse: parseOomKills },
   facts: {
-    ask: { kind: "run", command: { argv: ["/bin/sh", "-c", slowScript] } },
-    everyMs: slowEveryMs,
+    ask: { kind: "run", command: { argv: ["/bin/sh", "-c", hostDetailsScript] } },
+    everyMs: slowProbeIntervalMs,
     deadlineMs: 8_000,
-    parse: parseHostFacts,
+    parse: parseHostDetails,
   },
-  kernel: { ask: { kind: "read", script: kernelScript }, everyMs: slowEveryMs, parse: parseKernelState },
+  kernel: { ask: { kind: "read", script: kernelScript }, everyMs: slowProbeIntervalMs, parse: parseKernelState },
 };

@@ -1,15 +1,15 @@
 import type { Reachability } from "../../../contract/model/health";
 import type { MemberReadings, SettingFields } from "../engine";
 import type { Reading } from "../../probe/probe";
-import type { HostFacts, KernelState, Kills, LinuxProbes, Pulse } from "./probes";
+import type { HostDetails, KernelState, OomKillCount, LinuxProbes, HostMetrics } from "./probes";
 
 /** The readings of one host. A failed reading carries the reason for the failure. */
-export interface Host {
+export interface HostSnapshot {
   readonly node: string;
   readonly reachability: Reachability;
-  readonly pulse: Reading<Pulse>;
-  readonly facts: Reading<HostFacts>;
-  readonly kills: Reading<Kills>;
+  readonly pulse: Reading<HostMetrics>;
+  readonly facts: Reading<HostDetails>;
+  readonly kills: Reading<OomKillCount>;
   readonly kernel: Reading<KernelState>;
   /** Utilization of all CPUs since the previous poll. Null until there are two readings from the same boot. */
   readonly cpuBusyRatio: number | null;
@@ -17,14 +17,14 @@ export interface Host {
   readonly oomKillsSinceLast: number | null;
 }
 export interface HostsSnapshot {
-  readonly hosts: readonly Host[];
+  readonly hosts: readonly HostSnapshot[];
 }
 
-export function snapshotHosts(members: readonly MemberReadings<SettingFields, LinuxProbes>[]): HostsSnapshot {
+export function buildHostsSnapshot(members: readonly MemberReadings<SettingFields, LinuxProbes>[]): HostsSnapshot {
   return {
     hosts: members.map(({ site, reachability, readings, previous }) => {
-      const pulses = sameBoot(readings.pulse, previous?.pulse);
-      const kills = sameBoot(readings.kills, previous?.kills);
+      const metricsPair = pairIfSameBoot(readings.pulse, previous?.pulse);
+      const kills = pairIfSameBoot(readings.kills, previous?.kills);
       return {
         node: site.node,
         reachability,
@@ -32,7 +32,7 @@ export function snapshotHosts(members: readonly MemberReadings<SettingFields, Li
         facts: readings.facts,
         kills: readings.kills,
         kernel: readings.kernel,
-        cpuBusyRatio: pulses && busyRatio(pulses.before, pulses.now),
+        cpuBusyRatio: metricsPair && computeCpuBusyRatio(metricsPair.before, metricsPair.now),
         oomKillsSinceLast:
           kills === null || kills.now.oomKills === null || kills.before.oomKills === null
             ? null
@@ -43,7 +43,7 @@ export function snapshotHosts(members: readonly MemberReadings<SettingFields, Li
 }
 
 /** Returns both readings only if they come from the same boot, because a reboot resets every counter. */
-function sameBoot<T extends { readonly bootId: string }>(
+function pairIfSameBoot<T extends { readonly bootId: string }>(
   now: Reading<T>,
   before: Reading<T> | undefined,
 ): { readonly now: T; readonly before: T } | null {
@@ -51,7 +51,7 @@ function sameBoot<T extends { readonly bootId: string }>(
   return { now: now.value, before: before.value };
 }
 
-function busyRatio(before: Pulse, now: Pulse): number | null {
+function computeCpuBusyRatio(before: HostMetrics, now: HostMetrics): number | null {
   const total = now.cpuTotal - before.cpuTotal;
   const idle = now.cpuIdle - before.cpuIdle;
   // Clamp the result, because the kernel's idle counter can decrease slightly on virtual CPUs.
@@ -59,27 +59,27 @@ function busyRatio(before: Pulse, now: Pulse): number | null {
 }
 
 /** Clocks that differ by no more than this are treated as equal. */
-export const clockPlayMs = 500;
+export const clockToleranceMs = 500;
 
 /**
  * Returns how far a majority of the hosts (at least two) are ahead of this computer, if they agree with each other.
  * This computer's clock is then assumed to be wrong, and each host is compared with the majority. Returns null if there
  * is no such majority or this computer agrees with it.
  */
-export function sharedOffsetMs({ hosts }: HostsSnapshot): number | null {
-  const clocks = hosts.flatMap(({ facts }) => clockOffsetMs(facts) ?? []);
-  const alike = clocks.map(({ offsetMs, uncertainMs }) =>
-    clocks.filter((other) => Math.abs(other.offsetMs - offsetMs) - other.uncertainMs - uncertainMs < clockPlayMs),
+export function getMajorityClockOffsetMs({ hosts }: HostsSnapshot): number | null {
+  const clocks = hosts.flatMap(({ facts }) => getClockOffsetMs(facts) ?? []);
+  const agreeingGroups = clocks.map(({ offsetMs, uncertainMs }) =>
+    clocks.filter((other) => Math.abs(other.offsetMs - offsetMs) - other.uncertainMs - uncertainMs < clockToleranceMs),
   );
-  const most = alike.find((group) => group.length > 1 && group.length * 2 > clocks.length);
-  if (most === undefined || most.some(({ offsetMs, uncertainMs }) => Math.abs(offsetMs) - uncertainMs < clockPlayMs))
+  const majority = agreeingGroups.find((group) => group.length > 1 && group.length * 2 > clocks.length);
+  if (majority === undefined || majority.some(({ offsetMs, uncertainMs }) => Math.abs(offsetMs) - uncertainMs < clockToleranceMs))
     return null;
-  return Math.round(most.reduce((sum, { offsetMs }) => sum + offsetMs, 0) / most.length);
+  return Math.round(majority.reduce((sum, { offsetMs }) => sum + offsetMs, 0) / majority.length);
 }
 
 /** Returns how far the host's clock is ahead of this computer's. The uncertainty is half the round-trip time. */
-export function clockOffsetMs(
-  facts: Reading<HostFacts>,
+export function getClockOffsetMs(
+  facts: Reading<HostDetails>,
 ): { readonly offsetMs: number; readonly uncertainMs: number } | null {
   if (facts.kind !== "value") return null;
   const { takenAt, tookMs } = facts.evidence;

@@ -1,8 +1,8 @@
-import { sentence } from "../../../contract/i18n/message";
-import { parseHttpAnswer } from "../../probe/parse/http-answer";
+import { createMessage } from "../../../contract/i18n/message";
+import { parseHttpResponse } from "../../probe/parse/http-answer";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { requireField } from "../../probe/parse/optional";
-import { NotThere, ParseError } from "../../probe/probe";
+import { ValueUnavailableError, ParseError } from "../../probe/probe";
 
 /**
  * A member's own status from GET /patroni. WAL positions are in bytes, and timestamps are in milliseconds since the
@@ -40,21 +40,21 @@ export interface MemberStatus {
   readonly scope: string;
 }
 
-function answered(what: string, text: string): JsonObject {
-  const { status, body } = parseHttpAnswer(what, text);
+function parseResponseBody(what: string, text: string): JsonObject {
+  const { status, body } = parseHttpResponse(what, text);
   // Patroni responds with 503 and a normal body if PostgreSQL is not running.
   if (status !== 200 && status !== 503)
-    throw new NotThere(sentence("patroni/answered-error", { status, said: body.trim().slice(0, 200) }));
+    throw new ValueUnavailableError(createMessage("patroni/answered-error", { status, said: body.trim().slice(0, 200) }));
   return parseJsonObject(what, body);
 }
 
-function countOrNull(object: JsonObject, name: string): number | null {
+function readOptionalCount(object: JsonObject, name: string): number | null {
   // Patroni reports `"timeline": null` for a replica whose local replication connection fails.
   return object.countOrNull(name);
 }
 
 /** Parses a timestamp such as `2026-11-24 12:05:06.593457+00:00`. */
-function instantIn(object: JsonObject, name: string): number | null {
+function readTimestamp(object: JsonObject, name: string): number | null {
   const text = object.textOrNull(name);
   const at = text === null ? Number.NaN : Date.parse(text.replace(" ", "T").replace(/(\.\d{3})\d+/, "$1"));
   return Number.isNaN(at) ? null : at;
@@ -70,22 +70,22 @@ function instantIn(object: JsonObject, name: string): number | null {
  */
 export function parseStatus(text: string): MemberStatus {
   const what = "the member's status";
-  const body = answered(what, text);
+  const body = parseResponseBody(what, text);
   const about = body.object("patroni");
   const position = body.has("xlog") ? body.object("xlog") : null;
   // Patroni omits the position only if it cannot query the server, and then the state is not `running`.
   if (body.text("state") === "running") for (const name of ["role", "xlog"]) requireField(what, body, name);
   if (position !== null && !position.has("replayed_location")) requireField(what, position, "location");
-  const seen = countOrNull(body, "dcs_last_seen");
+  const dcsLastSeen = readOptionalCount(body, "dcs_last_seen");
   return {
     state: body.text("state"),
-    role: roleOf(body.textOrNull("role")),
-    timeline: countOrNull(body, "timeline"),
-    writtenBytes: position === null ? null : countOrNull(position, "location"),
-    receivedBytes: position === null ? null : countOrNull(position, "received_location"),
-    replayedBytes: position === null ? null : countOrNull(position, "replayed_location"),
+    role: parseRole(body.textOrNull("role")),
+    timeline: readOptionalCount(body, "timeline"),
+    writtenBytes: position === null ? null : readOptionalCount(position, "location"),
+    receivedBytes: position === null ? null : readOptionalCount(position, "received_location"),
+    replayedBytes: position === null ? null : readOptionalCount(position, "replayed_location"),
     isReplayPaused: position?.flag("paused") ?? false,
-    replayedAt: position === null ? null : instantIn(position, "replayed_timestamp"),
+    replayedAt: position === null ? null : readTimestamp(position, "replayed_timestamp"),
     replicationState: body.textOrNull("replication_state"),
     replication: body.objects("replication").map((sender) => ({
       name: requireField(what, sender, "application_name").textOrNull("application_name") ?? "",
@@ -97,17 +97,17 @@ export function parseStatus(text: string): MemberStatus {
     isPaused: body.flag("pause"),
     needsRestart: body.flag("pending_restart"),
     hasWatchdogFailed: body.flag("watchdog_failed"),
-    storeSeenAt: seen === null || seen === 0 ? null : seen * 1000,
+    storeSeenAt: dcsLastSeen === null || dcsLastSeen === 0 ? null : dcsLastSeen * 1000,
     systemIdentifier: body.textOrNull("database_system_identifier"),
-    serverVersion: countOrNull(body, "server_version"),
-    startedAt: instantIn(body, "postmaster_start_time"),
+    serverVersion: readOptionalCount(body, "server_version"),
+    startedAt: readTimestamp(body, "postmaster_start_time"),
     version: about.text("version"),
     scope: about.text("scope"),
   };
 }
 
 /** Patroni 3 and older report the primary as `master`. Patroni 4 and newer report `primary`. */
-function roleOf(role: string | null): MemberStatus["role"] {
+function parseRole(role: string | null): MemberStatus["role"] {
   if (role === "master" || role === "primary") return "primary";
   if (role === "standby_leader") return "standby-leader";
   return role === "replica" ? "replica" : "other";
@@ -151,7 +151,7 @@ export interface ClusterView {
  * ```
  */
 export function parseCluster(text: string): ClusterView {
-  const body = answered("the member list", text);
+  const body = parseResponseBody("the member list", text);
   const scheduled = body.has("scheduled_switchover") ? body.object("scheduled_switchover") : null;
   return {
     members: requireField("the member list", body, "members")
@@ -161,20 +161,20 @@ export function parseCluster(text: string): ClusterView {
         role: member.text("role"),
         state: member.textOrNull("state") ?? "",
         host: member.textOrNull("host"),
-        port: countOrNull(member, "port"),
+        port: readOptionalCount(member, "port"),
         apiUrl: member.textOrNull("api_url"),
-        timeline: countOrNull(member, "timeline"),
-        lagBytes: lagOf(member),
-        ...tagsOf(member.has("tags") ? member.object("tags") : null),
+        timeline: readOptionalCount(member, "timeline"),
+        lagBytes: parseLag(member),
+        ...parseTags(member.has("tags") ? member.object("tags") : null),
       })),
     isPaused: body.flag("pause"),
     scheduledSwitchover: scheduled && { at: scheduled.text("at"), to: scheduled.textOrNull("to") ?? "" },
   };
 }
 
-function lagOf(member: JsonObject): number | null {
+function parseLag(member: JsonObject): number | null {
   try {
-    return countOrNull(member, "lag");
+    return readOptionalCount(member, "lag");
   } catch (error) {
     if (error instanceof ParseError && member.textOrNull("lag") === "unknown") return null;
     throw error;
@@ -182,16 +182,16 @@ function lagOf(member: JsonObject): number | null {
 }
 
 /** Parses a member's tags. Tag values are user-defined and can have any type: `true`, `0`, `"0"` or a name. */
-function tagsOf(tags: JsonObject | null): Pick<ListedMember, "tags" | "isKeptFromLeading"> {
-  const valueOf = (name: string): string =>
-    attempt(() => String(tags?.flag(name))) ??
-    attempt(() => String(tags?.number(name))) ??
-    attempt(() => tags?.textOrNull(name) ?? "") ??
+function parseTags(tags: JsonObject | null): Pick<ListedMember, "tags" | "isKeptFromLeading"> {
+  const readTagValue = (name: string): string =>
+    tryRead(() => String(tags?.flag(name))) ??
+    tryRead(() => String(tags?.number(name))) ??
+    tryRead(() => tags?.textOrNull(name) ?? "") ??
     "…";
-  const told = (tags?.names() ?? []).map((name) => ({ name, value: valueOf(name) }));
+  const entries = (tags?.names() ?? []).map((name) => ({ name, value: readTagValue(name) }));
   return {
-    tags: told.flatMap(({ name, value }) => (value === "false" ? [] : [value === "true" ? name : `${name}=${value}`])),
-    isKeptFromLeading: told.some(
+    tags: entries.flatMap(({ name, value }) => (value === "false" ? [] : [value === "true" ? name : `${name}=${value}`])),
+    isKeptFromLeading: entries.some(
       ({ name, value }) =>
         (name === "nofailover" && value !== "false") ||
         (name === "failover_priority" && /^-?\d+$/.test(value) && Number(value) <= 0),
@@ -200,7 +200,7 @@ function tagsOf(tags: JsonObject | null): Pick<ListedMember, "tags" | "isKeptFro
 }
 
 /** Returns null if the field has a different type than `read` expects. */
-function attempt<T>(read: () => T): T | null {
+function tryRead<T>(read: () => T): T | null {
   try {
     return read();
   } catch (error) {
@@ -229,32 +229,32 @@ export interface ClusterSettings {
 
 /** `{"ttl": 20, "loop_wait": 3, "retry_timeout": 5, "maximum_lag_on_failover": 1048576, "synchronous_mode": true, "postgresql": {…}}` */
 export function parseSettings(text: string): ClusterSettings {
-  const body = answered("the cluster's settings", text);
-  const seconds = (name: string, standard: number): number => (countOrNull(body, name) ?? standard) * 1000;
+  const body = parseResponseBody("the cluster's settings", text);
+  const readSecondsAsMs = (name: string, defaultSeconds: number): number => (readOptionalCount(body, name) ?? defaultSeconds) * 1000;
   const postgresql = body.has("postgresql") ? body.object("postgresql") : null;
-  const followed = body.has("standby_cluster") ? body.object("standby_cluster") : null;
+  const standbyCluster = body.has("standby_cluster") ? body.object("standby_cluster") : null;
   return {
-    ttlMs: seconds("ttl", 30),
-    loopWaitMs: seconds("loop_wait", 10),
-    retryTimeoutMs: seconds("retry_timeout", 10),
-    allowedLagBytes: countOrNull(body, "maximum_lag_on_failover") ?? 1_048_576,
-    isSynchronous: isOn(body, "synchronous_mode"),
-    synchronousMode: body.has("synchronous_mode") ? asSet(body, "synchronous_mode") : null,
-    synchronousCount: countOrNull(body, "synchronous_node_count") ?? 1,
-    isStrict: isOn(body, "synchronous_mode_strict"),
-    isFailsafe: isOn(body, "failsafe_mode"),
-    mayRewind: postgresql !== null && isOn(postgresql, "use_pg_rewind"),
-    mayFollowArchive: followed?.has("restore_command") === true,
+    ttlMs: readSecondsAsMs("ttl", 30),
+    loopWaitMs: readSecondsAsMs("loop_wait", 10),
+    retryTimeoutMs: readSecondsAsMs("retry_timeout", 10),
+    allowedLagBytes: readOptionalCount(body, "maximum_lag_on_failover") ?? 1_048_576,
+    isSynchronous: isSettingEnabled(body, "synchronous_mode"),
+    synchronousMode: body.has("synchronous_mode") ? readRawSetting(body, "synchronous_mode") : null,
+    synchronousCount: readOptionalCount(body, "synchronous_node_count") ?? 1,
+    isStrict: isSettingEnabled(body, "synchronous_mode_strict"),
+    isFailsafe: isSettingEnabled(body, "failsafe_mode"),
+    mayRewind: postgresql !== null && isSettingEnabled(postgresql, "use_pg_rewind"),
+    mayFollowArchive: standbyCluster?.has("restore_command") === true,
   };
 }
 
 /** Returns whether a setting is enabled. Enabled values include `true`, `on` and, since Patroni 4.0, `quorum`. */
-function isOn(object: JsonObject, name: string): boolean {
-  const value = asSet(object, name);
+function isSettingEnabled(object: JsonObject, name: string): boolean {
+  const value = readRawSetting(object, name);
   return typeof value === "string" ? !["off", "false", "no"].includes(value) : value;
 }
 
-function asSet(object: JsonObject, name: string): boolean | string {
+function readRawSetting(object: JsonObject, name: string): boolean | string {
   try {
     return object.flag(name);
   } catch (error) {
@@ -264,7 +264,7 @@ function asSet(object: JsonObject, name: string): boolean | string {
 }
 
 /** An entry in Patroni's history: the timeline that ended, the reason, the time and, if reported, the new leader. */
-export interface PastChange {
+export interface LeaderChangeRecord {
   readonly timeline: number;
   readonly reason: string;
   readonly at: number | null;
@@ -275,12 +275,12 @@ export interface PastChange {
  * Parses GET /history, for example:
  * `[[1, 67381880, "no recovery target specified", "2026-11-24T12:09:01.5+00:00", "t2"]]`
  */
-export function parseHistory(text: string): readonly PastChange[] {
+export function parseHistory(text: string): readonly LeaderChangeRecord[] {
   const what = "the history";
-  const { status, body } = parseHttpAnswer(what, text);
+  const { status, body } = parseHttpResponse(what, text);
   if (status !== 200)
-    throw new NotThere(sentence("patroni/answered-error", { status, said: body.trim().slice(0, 200) }));
-  const rows = jsonOf(what, body);
+    throw new ValueUnavailableError(createMessage("patroni/answered-error", { status, said: body.trim().slice(0, 200) }));
+  const rows = parseJsonValue(what, body);
   if (!Array.isArray(rows)) throw new ParseError(what, body);
   return rows.map((row: unknown) => {
     const [timeline, , reason, at, newLeader] = (Array.isArray(row) ? row : []) as readonly unknown[];
@@ -295,7 +295,7 @@ export function parseHistory(text: string): readonly PastChange[] {
   });
 }
 
-function jsonOf(what: string, text: string): unknown {
+function parseJsonValue(what: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {

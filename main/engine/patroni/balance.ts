@@ -1,18 +1,18 @@
 import type { Balance } from "../../../contract/model/balance";
-import { shareOut } from "../shared/shares";
-import { activityFigure, lagFigure } from "./members";
+import { computeBalance } from "../shared/shares";
+import { getActivityMetric, getLagMetric } from "./members";
 import type { PatroniSnapshot } from "./snapshot";
 
 /**
  * Every member holds all the data, so only the client load can be distributed. An uneven distribution is not a fault.
  */
-export function patroniBalance(snapshot: PatroniSnapshot): readonly Balance[] {
+export function computePatroniBalance(snapshot: PatroniSnapshot): readonly Balance[] {
   const { members } = snapshot;
   const followers = members.filter(({ standing }) => standing.kind !== "leader");
   return [
-    shareOut("patroni/balance.connections", "count", members, (member) =>
-      activityFigure(member, ({ connectionCount }) => connectionCount),
+    computeBalance("patroni/balance.connections", "count", members, (member) =>
+      getActivityMetric(member, ({ connectionCount }) => connectionCount),
     ),
-    shareOut("patroni/balance.lag", "bytes", followers, (member) => lagFigure(member, snapshot)),
+    computeBalance("patroni/balance.lag", "bytes", followers, (member) => getLagMetric(member, snapshot)),
   ];
 }

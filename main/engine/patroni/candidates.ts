@@ -1,9 +1,9 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { unknownAmong } from "../shared/member-process";
-import { promotionResumes } from "../shared/postgresql-server/probes";
-import { toldByMajority } from "../shared/told-by-most";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { listUnknownMembers } from "../shared/member-process";
+import { doesPromotionResumeReplay } from "../shared/postgresql-server/probes";
+import { findMajorityValue } from "../shared/told-by-most";
 import type { ListedMember } from "./answers";
-import { lagBytes, soleLeader, timelineOf, type PatroniMember, type PatroniSnapshot } from "./snapshot";
+import { getLagBytes, findSoleLeader, getTimeline, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 /**
  * Lists the reasons why Patroni would not promote a member, based on the current state of the member and the leader.
@@ -11,22 +11,22 @@ import { lagBytes, soleLeader, timelineOf, type PatroniMember, type PatroniSnaps
  * steps down, so the API accepts requests that later fail. It also uses the leader's position from the previous loop,
  * so for up to loop_wait it accepts a replica that is far behind.
  */
-export function obstaclesTo(snapshot: PatroniSnapshot, target: PatroniMember): readonly Sentence[] {
+export function listPromotionBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const { member, standing, listed } = target;
-  if (standing.kind !== "replica") return [sentence("patroni/is-not-replica", { member })];
-  const reasons: Sentence[] = [];
-  if (listed === null) reasons.push(sentence("patroni/not-listed", { member }));
-  if (listed?.isKeptFromLeading === true) reasons.push(sentence("patroni/tagged-nofailover", { member }));
-  if (standing.status.hasWatchdogFailed) reasons.push(sentence("patroni/watchdog-failed", { member }));
-  const held = heldByPause(target);
-  if (held !== null) reasons.push(held);
-  const lag = lagObstacle(snapshot, target);
+  if (standing.kind !== "replica") return [createMessage("patroni/is-not-replica", { member })];
+  const reasons: Message[] = [];
+  if (listed === null) reasons.push(createMessage("patroni/not-listed", { member }));
+  if (listed?.isKeptFromLeading === true) reasons.push(createMessage("patroni/tagged-nofailover", { member }));
+  if (standing.status.hasWatchdogFailed) reasons.push(createMessage("patroni/watchdog-failed", { member }));
+  const pauseBlocker = findPausedReplayBlocker(target);
+  if (pauseBlocker !== null) reasons.push(pauseBlocker);
+  const lag = findLagBlocker(snapshot, target);
   if (lag !== null) reasons.push(lag);
-  if (isOfAnotherCluster(snapshot, target)) reasons.push(sentence("patroni/other-cluster", { member }));
-  const timeline = timelineObstacle(snapshot, target);
+  if (hasOtherSystemIdentifier(snapshot, target)) reasons.push(createMessage("patroni/other-cluster", { member }));
+  const timeline = findTimelineBlocker(snapshot, target);
   if (timeline !== null) reasons.push(timeline);
   if (snapshot.settings?.isSynchronous === true && !isSynchronous(target))
-    reasons.push(sentence("patroni/is-not-synchronous", { member }));
+    reasons.push(createMessage("patroni/is-not-synchronous", { member }));
   return reasons;
 }
 
@@ -34,11 +34,11 @@ export function obstaclesTo(snapshot: PatroniSnapshot, target: PatroniMember): r
  * Returns a blocker if paused WAL replay would prevent promotion. Patroni 3.0 resumes replay automatically on
  * PostgreSQL 14 and newer, and promotion itself resumes replay on 13 and newer.
  */
-export function heldByPause({ member, standing }: PatroniMember): Sentence | null {
+export function findPausedReplayBlocker({ member, standing }: PatroniMember): Message | null {
   if (standing.kind !== "replica") return null;
   const { isReplayPaused, serverVersion } = standing.status;
-  return isReplayPaused && serverVersion !== null && !promotionResumes(serverVersion)
-    ? sentence("patroni/replay-paused-holds", { member })
+  return isReplayPaused && serverVersion !== null && !doesPromotionResumeReplay(serverVersion)
+    ? createMessage("patroni/replay-paused-holds", { member })
     : null;
 }
 
@@ -47,7 +47,7 @@ const synchronousRoles: ReadonlySet<string> = new Set(["sync_standby", "quorum_s
 /**
  * Returns the synchronous standbys in Patroni's member list, which may include members that Evenkeel does not monitor.
  */
-export function listedSynchronous({ view }: PatroniSnapshot): readonly ListedMember[] {
+export function listSynchronousStandbys({ view }: PatroniSnapshot): readonly ListedMember[] {
   return (view?.members ?? []).filter(({ role }) => synchronousRoles.has(role));
 }
 
@@ -55,26 +55,26 @@ export function isSynchronous({ listed }: PatroniMember): boolean {
   return listed !== null && synchronousRoles.has(listed.role);
 }
 
-function lagObstacle(snapshot: PatroniSnapshot, target: PatroniMember): Sentence | null {
+function findLagBlocker(snapshot: PatroniSnapshot, target: PatroniMember): Message | null {
   const { member } = target;
   const allowedBytes = snapshot.settings?.allowedLagBytes;
-  const bytes = lagBytes(snapshot, target);
-  if (bytes === null || allowedBytes === undefined) return sentence("patroni/lag-unknown", { member });
-  return bytes > allowedBytes ? sentence("patroni/too-far-behind", { member, bytes, allowedBytes }) : null;
+  const bytes = getLagBytes(snapshot, target);
+  if (bytes === null || allowedBytes === undefined) return createMessage("patroni/lag-unknown", { member });
+  return bytes > allowedBytes ? createMessage("patroni/too-far-behind", { member, bytes, allowedBytes }) : null;
 }
 
-function timelineObstacle(snapshot: PatroniSnapshot, target: PatroniMember): Sentence | null {
-  const leader = soleLeader(snapshot);
-  const wanted = leader === null ? null : timelineOf(leader);
-  const timeline = timelineOf(target);
-  if (wanted === null || timeline === null) return sentence("patroni/timeline-unknown", { member: target.member });
+function findTimelineBlocker(snapshot: PatroniSnapshot, target: PatroniMember): Message | null {
+  const leader = findSoleLeader(snapshot);
+  const wanted = leader === null ? null : getTimeline(leader);
+  const timeline = getTimeline(target);
+  if (wanted === null || timeline === null) return createMessage("patroni/timeline-unknown", { member: target.member });
   return timeline === wanted
     ? null
-    : sentence("patroni/other-timeline", { member: target.member, timeline, leaderTimeline: wanted });
+    : createMessage("patroni/other-timeline", { member: target.member, timeline, leaderTimeline: wanted });
 }
 
 /** Lists the database system identifier that each member reports. */
-export function identifiersIn({
+export function listSystemIdentifiers({
   members,
 }: PatroniSnapshot): readonly { readonly member: string; readonly id: string }[] {
   return members.flatMap(({ member, status }) =>
@@ -88,15 +88,15 @@ export function identifiersIn({
  * Blocks copying from a leader whose system identifier differs from the majority's. If the leader was reinitialized,
  * for example after its key was removed from the DCS, the other members hold the only copy of the old data.
  */
-export function objectionsToCopying(snapshot: PatroniSnapshot, leader: string): readonly Sentence[] {
-  const told = identifiersIn(snapshot);
-  const most = toldByMajority(told.map(({ id }) => id));
-  const own = told.find(({ member }) => member === leader)?.id;
-  return own === undefined || own === most ? [] : [sentence("patroni/cluster-not-shown", { member: leader })];
+export function listCloneBlockers(snapshot: PatroniSnapshot, leader: string): readonly Message[] {
+  const identifiers = listSystemIdentifiers(snapshot);
+  const majorityId = findMajorityValue(identifiers.map(({ id }) => id));
+  const own = identifiers.find(({ member }) => member === leader)?.id;
+  return own === undefined || own === majorityId ? [] : [createMessage("patroni/cluster-not-shown", { member: leader })];
 }
 
-function isOfAnotherCluster(snapshot: PatroniSnapshot, { status }: PatroniMember): boolean {
-  const leader = soleLeader(snapshot)?.status;
+function hasOtherSystemIdentifier(snapshot: PatroniSnapshot, { status }: PatroniMember): boolean {
+  const leader = findSoleLeader(snapshot)?.status;
   const [own, its] = [status, leader].map((one) => (one?.kind === "value" ? one.value.systemIdentifier : null));
   return own != null && its != null && own !== its;
 }
@@ -105,36 +105,36 @@ function isOfAnotherCluster(snapshot: PatroniSnapshot, { status }: PatroniMember
  * Lists the members that Patroni might promote but that Evenkeel cannot assess, because they could not be read or are
  * not monitored.
  */
-export function mayBeCandidates(snapshot: PatroniSnapshot): readonly string[] {
+export function listPossibleCandidates(snapshot: PatroniSnapshot): readonly string[] {
   const { members, view, settings } = snapshot;
-  const strangers = (view?.members ?? []).filter(
+  const unmonitoredMembers = (view?.members ?? []).filter(
     ({ name, role, isKeptFromLeading }) =>
       !members.some((member) => member.name === name) &&
       !isKeptFromLeading &&
       (settings?.isSynchronous !== true || synchronousRoles.has(role)),
   );
-  return [...unknownAmong(members).map(({ member }) => member), ...strangers.map(({ name }) => name)];
+  return [...listUnknownMembers(members).map(({ member }) => member), ...unmonitoredMembers.map(({ name }) => name)];
 }
 
 /** Members that Patroni would promote now if the leader were lost. */
-export function candidatesOf(snapshot: PatroniSnapshot): readonly PatroniMember[] {
-  return snapshot.members.filter((member) => obstaclesTo(snapshot, member).length === 0);
+export function listFailoverCandidates(snapshot: PatroniSnapshot): readonly PatroniMember[] {
+  return snapshot.members.filter((member) => listPromotionBlockers(snapshot, member).length === 0);
 }
 
 /** How many of the listed standbys are sure to have a commit. In quorum mode all eligible standbys are listed, but only some must confirm. */
-export function countConfirming(snapshot: PatroniSnapshot): number {
-  const listed = listedSynchronous(snapshot);
+export function countConfirmingStandbys(snapshot: PatroniSnapshot): number {
+  const listed = listSynchronousStandbys(snapshot);
   const isQuorum = listed.some(({ role }) => role === "quorum_standby");
   return isQuorum ? Math.min(listed.length, snapshot.settings?.synchronousCount ?? 1) : listed.length;
 }
 
 /** The most advanced replica has every acknowledged commit only if fewer standbys are missing from the comparison than confirm each commit. */
 export function mayMissQuorumCommits(snapshot: PatroniSnapshot): boolean {
-  const listed = listedSynchronous(snapshot);
+  const listed = listSynchronousStandbys(snapshot);
   if (!listed.some(({ role }) => role === "quorum_standby")) return false;
   const isCompared = (name: string): boolean =>
     snapshot.members.some((one) => one.name === name && one.standing.kind === "replica");
   // A stopped member drops out of the list. One of the members that are not compared is the former leader.
   const names = new Set([...listed, ...snapshot.members].map(({ name }) => name));
-  return [...names].filter((name) => !isCompared(name)).length - 1 >= countConfirming(snapshot);
+  return [...names].filter((name) => !isCompared(name)).length - 1 >= countConfirmingStandbys(snapshot);
 }

@@ -2,7 +2,7 @@ import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
 
 const storeKinds = ["etcd3", "etcd", "consul", "zookeeper", "exhibitor", "kubernetes", "raft"];
-const wantedKeys = {
+const configurationKeys = {
   values: [
     "scope",
     "namespace",
@@ -35,7 +35,7 @@ pid=$1 file=$2 found=
 if [ -d "$file" ]; then set -- "$file"/*; else set -- "$file"; fi
 for one; do
   case $one in "$file"|*.yml|*.yaml) found=1;; *) continue;; esac
-  if [ -r "$one" ]; then ${buildYamlFilter("file", wantedKeys)} <"$one"; echo file-next; else echo closed; fi
+  if [ -r "$one" ]; then ${buildYamlFilter("file", configurationKeys)} <"$one"; echo file-next; else echo closed; fi
 done
 [ "$found" ] || echo closed
 tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n 's/^PATRONI_\\(SCOPE\\|NAMESPACE\\|NAME\\|RESTAPI_LISTEN\\|RESTAPI_USERNAME\\|RESTAPI_CONNECT_ADDRESS\\|POSTGRESQL_CONNECT_ADDRESS\\|POSTGRESQL_DATA_DIR\\|ETCD3\\{0,1\\}_HOSTS\\{0,1\\}\\|CONSUL_HOST\\)=/environment \\1=/p'
@@ -43,7 +43,7 @@ exit 0
 `.trim();
 
 /** The local configuration of a Patroni process. Settings that were not found are null. */
-export interface Configuration {
+export interface PatroniConfiguration {
   /** False if the SSH account cannot read the configuration file. */
   readonly isReadable: boolean;
   readonly scope: string | null;
@@ -71,7 +71,7 @@ export interface Configuration {
   } | null;
 }
 
-const standardNamespace = "service";
+const defaultNamespace = "service";
 
 /**
  * ```
@@ -83,16 +83,16 @@ const standardNamespace = "service";
  * environment NAME=t1
  * ```
  */
-export function parseConfiguration(text: string): Configuration {
+export function parseConfiguration(text: string): PatroniConfiguration {
   const lines = text.split("\n");
   const yaml = parseFilteredYaml("file", text);
-  const environment = (name: string): string | null =>
+  const readEnvironment = (name: string): string | null =>
     lines.find((line) => line.startsWith(`environment ${name}=`))?.slice(`environment ${name}=`.length) ?? null;
   const value = (...path: readonly string[]): string | null =>
-    environment(path.join("_").toUpperCase()) ?? yaml.text(...path);
+    readEnvironment(path.join("_").toUpperCase()) ?? yaml.text(...path);
   const kind = storeKinds.find((one) => yaml.has(one) || (value(one, "hosts") ?? value(one, "host")) !== null);
-  const readStore = (store: string): Configuration["store"] => {
-    const named = environment(`${store.toUpperCase()}_HOSTS`) ?? environment(`${store.toUpperCase()}_HOST`);
+  const readStore = (store: string): PatroniConfiguration["store"] => {
+    const named = readEnvironment(`${store.toUpperCase()}_HOSTS`) ?? readEnvironment(`${store.toUpperCase()}_HOST`);
     const listed = named === null ? ["hosts", "host", "url", "proxy"].flatMap((key) => yaml.list(store, key)) : [named];
     const port = yaml.text(store, "port") ?? { consul: "8500", zookeeper: "2181" }[store] ?? "2379";
     const hosts =
@@ -108,8 +108,8 @@ export function parseConfiguration(text: string): Configuration {
   };
   const isReadable = !lines.includes("closed") && yaml.isValid;
   const wantsCertificate = /^(required|optional)$/.test(value("restapi", "verify_client") ?? "");
-  const restUser = environment("RESTAPI_USERNAME") ?? yaml.text("restapi", "authentication", "username");
-  const namespace = value("namespace") ?? (isReadable ? standardNamespace : null);
+  const restUser = readEnvironment("RESTAPI_USERNAME") ?? yaml.text("restapi", "authentication", "username");
+  const namespace = value("namespace") ?? (isReadable ? defaultNamespace : null);
   return {
     isReadable,
     scope: value("scope"),

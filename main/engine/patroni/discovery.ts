@@ -1,29 +1,29 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { urlOf } from "../../probe/parse/url";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { tryParseUrl } from "../../probe/parse/url";
 import type { NodeAccess } from "../../ssh/access";
-import type { Discovery, DiscoveryAsk, HostProcess, Discovered } from "../engine";
-import { quote } from "../../ssh/quote";
-import { dialAddress } from "../shared/control/container";
-import { processPath } from "../shared/control/host-access";
-import { foundTogether } from "../shared/found-together";
+import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../engine";
+import { quoteShellArgs } from "../../ssh/quote";
+import { toDialAddress } from "../shared/control/container";
+import { toProcessFilePath } from "../shared/control/host-access";
+import { mergeDiscoveryResults } from "../shared/found-together";
 import { isLoopback } from "../shared/loopback";
 import { isAccountRefused } from "../shared/postgresql-server/socket";
-import { controlText } from "../shared/service-control";
-import { givenTls, inClearOrTls } from "../shared/tls";
+import { serializeControl } from "../shared/service-control";
+import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
 import { parseCluster, parseStatus, type ListedMember } from "./answers";
-import { configurationScript, parseConfiguration, type Configuration } from "./configuration";
-import { rest, serverLoginOf, type PatroniSite } from "./settings";
-import { leaderIn } from "./snapshot";
+import { configurationScript, parseConfiguration, type PatroniConfiguration } from "./configuration";
+import { buildRestRequest, buildPostgresLogin, type PatroniMemberConfig } from "./settings";
+import { getLeaderName } from "./snapshot";
 
-export const patroniDiscovery: Discovery = {
+export const patroniDiscovery: EngineDiscovery = {
   // The process name is "patroni" if Patroni is started as a script, and Python's name if it is started as a module.
   processNames: ["patroni", "python*", "postgres", "postmaster"],
   look: async (access, ask) => {
     const processes = await ask.processes();
-    const sighted = await Promise.all(
-      processes.filter(isPatroni).map((process) => lookAt(access, ask, process, processes)),
+    const discovered = await Promise.all(
+      processes.filter(isPatroni).map((process) => inspectPatroniProcess(access, ask, process, processes)),
     );
-    return foundTogether(sighted);
+    return mergeDiscoveryResults(discovered);
   },
 };
 
@@ -39,36 +39,36 @@ function isPatroni({ name, argv }: HostProcess): boolean {
   );
 }
 
-async function lookAt(
+async function inspectPatroniProcess(
   access: NodeAccess,
-  ask: DiscoveryAsk,
+  ask: DiscoveryContext,
   process: HostProcess,
   processes: readonly HostProcess[],
-): Promise<Discovered> {
+): Promise<HostDiscoveryResult> {
   const file =
     process.argv.slice(1).findLast((word) => /\.ya?ml$|^\//.test(word) && !/patroni(\.py)?$/.test(word)) ?? "";
   const { configuration, fileAccount, problems } = await readConfiguration(
     access,
     ask,
     process,
-    processPath(process, file),
+    toProcessFilePath(process, file),
   );
-  const server = serverOf(process, processes, configuration);
-  const configured = { ...settingsOf(access, ask, process, configuration, server), fileAccount };
-  const siteOf = (settings: PatroniSite["settings"]): PatroniSite => ({ member: "", node: access.node, settings });
+  const server = findManagedServer(process, processes, configuration);
+  const configured = { ...buildMemberSettings(access, ask, process, configuration, server), fileAccount };
+  const toMemberConfig = (settings: PatroniMemberConfig["settings"]): PatroniMemberConfig => ({ member: "", node: access.node, settings });
   try {
     // If the configuration file is unreadable, it is unknown whether the API uses TLS, so try with and without.
-    const { settings, status } = await inClearOrTls(ask, async (tls) => {
+    const { settings, status } = await tryPlaintextThenTls(ask, async (tls) => {
       const tried = { ...configured, tls: configured.tls || tls };
-      return { settings: tried, status: parseStatus(await ask.call(rest(siteOf(tried), "GET", "/patroni"))) };
+      return { settings: tried, status: parseStatus(await ask.call(buildRestRequest(toMemberConfig(tried), "GET", "/patroni"))) };
     });
-    const site = siteOf(settings);
-    const view = parseCluster(await ask.call(rest(site, "GET", "/cluster")));
+    const site = toMemberConfig(settings);
+    const view = parseCluster(await ask.call(buildRestRequest(site, "GET", "/cluster")));
     const { members } = view;
-    const own = members.find((listed) => isOwn(listed, settings, ask.address));
+    const own = members.find((listed) => isLocalMember(listed, settings, ask.address));
     // A member that cannot reach the DCS in time, for example under load, drops out of the member list.
-    if (own === undefined || leaderIn(view) === null)
-      problems.push(sentence("patroni/list-incomplete", { node: access.node }));
+    if (own === undefined || getLeaderName(view) === null)
+      problems.push(createMessage("patroni/list-incomplete", { node: access.node }));
     const { scope } = status;
     const found = {
       ...settings,
@@ -80,12 +80,12 @@ async function lookAt(
     return {
       members: [
         {
-          clusterKeys: keysOf(found, access.node, ask.address, members),
+          clusterKeys: buildClusterKeys(found, access.node, ask.address, members),
           clusterName: scope,
-          member: { node: access.node, settings: await withLogin(ask, access, found) },
+          member: { node: access.node, settings: await detectLoginMethod(ask, access, found) },
         },
       ],
-      peers: members.filter((one) => one !== own).map((one) => ({ names: namesOf(one) })),
+      peers: members.filter((one) => one !== own).map((one) => ({ names: listHostNames(one) })),
       problems,
     };
   } catch (error) {
@@ -94,35 +94,35 @@ async function lookAt(
     // member's cluster.
     const { scope } = configured;
     if (scope === "") return { members: [], peers: [], problems };
-    const clusterKeys = keysOf(configured, access.node, ask.address, []);
+    const clusterKeys = buildClusterKeys(configured, access.node, ask.address, []);
     const member = { node: access.node, settings: configured };
-    const place = configuredIn(configuration, scope);
-    return { members: [{ clusterKeys, clusterName: scope, configured: place, member }], peers: [], problems };
+    const dcsLocation = getDcsLocation(configuration, scope);
+    return { members: [{ clusterKeys, clusterName: scope, configured: dcsLocation, member }], peers: [], problems };
   }
 }
 
 /** Reads as Patroni's account where sudo allows it, because the file holds passwords and is seldom readable for others. */
 async function readConfiguration(
   access: NodeAccess,
-  ask: DiscoveryAsk,
+  ask: DiscoveryContext,
   process: HostProcess,
   file: string,
-): Promise<{ readonly configuration: Configuration; readonly fileAccount: string; readonly problems: Sentence[] }> {
+): Promise<{ readonly configuration: PatroniConfiguration; readonly fileAccount: string; readonly problems: Message[] }> {
   const argv = ["/bin/sh", "-c", configurationScript, "sh", String(process.pid), file] as const;
   const limits = { deadlineMs: 15_000, maxBytes: 1 << 18 };
   const runAs = process.container == null ? process.account || "postgres" : "root";
   const state = access.state();
   const needsSudo = state.state === "ready" && !state.isRoot && state.account !== runAs;
-  const closed = sentence("patroni/configuration-closed", { node: access.node });
+  const unreadableProblem = createMessage("patroni/configuration-closed", { node: access.node });
   try {
-    const output = await (needsSudo ? access.read(quote(argv), { ...limits, runAs }) : access.run({ argv }, limits));
+    const output = await (needsSudo ? access.read(quoteShellArgs(argv), { ...limits, runAs }) : access.run({ argv }, limits));
     const configuration = parseConfiguration(output.stdout);
-    return { configuration, fileAccount: needsSudo ? runAs : "", problems: configuration.isReadable ? [] : [closed] };
+    return { configuration, fileAccount: needsSudo ? runAs : "", problems: configuration.isReadable ? [] : [unreadableProblem] };
   } catch (error) {
     const reason = ask.reasonOf(error);
     if (!isAccountRefused(reason)) throw error;
     const configuration = parseConfiguration((await access.run({ argv }, limits)).stdout);
-    return { configuration, fileAccount: "", problems: configuration.isReadable ? [] : [closed, reason] };
+    return { configuration, fileAccount: "", problems: configuration.isReadable ? [] : [unreadableProblem, reason] };
   }
 }
 
@@ -133,8 +133,8 @@ async function readConfiguration(
  * unresponsive member is matched by its configured address or, if its configuration is unreadable, by the address that
  * Evenkeel connects to.
  */
-function keysOf(
-  { scope, postgresHost, postgresPort }: PatroniSite["settings"],
+function buildClusterKeys(
+  { scope, postgresHost, postgresPort }: PatroniMemberConfig["settings"],
   node: string,
   address: string,
   listed: readonly ListedMember[],
@@ -151,51 +151,51 @@ function keysOf(
  * Returns the cluster's location in the DCS. All members share the location, although each may use different DCS
  * endpoints. Loopback endpoints are ignored because they are the same on every host and do not identify a DCS.
  */
-function configuredIn(
-  { namespace, store }: Configuration,
+function getDcsLocation(
+  { namespace, store }: PatroniConfiguration,
   scope: string,
 ): { readonly name: string; readonly places: readonly string[] } {
   const name = `${scope} ${namespace ?? ""}`;
-  const hosts = (store?.hosts ?? []).filter((text) => !isLoopback(addressOf(text, 0).host));
+  const hosts = (store?.hosts ?? []).filter((text) => !isLoopback(parseHostPort(text, 0).host));
   return { name, places: hosts.map((host) => `${name} ${store?.kind ?? ""} ${host}`) };
 }
 
 /** Finds the postmaster that this Patroni process manages, by its data directory if that is known. */
-function serverOf(
+function findManagedServer(
   patroni: HostProcess,
   processes: readonly HostProcess[],
-  { dataDirectory }: Configuration,
+  { dataDirectory }: PatroniConfiguration,
 ): { readonly dataDirectory: string; readonly port: number; readonly scope: string } {
-  const given = (process: HostProcess, name: string): string =>
+  const readOption = (process: HostProcess, name: string): string =>
     process.argv.find((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3) ?? "";
-  const directoryOf = ({ argv }: HostProcess): string => argv[argv.indexOf("-D") + 1] ?? "";
+  const getDataDirectory = ({ argv }: HostProcess): string => argv[argv.indexOf("-D") + 1] ?? "";
   const found = processes.find(
     (process) =>
       process.argv.includes("-D") &&
-      given(process, "config-file") !== "" &&
-      (dataDirectory === null ? process.account === patroni.account : directoryOf(process) === dataDirectory),
+      readOption(process, "config-file") !== "" &&
+      (dataDirectory === null ? process.account === patroni.account : getDataDirectory(process) === dataDirectory),
   );
   return {
-    dataDirectory: dataDirectory ?? (found === undefined ? "" : directoryOf(found)),
-    port: Number((found === undefined ? "" : given(found, "port")) || "0"),
+    dataDirectory: dataDirectory ?? (found === undefined ? "" : getDataDirectory(found)),
+    port: Number((found === undefined ? "" : readOption(found, "port")) || "0"),
     // Patroni sets cluster_name to the scope by default.
-    scope: found === undefined ? "" : given(found, "cluster_name"),
+    scope: found === undefined ? "" : readOption(found, "cluster_name"),
   };
 }
 
-function settingsOf(
+function buildMemberSettings(
   access: NodeAccess,
-  ask: DiscoveryAsk,
+  ask: DiscoveryContext,
   process: HostProcess,
-  configuration: Configuration,
-  server: ReturnType<typeof serverOf>,
-): PatroniSite["settings"] {
-  const listen = addressOf(configuration.listen ?? "0.0.0.0:8008", 8008);
-  const postgres = addressOf(configuration.postgresAddress ?? ask.address, server.port === 0 ? 5432 : server.port);
-  const store = storeOf(configuration, addressOf(configuration.connectAddress ?? ask.address, 8008).host);
+  configuration: PatroniConfiguration,
+  server: ReturnType<typeof findManagedServer>,
+): PatroniMemberConfig["settings"] {
+  const listen = parseHostPort(configuration.listen ?? "0.0.0.0:8008", 8008);
+  const postgres = parseHostPort(configuration.postgresAddress ?? ask.address, server.port === 0 ? 5432 : server.port);
+  const store = chooseDcsEndpoint(configuration, parseHostPort(configuration.connectAddress ?? ask.address, 8008).host);
   return {
-    ...dialAddress(process.service, dialled(listen.host), listen.port),
-    ...givenTls(ask),
+    ...toDialAddress(process.service, toConnectHost(listen.host), listen.port),
+    ...getInitialTlsSettings(ask),
     ...(ask.given.certFile === "" &&
       configuration.certFile !== null &&
       configuration.keyFile !== null && {
@@ -217,7 +217,7 @@ function settingsOf(
     peerAccount: "",
     fileAccount: "",
     account: process.account === "" ? "postgres" : process.account,
-    control: controlText(process.service),
+    control: serializeControl(process.service),
     processName: process.name,
     logFile: process.outputFile,
     storeKind: configuration.store?.kind ?? "",
@@ -230,12 +230,12 @@ function settingsOf(
  * Chooses the DCS endpoint on this host if there is one, and otherwise the first. Returns null if the DCS requires TLS
  * or is neither etcd nor Consul.
  */
-function storeOf(
-  { store }: Configuration,
+function chooseDcsEndpoint(
+  { store }: PatroniConfiguration,
   ownAddress: string,
 ): { readonly host: string; readonly port: number } | null {
   if (store === null || store.isTls || !["etcd", "etcd3", "consul"].includes(store.kind)) return null;
-  const hosts = store.hosts.map((text) => addressOf(text, store.kind === "consul" ? 8500 : 2379));
+  const hosts = store.hosts.map((text) => parseHostPort(text, store.kind === "consul" ? 8500 : 2379));
   return hosts.find(({ host }) => host === ownAddress || isLoopback(host)) ?? hosts[0] ?? null;
 }
 
@@ -244,13 +244,13 @@ function storeOf(
  * TCP, with TLS if the server requires it. A failed login is not fatal, because SQL is only one of several data sources
  * and every poll tries again.
  */
-async function withLogin(
-  ask: DiscoveryAsk,
+async function detectLoginMethod(
+  ask: DiscoveryContext,
   access: NodeAccess,
-  settings: PatroniSite["settings"],
-): Promise<PatroniSite["settings"]> {
-  const asked = async (tried: PatroniSite["settings"]): Promise<PatroniSite["settings"]> => {
-    const login = serverLoginOf({ member: "", node: access.node, settings: tried });
+  settings: PatroniMemberConfig["settings"],
+): Promise<PatroniMemberConfig["settings"]> {
+  const testLogin = async (tried: PatroniMemberConfig["settings"]): Promise<PatroniMemberConfig["settings"]> => {
+    const login = buildPostgresLogin({ member: "", node: access.node, settings: tried });
     await ask.call({ kind: "postgres", login, statement: "SELECT 1" });
     return tried;
   };
@@ -262,17 +262,17 @@ async function withLogin(
   for (const tried of [...overSocket, ...asPeer]) {
     // A failure only rules out this connection method. If the last method fails too, every poll reports the reason.
     if (
-      await asked(tried).then(
+      await testLogin(tried).then(
         () => true,
         () => false,
       )
     )
       return tried;
   }
-  return inClearOrTls(ask, (postgresTls) => asked({ ...overTcp, postgresTls })).catch(() => overTcp);
+  return tryPlaintextThenTls(ask, (postgresTls) => testLogin({ ...overTcp, postgresTls })).catch(() => overTcp);
 }
 
-function isOwn(listed: ListedMember, settings: PatroniSite["settings"], address: string): boolean {
+function isLocalMember(listed: ListedMember, settings: PatroniMemberConfig["settings"], address: string): boolean {
   if (listed.name === settings.name) return true;
   return [settings.postgresHost, address].includes(listed.host ?? "") && listed.port === settings.postgresPort;
 }
@@ -280,19 +280,19 @@ function isOwn(listed: ListedMember, settings: PatroniSite["settings"], address:
 /**
  * Lists the names that may identify another member's host, starting with the member name and ending with its address.
  */
-function namesOf({ name, host, apiUrl }: ListedMember): readonly string[] {
-  const api = apiUrl === null ? "" : (urlOf(apiUrl)?.hostname.replace(/^\[|\]$/g, "") ?? "");
+function listHostNames({ name, host, apiUrl }: ListedMember): readonly string[] {
+  const api = apiUrl === null ? "" : (tryParseUrl(apiUrl)?.hostname.replace(/^\[|\]$/g, "") ?? "");
   return [...new Set([name, host ?? "", api])].filter((one) => one !== "" && !isLoopback(one));
 }
 
 /** Parses an address such as `10.0.0.41:8008`, `[::1]:8008` or `db-1`. */
-function addressOf(text: string, standardPort: number): { readonly host: string; readonly port: number } {
+function parseHostPort(text: string, defaultPort: number): { readonly host: string; readonly port: number } {
   const [, host = text, port] = /^(\[[^\]]+\]|[^:]+):(\d+)$/.exec(text) ?? [];
-  return { host: host.replace(/^\[|\]$/g, ""), port: port === undefined ? standardPort : Number(port) };
+  return { host: host.replace(/^\[|\]$/g, ""), port: port === undefined ? defaultPort : Number(port) };
 }
 
 /** Converts a wildcard listen address to the host's loopback address. */
-function dialled(host: string): string {
+function toConnectHost(host: string): string {
   if (["0.0.0.0", "*", "", "localhost"].includes(host)) return "127.0.0.1";
   return host === "::" ? "::1" : host;
 }

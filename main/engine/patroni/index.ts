@@ -1,10 +1,10 @@
-import { defineEngine, checkBy } from "../engine";
-import { patroniBalance } from "./balance";
-import { patroniConsistency } from "./consistency";
+import { defineEngine, createConditionEvaluator } from "../engine";
+import { computePatroniBalance } from "./balance";
+import { checkPatroniConsistency } from "./consistency";
 import { patroniDiscovery } from "./discovery";
-import { patroniHealth } from "./health";
+import { patroniHealthRules } from "./health";
 import { patroniLogs } from "./logs";
-import { patroniMembers } from "./members";
+import { listPatroniMembers } from "./members";
 import { withClientRouting } from "../shared/client-routing/with-client-routing";
 import { patroniRouting } from "./client-routing";
 import { withSharedMessages } from "../shared/messages";
@@ -12,22 +12,22 @@ import { postgresqlServerMessages } from "../shared/postgresql-server/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { patroniPreflight } from "./preflight";
-import { patroniProbes } from "./probes";
-import { failover } from "./recovery/failover";
+import { createPatroniProbes } from "./probes";
+import { failoverAction } from "./recovery/failover";
 import { fenceOldLeader } from "./recovery/fence";
-import { patroniJudges } from "./recovery/judges";
-import { pause, resume } from "./recovery/pause";
+import { patroniConditionChecks } from "./recovery/judges";
+import { pauseAction, resumeAction } from "./recovery/pause";
 import { reinitializeReplica } from "./recovery/reinitialize";
-import { endSecondPrimary, restartPatroni } from "./recovery/restart-patroni";
+import { demoteSecondPrimary, restartPatroni } from "./recovery/restart-patroni";
 import { restartMember } from "./recovery/restart-server";
-import { rollingRestart, rollingRestartOfPatroni } from "./recovery/rolling-restart";
-import { synchronousOff, synchronousOn } from "./recovery/synchronous";
-import { switchover } from "./recovery/switchover";
+import { rollingRestart, patroniRollingRestart } from "./recovery/rolling-restart";
+import { disableSynchronousMode, enableSynchronousMode } from "./recovery/synchronous";
+import { switchoverAction } from "./recovery/switchover";
 import { patroniSettings } from "./settings";
-import { snapshotMembers } from "./snapshot";
-import { patroniIfGone } from "./if-gone";
+import { buildPatroniSnapshot } from "./snapshot";
+import { assessPatroniFailureImpact } from "./if-gone";
 import { patroniVersions } from "./versions";
-import { patroniTolerance } from "./tolerance";
+import { computePatroniTolerance } from "./tolerance";
 
 /**
  * The engine for PostgreSQL clusters managed by Patroni. It uses Patroni's REST API and was tested with Patroni 3.0.
@@ -38,32 +38,32 @@ export const patroni = defineEngine(
     settings: patroniSettings,
     messages: withSharedMessages("patroni", { en, "zh-CN": zhCN }, postgresqlServerMessages),
     discovery: patroniDiscovery,
-    probes: patroniProbes,
-    snapshot: snapshotMembers,
-    members: patroniMembers,
+    probes: createPatroniProbes,
+    snapshot: buildPatroniSnapshot,
+    members: listPatroniMembers,
     versions: patroniVersions,
-    health: patroniHealth,
-    balance: patroniBalance,
-    consistency: patroniConsistency,
-    tolerance: patroniTolerance,
-    ifGone: patroniIfGone,
+    health: patroniHealthRules,
+    balance: computePatroniBalance,
+    consistency: checkPatroniConsistency,
+    tolerance: computePatroniTolerance,
+    ifGone: assessPatroniFailureImpact,
     logs: patroniLogs,
     recoveries: [
-      switchover,
-      failover,
-      synchronousOn,
-      synchronousOff,
-      pause,
-      resume,
+      switchoverAction,
+      failoverAction,
+      enableSynchronousMode,
+      disableSynchronousMode,
+      pauseAction,
+      resumeAction,
       reinitializeReplica,
       restartMember,
       rollingRestart,
-      rollingRestartOfPatroni,
+      patroniRollingRestart,
       restartPatroni,
       fenceOldLeader,
-      endSecondPrimary,
+      demoteSecondPrimary,
     ],
     preflight: patroniPreflight,
-    judge: checkBy(patroniJudges),
+    judge: createConditionEvaluator(patroniConditionChecks),
   }),
 );

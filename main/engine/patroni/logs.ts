@@ -1,8 +1,8 @@
 import type { EngineLogs } from "../engine";
-import { hostPath } from "../shared/control/container";
-import { controlLogSources } from "../shared/control/logs";
-import { hostTimeBy } from "../shared/log-time";
-import { controlOf } from "../shared/service-control";
+import { mapPathToHost } from "../shared/control/container";
+import { listServiceLogSources } from "../shared/control/logs";
+import { createLocalTimeParser } from "../shared/log-time";
+import { parseServiceControl } from "../shared/service-control";
 import type { patroniSettings } from "./settings";
 
 /**
@@ -12,10 +12,10 @@ import type { patroniSettings } from "./settings";
  */
 export const patroniLogs: EngineLogs<typeof patroniSettings> = {
   sources: ({ settings }) => {
-    const file = settings.logFile === "" ? null : hostPath(controlOf(settings.control), settings.logFile);
-    return [...controlLogSources(settings.control), ...(file === null ? [] : [{ kind: "file", path: file } as const])];
+    const file = settings.logFile === "" ? null : mapPathToHost(parseServiceControl(settings.control), settings.logFile);
+    return [...listServiceLogSources(settings.control), ...(file === null ? [] : [{ kind: "file", path: file } as const])];
   },
-  timeOf: hostTimeBy(/^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})/),
+  timeOf: createLocalTimeParser(/^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})/),
   patterns: [
     {
       code: "patroni/log.store-lost",

@@ -1,7 +1,7 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
 import type { ClusterView, MemberStatus } from "./answers";
-import { soleLeader, streams, walPosition, type PatroniMember, type PatroniSnapshot } from "./snapshot";
+import { findSoleLeader, isStreaming, getWalPosition, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
   routine: [
@@ -15,11 +15,11 @@ export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
   roleObjections: ["patroni/is-the-leader"],
   outages: (simulator) => {
     const { now } = simulator;
-    const leader = soleLeader(now);
+    const leader = findSoleLeader(now);
     if (leader === null) return [];
     const killed = simulator.kill([leader.member]);
     const endBytes = Math.max(
-      ...now.members.map(({ status }) => (status.kind === "value" && walPosition(status.value)) || 0),
+      ...now.members.map(({ status }) => (status.kind === "value" && getWalPosition(status.value)) || 0),
     );
     // Simulate the state after the leader key has expired. Replicas that were streaming have all of the leader's WAL.
     const dropLeader = (view: ClusterView): ClusterView => ({
@@ -32,7 +32,7 @@ export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
       const unlock = (status: MemberStatus): MemberStatus => ({
         ...status,
         isUnlocked: true,
-        ...(streams(now, member) && { receivedBytes: endBytes }),
+        ...(isStreaming(now, member) && { receivedBytes: endBytes }),
       });
       const { standing } = member;
       return {
@@ -43,7 +43,7 @@ export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
       };
     });
     const snapshot = { ...killed, members, view: killed.view && dropLeader(killed.view) };
-    const scenario = sentence("discover/scenario.leader-down", { member: leader.member });
+    const scenario = createMessage("discover/scenario.leader-down", { member: leader.member });
     return [{ scenario, snapshot, recoveries: [{ action: "patroni/failover" }] }];
   },
 };

@@ -1,13 +1,13 @@
-import { sentence } from "../../../contract/i18n/message";
-import { countOf } from "../../probe/parse/key-values";
+import { createMessage } from "../../../contract/i18n/message";
+import { parseNonNegativeInt } from "../../probe/parse/key-values";
 import { parseRows } from "../../probe/parse/rows";
-import { NotThere, ParseError } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
+import { ValueUnavailableError, ParseError } from "../../probe/probe";
+import { quoteShellArgs } from "../../ssh/quote";
 import type { BlockCounters } from "../shared/postgresql-server/blocks";
-import { workColumns, workIn, type Work } from "../shared/postgresql-server/work";
+import { healthIndicatorColumns, parseHealthIndicators, type HealthIndicators } from "../shared/postgresql-server/work";
 
 /** The server's state, queried directly from PostgreSQL instead of through Patroni. */
-export interface ServerState extends BlockCounters, Work {
+export interface ServerState extends BlockCounters, HealthIndicators {
   readonly isInRecovery: boolean;
   readonly timeline: number | null;
   readonly maxConnections: number;
@@ -25,12 +25,12 @@ export interface ServerState extends BlockCounters, Work {
  * pg_control_checkpoint(), which still reports the old timeline right after a promotion. Session counts are null for a
  * role that cannot see other sessions in pg_stat_activity.
  */
-export const serverStatement = `SELECT pg_is_in_recovery() AS in_recovery,
+export const serverStateSql = `SELECT pg_is_in_recovery() AS in_recovery,
  CASE WHEN pg_is_in_recovery() THEN (SELECT received_tli FROM pg_stat_wal_receiver)
   ELSE ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int END AS timeline,
  round(extract(epoch FROM pg_postmaster_start_time()) * 1000) AS started_at,
  a.connections, current_setting('max_connections') AS max_connections, a.lock_waits, a.idle_in_transaction_ms, d.hit_blocks, d.read_blocks,
- ${workColumns}
+ ${healthIndicatorColumns}
 FROM (SELECT sum(blks_hit) AS hit_blocks, sum(blks_read) AS read_blocks FROM pg_stat_database) d
 LEFT JOIN (SELECT count(*) FILTER (WHERE backend_type = 'client backend') AS connections,
   count(*) FILTER (WHERE wait_event_type = 'Lock') AS lock_waits,
@@ -39,7 +39,7 @@ LEFT JOIN (SELECT count(*) FILTER (WHERE backend_type = 'client backend') AS con
   FROM pg_stat_activity HAVING pg_has_role(current_user, 'pg_read_all_stats', 'USAGE')) a ON true`;
 
 /** `[{"in_recovery":"t","timeline":"1","started_at":"1795850106031","connections":"3","max_connections":"100","lock_waits":"0","hit_blocks":"3140","read_blocks":"224"}]` */
-export function parseServer(text: string): ServerState {
+export function parseServerState(text: string): ServerState {
   const row = parseRows("the server's state", text)[0];
   if (row === undefined) throw new ParseError("the server's state has no row", text);
   const connectionCount = row.numberOrNull("connections");
@@ -58,7 +58,7 @@ export function parseServer(text: string): ServerState {
               ? row.numberOrNull("idle_in_transaction_ms")
               : null,
           },
-    ...workIn(row),
+    ...parseHealthIndicators(row),
     startedAt: row.number("started_at"),
     hitBlocks: row.numberOrNull("hit_blocks"),
     readBlocks: row.numberOrNull("read_blocks"),
@@ -69,7 +69,7 @@ export function parseServer(text: string): ServerState {
  * The state of the postmaster that Patroni started, read from the host's process list. It is available even if Patroni
  * and PostgreSQL do not respond.
  */
-export type Postmaster =
+export type PostmasterState =
   | { readonly kind: "not-running" }
   | {
       readonly kind: "running";
@@ -95,11 +95,11 @@ export type Postmaster =
  * Builds a script that finds the postmaster using only shell builtins. Patroni starts it with `-D <directory>
  * --config-file=…`, and the shell's `read` drops the NUL bytes between the arguments.
  */
-export function postmasterScript(dataDirectory: string): string {
+export function buildPostmasterScript(dataDirectory: string): string {
   return `for p in /proc/[0-9]*; do
  name=; read -r name <"$p/comm" || continue
  case $name in postgres|postmaster) ;; *) continue;; esac
- line=; read -r line <"$p/cmdline"; case $line in *${quote([`-D${dataDirectory}--config-file=`])}*) ;; *) continue;; esac
+ line=; read -r line <"$p/cmdline"; case $line in *${quoteShellArgs([`-D${dataDirectory}--config-file=`])}*) ;; *) continue;; esac
  read -r line <"$p/stat" && echo "postmaster $line"
  children=; read -r children <"$p/task/\${p#/proc/}/children"
  for c in $children; do line=; read -r line <"/proc/$c/cmdline"
@@ -110,7 +110,7 @@ set -- /dev/watchdog*; [ -e "$1" ] || echo no-watchdog
 }
 
 /**
- * Parses the output of `postmasterScript`:
+ * Parses the output of `buildPostmasterScript`:
  * ```
  * postmaster 183 (postgres) S 1 183 183 0 -1 4194560 …
  * child postgres: lab: walwriter
@@ -121,18 +121,18 @@ set -- /dev/watchdog*; [ -e "$1" ] || echo no-watchdog
  * 0/3000148`. The archiver shows `archiver last was 000000010000000000000003` or `archiver failed on …`. If
  * `update_process_title` is off, the titles show no activity.
  */
-export function parsePostmaster(text: string): Postmaster {
+export function parsePostmaster(text: string): PostmasterState {
   const lines = text.trim().split("\n");
   const found = lines.map((line) => /^postmaster (\d+) \(.*\) (\w) /.exec(line)).find((one) => one !== null);
   if (!lines.includes("seen") && !lines.includes("hidden")) throw new ParseError("whether PostgreSQL runs", text);
   if (found == null) {
-    if (lines.includes("hidden")) throw new NotThere(sentence("probe/processes-hidden"));
+    if (lines.includes("hidden")) throw new ValueUnavailableError(createMessage("probe/processes-hidden"));
     return { kind: "not-running" };
   }
   const hasChild = (pattern: RegExp): boolean => lines.some((line) => line.startsWith("child ") && pattern.test(line));
   return {
     kind: "running",
-    pid: countOf("process id", found[1]),
+    pid: parseNonNegativeInt("process id", found[1]),
     isStopped: found[2] === "T" || found[2] === "t",
     takesWrites: hasChild(/: wal ?writer\b/) ? true : hasChild(/: startup\b/) ? false : null,
     isReceiving: hasChild(/: wal ?receiver +streaming/) ? true : hasChild(/: startup +\w/) ? false : null,

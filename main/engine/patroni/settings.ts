@@ -1,9 +1,9 @@
-import type { HttpCall, HttpLogin, PostgresLogin, Tls } from "../../probe/probe";
-import type { SettingFields, Site } from "../engine";
-import { findContainer, hostPath } from "../shared/control/container";
+import type { HttpCall, HttpLogin, PostgresLogin, TlsOptions } from "../../probe/probe";
+import type { SettingFields, MemberConfig } from "../engine";
+import { findContainer, mapPathToHost } from "../shared/control/container";
 import { buildContainerSocketTarget, buildSocketTarget } from "../shared/postgresql-server/socket";
-import { controlOf } from "../shared/service-control";
-import { tlsOf, tlsSettings } from "../shared/tls";
+import { parseServiceControl } from "../shared/service-control";
+import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /**
  * The settings of one member, which is a Patroni process and the PostgreSQL server that it manages. Discovery fills
@@ -49,39 +49,39 @@ export const patroniSettings = {
   storePort: { kind: "number", default: 0 },
 } as const satisfies SettingFields;
 
-const noFiles: Tls = { serverName: "", caFile: "", certFile: "", keyFile: "" };
+const tlsWithoutCertificates: TlsOptions = { serverName: "", caFile: "", certFile: "", keyFile: "" };
 
-export type PatroniSite = Site<typeof patroniSettings>;
+export type PatroniMemberConfig = MemberConfig<typeof patroniSettings>;
 
-export function restOf({ settings }: PatroniSite): HttpLogin {
+export function buildRestLogin({ settings }: PatroniMemberConfig): HttpLogin {
   const { host, port } = settings;
-  return { service: "Patroni", target: { kind: "tcp", host, port }, tls: tlsOf(settings) };
+  return { service: "Patroni", target: { kind: "tcp", host, port }, tls: getTlsOptions(settings) };
 }
 
 /** Builds a request to a member's REST API. */
-export function rest(
-  site: PatroniSite,
+export function buildRestRequest(
+  site: PatroniMemberConfig,
   method: HttpCall["method"],
   path: string,
   body?: Readonly<Record<string, unknown>>,
 ): HttpCall {
   const { changesNeedLogin, restUser } = site.settings;
   // Only requests that change something need authentication.
-  const isNamed = method !== "GET" && changesNeedLogin && restUser !== "";
-  const login = isNamed ? { ...restOf(site), account: { user: restUser, by: "basic" } as const } : restOf(site);
+  const needsAuthentication = method !== "GET" && changesNeedLogin && restUser !== "";
+  const login = needsAuthentication ? { ...buildRestLogin(site), account: { user: restUser, by: "basic" } as const } : buildRestLogin(site);
   const call = { kind: "http", login, method, path } as const;
   return body === undefined ? call : { ...call, body: JSON.stringify(body) };
 }
 
-export function serverLoginOf({ settings }: PatroniSite): PostgresLogin {
+export function buildPostgresLogin({ settings }: PatroniMemberConfig): PostgresLogin {
   const { socketDirectory, postgresHost, postgresPort, user, database, postgresTls, peerAccount } = settings;
-  const control = controlOf(settings.control);
-  const volume = findContainer(control) === null ? null : hostPath(control, settings.dataDirectory);
+  const control = parseServiceControl(settings.control);
+  const volume = findContainer(control) === null ? null : mapPathToHost(control, settings.dataDirectory);
   const target =
     socketDirectory === ""
       ? ({ kind: "tcp", host: postgresHost, port: postgresPort } as const)
       : volume === null
         ? buildSocketTarget(socketDirectory, postgresPort, peerAccount)
         : buildContainerSocketTarget(socketDirectory, postgresPort, volume);
-  return { target, user, database, ...(postgresTls && { tls: noFiles }) };
+  return { target, user, database, ...(postgresTls && { tls: tlsWithoutCertificates }) };
 }

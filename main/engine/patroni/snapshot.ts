@@ -1,46 +1,46 @@
 import type { Reachability } from "../../../contract/model/health";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
-import { notServing, type NotServing } from "../shared/member-process";
+import { classifyNotServing, type NotServingState } from "../shared/member-process";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
-import { blocksSince, type Blocks } from "../shared/postgresql-server/blocks";
-import type { Archiving, PreparedTransaction } from "../shared/postgresql-server/probes";
-import { growthOfSlots, type SlotKeeper } from "../shared/postgresql-server/slots";
-import { keepsRestarting, type Liveness } from "../shared/process-liveness";
-import { toldByMajority, toldByMost } from "../shared/told-by-most";
-import type { ClusterSettings, ClusterView, ListedMember, MemberStatus, PastChange } from "./answers";
-import type { PatroniProbes, StoreHealth } from "./probes";
-import type { Postmaster, ServerState } from "./server";
-import type { PatroniSite, patroniSettings } from "./settings";
+import { computeBlockDelta, type BlockAccessDelta } from "../shared/postgresql-server/blocks";
+import type { ArchivingStatus, PreparedTransaction } from "../shared/postgresql-server/probes";
+import { computeSlotGrowth, type ServerSlotUsage } from "../shared/postgresql-server/slots";
+import { isCrashLooping, type Liveness } from "../shared/process-liveness";
+import { findMajorityValue, findMostReported } from "../shared/told-by-most";
+import type { ClusterSettings, ClusterView, ListedMember, MemberStatus, LeaderChangeRecord } from "./answers";
+import type { PatroniProbes, DcsHealth } from "./probes";
+import type { PostmasterState, ServerState } from "./server";
+import type { PatroniMemberConfig, patroniSettings } from "./settings";
 
 /**
  * A member's current state. A `leader` accepts writes and reports itself as the leader. A `keyless` member accepts
  * writes without holding the leader key. A `serverless` member has Patroni running but not PostgreSQL. The remaining
  * states describe only Patroni, so PostgreSQL may still be accepting writes.
  */
-export type Standing =
+export type PatroniMemberState =
   | { readonly kind: "leader" | "keyless" | "standby-leader" | "replica" | "serverless"; readonly status: MemberStatus }
-  | NotServing;
+  | NotServingState;
 
-export interface PatroniMember extends SlotKeeper {
-  readonly site: PatroniSite;
+export interface PatroniMember extends ServerSlotUsage {
+  readonly site: PatroniMemberConfig;
   readonly member: string;
   readonly node: string;
   /** The member's name in Patroni. */
   readonly name: string;
   readonly reachability: Reachability;
-  readonly standing: Standing;
+  readonly standing: PatroniMemberState;
   readonly status: Reading<MemberStatus>;
   readonly cluster: Reading<ClusterView>;
   readonly settings: Reading<ClusterSettings>;
-  readonly history: Reading<readonly PastChange[]>;
+  readonly history: Reading<readonly LeaderChangeRecord[]>;
   readonly server: Reading<ServerState>;
-  readonly postmaster: Reading<Postmaster>;
+  readonly postmaster: Reading<PostmasterState>;
   readonly prepared: Reading<readonly PreparedTransaction[]>;
-  readonly archiving: Reading<Archiving>;
+  readonly archiving: Reading<ArchivingStatus>;
   readonly liveness: Reading<Liveness>;
-  readonly store: Reading<StoreHealth>;
+  readonly store: Reading<DcsHealth>;
   /**
    * Whether the server accepts writes, according to PostgreSQL, then Patroni, then the process list. Null if no source
    * is available.
@@ -50,7 +50,7 @@ export interface PatroniMember extends SlotKeeper {
   readonly listed: ListedMember | null;
   /** True if the member has not contacted the DCS since the previous poll. */
   readonly storeStoodStill: boolean;
-  readonly blocks: Blocks | null;
+  readonly blocks: BlockAccessDelta | null;
   readonly stalledWriteCount: number;
   readonly keepsRestarting: boolean;
 }
@@ -64,26 +64,26 @@ export interface PatroniSnapshot {
 
 type Readings = MemberReadings<typeof patroniSettings, PatroniProbes>;
 
-export function snapshotMembers(all: readonly Readings[]): PatroniSnapshot {
-  const view = bestView(all);
+export function buildPatroniSnapshot(all: readonly Readings[]): PatroniSnapshot {
+  const view = chooseClusterView(all);
   return {
     view,
-    settings: settingsOfMost(all),
+    settings: findMajoritySettings(all),
     members: all.map(({ site, reachability, readings, previous }) => ({
       site,
       member: site.member,
       node: site.node,
       name: site.settings.name,
       reachability,
-      standing: standingOf(site, readings, previous),
+      standing: computeMemberState(site, readings, previous),
       ...readings,
-      takesWrites: takesWrites(readings),
+      takesWrites: isAcceptingWrites(readings),
       listed: view?.members.find(({ name }) => name === site.settings.name) ?? null,
-      storeStoodStill: previous === undefined || isSameSight(previous.status, readings.status),
-      blocks: previous === undefined ? null : blocksSince(previous.server, readings.server),
+      storeStoodStill: previous === undefined || hasSameDcsLastSeen(previous.status, readings.status),
+      blocks: previous === undefined ? null : computeBlockDelta(previous.server, readings.server),
       stalledWriteCount: countStalledWrites(previous?.server, readings.server),
-      slotGrowth: previous === undefined ? new Map() : growthOfSlots(previous.slotsEachMinute, readings.slots),
-      keepsRestarting: keepsRestarting(previous?.liveness, readings.liveness),
+      slotGrowth: previous === undefined ? new Map() : computeSlotGrowth(previous.slotsEachMinute, readings.slots),
+      keepsRestarting: isCrashLooping(previous?.liveness, readings.liveness),
     })),
   };
 }
@@ -92,15 +92,15 @@ export function snapshotMembers(all: readonly Readings[]): PatroniSnapshot {
  * Returns the settings that most members report, because a member that uses a different DCS or has lost its connection
  * may report other values. In a tie, the member that accepts writes wins.
  */
-function settingsOfMost(all: readonly Readings[]): ClusterSettings | null {
-  return toldByMost(
+function findMajoritySettings(all: readonly Readings[]): ClusterSettings | null {
+  return findMostReported(
     all.flatMap(({ readings }) =>
       readings.settings.kind === "value"
         ? [
             {
               says: readings.settings.value,
               text: JSON.stringify(readings.settings.value),
-              epoch: Number(takesWrites(readings) === true),
+              epoch: Number(isAcceptingWrites(readings) === true),
             },
           ]
         : [],
@@ -113,121 +113,121 @@ function settingsOfMost(all: readonly Readings[]): ClusterSettings | null {
  * itself is preferred. If two members claim to be the leader, as happens when one uses a different DCS, the one that
  * most members report wins.
  */
-function bestView(all: readonly Readings[]): ClusterView | null {
-  const told = all.flatMap(({ site, readings }) =>
+function chooseClusterView(all: readonly Readings[]): ClusterView | null {
+  const views = all.flatMap(({ site, readings }) =>
     readings.cluster.kind === "value"
       ? [
           {
             view: readings.cluster.value,
-            isOwn: leaderIn(readings.cluster.value) === site.settings.name && takesWrites(readings) === true,
+            isOwn: getLeaderName(readings.cluster.value) === site.settings.name && isAcceptingWrites(readings) === true,
           },
         ]
       : [],
   );
-  const most = toldByMajority(told.map(({ view }) => leaderIn(view) ?? ""));
+  const majorityLeader = findMajorityValue(views.map(({ view }) => getLeaderName(view) ?? ""));
   const best =
-    told.find(({ isOwn, view }) => isOwn && leaderIn(view) === most) ??
-    told.find(({ isOwn }) => isOwn) ??
-    told.find(({ view }) => leaderIn(view) !== null) ??
-    told[0];
+    views.find(({ isOwn, view }) => isOwn && getLeaderName(view) === majorityLeader) ??
+    views.find(({ isOwn }) => isOwn) ??
+    views.find(({ view }) => getLeaderName(view) !== null) ??
+    views[0];
   return best?.view ?? null;
 }
 
-export function leaderIn(view: ClusterView): string | null {
+export function getLeaderName(view: ClusterView): string | null {
   return view.members.find(({ role }) => role === "leader" || role === "standby_leader")?.name ?? null;
 }
 
-function takesWrites({ server, status, postmaster }: Readings["readings"]): boolean | null {
+function isAcceptingWrites({ server, status, postmaster }: Readings["readings"]): boolean | null {
   if (server.kind === "value") return !server.value.isInRecovery;
   if (status.kind === "value" && status.value.state === "running") return status.value.role === "primary";
   if (postmaster.kind !== "value") return null;
   return postmaster.value.kind === "running" ? postmaster.value.takesWrites : false;
 }
 
-function standingOf(
-  { member, settings }: PatroniSite,
+function computeMemberState(
+  { member, settings }: PatroniMemberConfig,
   { status, cluster, liveness, activity, postmaster }: Readings["readings"],
   previous: Readings["previous"],
-): Standing {
+): PatroniMemberState {
   if (status.kind === "value") {
     const { state, role } = status.value;
-    if (state === "unknown") return unanswered(member, status.value, postmaster);
+    if (state === "unknown") return resolveUnknownState(member, status.value, postmaster);
     // Since Patroni 4.0, a replica that is replicating reports `streaming`.
     if (state !== "running" && state !== "streaming") return { kind: "serverless", status: status.value };
     if (role === "standby-leader") return { kind: "standby-leader", status: status.value };
     if (role !== "primary") return { kind: "replica", status: status.value };
-    const isNamed = cluster.kind !== "value" || leaderIn(cluster.value) === settings.name;
+    const isNamed = cluster.kind !== "value" || getLeaderName(cluster.value) === settings.name;
     return { kind: isNamed ? "leader" : "keyless", status: status.value };
   }
   // Connected replicas are no evidence that Patroni is alive, because PostgreSQL keeps streaming to them without
   // Patroni.
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: [] };
-  return notServing("patroni", member, status.reason, witnesses);
+  return classifyNotServing("patroni", member, status.reason, witnesses);
 }
 
 /**
  * Resolves Patroni's `unknown` state, which means that PostgreSQL did not respond to Patroni. The server is not
  * considered down while its process exists.
  */
-function unanswered(member: string, status: MemberStatus, postmaster: Reading<Postmaster>): Standing {
-  const reason = sentence("patroni/server-silent", { member });
+function resolveUnknownState(member: string, status: MemberStatus, postmaster: Reading<PostmasterState>): PatroniMemberState {
+  const reason = createMessage("patroni/server-silent", { member });
   if (postmaster.kind !== "value") return { kind: "refusing", reason };
   return postmaster.value.kind === "running"
     ? { kind: "silent", pid: postmaster.value.pid, reason }
     : { kind: "serverless", status };
 }
 
-function isSameSight(before: Reading<MemberStatus>, now: Reading<MemberStatus>): boolean {
+function hasSameDcsLastSeen(before: Reading<MemberStatus>, now: Reading<MemberStatus>): boolean {
   return before.kind === "value" && now.kind === "value" && before.value.storeSeenAt === now.value.storeSeenAt;
 }
 
 /** A member whose Patroni REST API responds. */
-export type Answering = PatroniMember & { readonly standing: Extract<Standing, { readonly status: MemberStatus }> };
+export type RespondingMember = PatroniMember & { readonly standing: Extract<PatroniMemberState, { readonly status: MemberStatus }> };
 
-export function answering({ members }: PatroniSnapshot): readonly Answering[] {
-  return members.filter((member): member is Answering => "status" in member.standing);
+export function listRespondingMembers({ members }: PatroniSnapshot): readonly RespondingMember[] {
+  return members.filter((member): member is RespondingMember => "status" in member.standing);
 }
 
 /** Returns true if the DCS or any member reports that Patroni is paused. */
 export function isPaused(snapshot: PatroniSnapshot): boolean {
-  return snapshot.view?.isPaused === true || answering(snapshot).some(({ standing }) => standing.status.isPaused);
+  return snapshot.view?.isPaused === true || listRespondingMembers(snapshot).some(({ standing }) => standing.status.isPaused);
 }
 
 /** Lists the members for which it is unknown whether they accept writes. */
-export function undetermined({ members }: PatroniSnapshot): readonly PatroniMember[] {
+export function listPossiblyWritableMembers({ members }: PatroniSnapshot): readonly PatroniMember[] {
   return members.filter(({ takesWrites: tells }) => tells === null);
 }
 
-export function writers({ members }: PatroniSnapshot): readonly PatroniMember[] {
+export function listWritableMembers({ members }: PatroniSnapshot): readonly PatroniMember[] {
   return members.filter(({ takesWrites: tells }) => tells === true);
 }
 
 /** Lists the distinct leader names that the responding members report. */
-export function namedLeaders({ members }: PatroniSnapshot): readonly (string | null)[] {
-  return [...new Set(members.flatMap(({ cluster }) => (cluster.kind === "value" ? [leaderIn(cluster.value)] : [])))];
+export function listReportedLeaders({ members }: PatroniSnapshot): readonly (string | null)[] {
+  return [...new Set(members.flatMap(({ cluster }) => (cluster.kind === "value" ? [getLeaderName(cluster.value)] : [])))];
 }
 
 /**
  * Returns the leader if all responding members agree on it and it is the only server that accepts writes. Otherwise
  * returns null.
  */
-export function soleLeader(snapshot: PatroniSnapshot): Answering | null {
-  const named = namedLeaders(snapshot);
-  const taking = writers(snapshot);
-  const leader = answering(snapshot).find(({ standing }) => standing.kind === "leader");
+export function findSoleLeader(snapshot: PatroniSnapshot): RespondingMember | null {
+  const named = listReportedLeaders(snapshot);
+  const writableMembers = listWritableMembers(snapshot);
+  const leader = listRespondingMembers(snapshot).find(({ standing }) => standing.kind === "leader");
   return leader !== undefined &&
     named.length === 1 &&
     named[0] === leader.name &&
-    taking.length === 1 &&
-    taking[0]?.member === leader.member
+    writableMembers.length === 1 &&
+    writableMembers[0]?.member === leader.member
     ? leader
     : null;
 }
 
 /** Returns the leader of a standby cluster if all responding members agree on it. Otherwise returns null. */
-export function standbyLeader(snapshot: PatroniSnapshot): Answering | null {
-  const [leader, ...others] = answering(snapshot).filter(({ standing }) => standing.kind === "standby-leader");
-  const named = namedLeaders(snapshot);
+export function findStandbyLeader(snapshot: PatroniSnapshot): RespondingMember | null {
+  const [leader, ...others] = listRespondingMembers(snapshot).filter(({ standing }) => standing.kind === "standby-leader");
+  const named = listReportedLeaders(snapshot);
   return leader !== undefined && others.length === 0 && named.length === 1 && named[0] === leader.name ? leader : null;
 }
 
@@ -236,7 +236,7 @@ export function standbyLeader(snapshot: PatroniSnapshot): Answering | null {
  * recovery` proves nothing: Patroni reports it for every non-streaming server that has a restore_command, even if the
  * archive is empty.
  */
-export function receivesFromElsewhere({ status, server, postmaster }: PatroniMember): boolean | null {
+export function isReceivingWal({ status, server, postmaster }: PatroniMember): boolean | null {
   if (status.kind === "value" && status.value.replicationState === "streaming") return true;
   // A role that cannot see the WAL receiver gets no timeline either, so a missing timeline proves nothing.
   if (server.kind === "value" && server.value.timeline !== null) return true;
@@ -244,16 +244,16 @@ export function receivesFromElsewhere({ status, server, postmaster }: PatroniMem
 }
 
 /** Returns the PID of the member's postmaster, or null if none was found on the host. */
-export function serverPid({ postmaster }: PatroniMember): number | null {
+export function getPostmasterPid({ postmaster }: PatroniMember): number | null {
   return postmaster.kind === "value" && postmaster.value.kind === "running" ? postmaster.value.pid : null;
 }
 
-export function memberIn(snapshot: PatroniSnapshot, name: string): PatroniMember | null {
+export function findMember(snapshot: PatroniSnapshot, name: string): PatroniMember | null {
   return snapshot.members.find(({ member }) => member === name) ?? null;
 }
 
 /** Converts a Patroni member name to the member's name in the inventory. */
-export function memberNamed(snapshot: PatroniSnapshot, name: string): string {
+export function toInventoryName(snapshot: PatroniSnapshot, name: string): string {
   return snapshot.members.find((member) => member.name === name)?.member ?? name;
 }
 
@@ -261,7 +261,7 @@ export function memberNamed(snapshot: PatroniSnapshot, name: string): string {
  * Returns the member's timeline, from PostgreSQL if possible and otherwise from Patroni. For a replica, Patroni may
  * report the leader's timeline instead.
  */
-export function timelineOf({ server, status, listed }: PatroniMember): number | null {
+export function getTimeline({ server, status, listed }: PatroniMember): number | null {
   if (server.kind === "value" && server.value.timeline !== null) return server.value.timeline;
   const listedTimeline = listed?.timeline ?? null;
   return status.kind === "value" ? (status.value.timeline ?? listedTimeline) : listedTimeline;
@@ -271,14 +271,14 @@ export function timelineOf({ server, status, listed }: PatroniMember): number | 
  * Returns the WAL position that Patroni 3.0 uses to compare members. For a replica, it is the greater of the received
  * and replayed positions.
  */
-export function walPosition({ writtenBytes, receivedBytes, replayedBytes }: MemberStatus): number | null {
+export function getWalPosition({ writtenBytes, receivedBytes, replayedBytes }: MemberStatus): number | null {
   if (writtenBytes !== null) return writtenBytes;
   // Right after startup nothing has been received yet, and Patroni reports the received position as 0.
   return receivedBytes === null && replayedBytes === null ? null : Math.max(receivedBytes ?? 0, replayedBytes ?? 0);
 }
 
 /** Returns how much WAL a replica has received but not replayed. A backlog makes reads stale and promotion slower. */
-export function notReplayedBytes({ receivedBytes, replayedBytes }: MemberStatus): number | null {
+export function getReplayLagBytes({ receivedBytes, replayedBytes }: MemberStatus): number | null {
   return receivedBytes === null || replayedBytes === null ? null : Math.max(0, receivedBytes - replayedBytes);
 }
 
@@ -287,27 +287,27 @@ export function notReplayedBytes({ receivedBytes, replayedBytes }: MemberStatus)
  * positions come from each member's own status, which is fresher than the DCS. In a standby cluster, lag is measured
  * against the standby leader.
  */
-export function lagBytes(snapshot: PatroniSnapshot, member: PatroniMember): number | null {
-  const leader = soleLeader(snapshot) ?? standbyLeader(snapshot);
+export function getLagBytes(snapshot: PatroniSnapshot, member: PatroniMember): number | null {
+  const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
   if (member.standing.kind !== "replica" || leader === null) return null;
-  const own = walPosition(member.standing.status);
-  const its = walPosition(leader.standing.status);
+  const own = getWalPosition(member.standing.status);
+  const leaderPosition = getWalPosition(leader.standing.status);
   // The leader and the replica are read at slightly different times, so the difference can be negative.
-  return own === null || its === null ? null : Math.max(0, its - own);
+  return own === null || leaderPosition === null ? null : Math.max(0, leaderPosition - own);
 }
 
 /** Returns whether any member lists this member as streaming from it, which includes cascading replication. */
-export function streams(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
-  return answering(snapshot).some((other) => streamsFrom(other, member));
+export function isStreaming(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
+  return listRespondingMembers(snapshot).some((other) => isStreamingFrom(other, member));
 }
 
 /**
  * Returns true if the member is streaming and its source may be a member that is unmonitored or whose Patroni does not
  * respond.
  */
-export function mayStreamFromUnseen(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
-  const asked = new Set(answering(snapshot).map(({ name }) => name));
-  return receivesFromElsewhere(member) === true && (snapshot.view?.members ?? []).some(({ name }) => !asked.has(name));
+export function mayStreamFromUnreachable(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
+  const respondingNames = new Set(listRespondingMembers(snapshot).map(({ name }) => name));
+  return isReceivingWal(member) === true && (snapshot.view?.members ?? []).some(({ name }) => !respondingNames.has(name));
 }
 
 /**
@@ -319,7 +319,7 @@ export function isBeingCreated({ standing }: PatroniMember): boolean {
 }
 
 /** Returns true if the member streams directly from `sender`. */
-export function streamsFrom(sender: Answering, { name, standing }: PatroniMember): boolean {
+export function isStreamingFrom(sender: RespondingMember, { name, standing }: PatroniMember): boolean {
   return (
     standing.kind === "replica" &&
     sender.standing.status.replication.some((receiver) => receiver.name === name && receiver.state === "streaming")

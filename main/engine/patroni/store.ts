@@ -1,28 +1,28 @@
 import { isLoopback } from "../shared/loopback";
-import { soleLeader, type PatroniMember, type PatroniSnapshot } from "./snapshot";
+import { findSoleLeader, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 /** Summarizes the DCS health checks of all members that were able to run one. */
-export function storeSaid(snapshot: PatroniSnapshot): {
+export function assessDcs(snapshot: PatroniSnapshot): {
   readonly asked: number;
   readonly lost: number;
   readonly isLost: boolean;
 } {
-  const told = snapshot.members.filter((one) => one.site.settings.storeHost !== "" && isWitness(one));
+  const reporters = snapshot.members.filter((one) => one.site.settings.storeHost !== "" && hasValidDcsCheck(one));
   // Each host checks a single DCS endpoint. If all hosts check the same one, its failure does not mean that the DCS is
   // down, because Patroni tries the next endpoint.
   const isOneAddress =
-    new Set(told.map(addressOfStore)).size === 1 && told.every(({ store }) => store.kind !== "value");
-  const lost = told.filter(({ store }) => isStoreGone(store)).length;
+    new Set(reporters.map(getDcsAddress)).size === 1 && reporters.every(({ store }) => store.kind !== "value");
+  const lost = reporters.filter(({ store }) => isDcsDown(store)).length;
   // A single timeout proves nothing if the other members could not run the check.
-  const isOneTimeout = told.length === 1 && snapshot.members.length > 1 && told.every(({ store }) => isTimeout(store));
+  const isOneTimeout = reporters.length === 1 && snapshot.members.length > 1 && reporters.every(({ store }) => isTimeout(store));
   return {
-    asked: told.length,
+    asked: reporters.length,
     lost,
     isLost:
       lost > 0 &&
-      lost === told.length &&
+      lost === reporters.length &&
       !isOneTimeout &&
-      !(isOneAddress && told.length > 1 && soleLeader(snapshot) !== null),
+      !(isOneAddress && reporters.length > 1 && findSoleLeader(snapshot) !== null),
   };
 }
 
@@ -30,15 +30,15 @@ export function storeSaid(snapshot: PatroniSnapshot): {
  * Returns whether the member's DCS check is meaningful. A host counts as reachable until SSH gives up, so if its
  * liveness probe also timed out, the host may be at fault and not the DCS.
  */
-export function isWitness({ store, liveness, reachability }: PatroniMember): boolean {
-  return reachability.state === "reachable" && isSaid(store) && !(isTimeout(store) && isTimeout(liveness));
+export function hasValidDcsCheck({ store, liveness, reachability }: PatroniMember): boolean {
+  return reachability.state === "reachable" && hasDcsResult(store) && !(isTimeout(store) && isTimeout(liveness));
 }
 
 function isTimeout(reading: PatroniMember["store" | "liveness"]): boolean {
   return reading.kind === "failed" && ["wire/silent", "ssh/deadline"].includes(reading.reason.code);
 }
 
-function addressOfStore({ node, site }: PatroniMember): string {
+function getDcsAddress({ node, site }: PatroniMember): string {
   const { storeHost, storePort } = site.settings;
   return `${isLoopback(storeHost) ? node : storeHost}:${storePort}`;
 }
@@ -47,7 +47,7 @@ function addressOfStore({ node, site }: PatroniMember): string {
  * Returns whether the DCS check produced a result. A connection failure or timeout counts, because Patroni on that host
  * would fail in the same way.
  */
-function isSaid(store: PatroniMember["store"]): boolean {
+function hasDcsResult(store: PatroniMember["store"]): boolean {
   return (
     store.kind === "value" ||
     (store.kind === "failed" &&
@@ -56,6 +56,6 @@ function isSaid(store: PatroniMember["store"]): boolean {
 }
 
 /** Returns true if the DCS is unavailable to Patroni on that host, because it does not respond or has no quorum. */
-export function isStoreGone(store: PatroniMember["store"]): boolean {
-  return isSaid(store) && (store.kind !== "value" || store.value === "no-majority");
+export function isDcsDown(store: PatroniMember["store"]): boolean {
+  return hasDcsResult(store) && (store.kind !== "value" || store.value === "no-majority");
 }

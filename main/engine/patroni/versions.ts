@@ -2,7 +2,7 @@ import type { VersionSupport } from "../shared/versions";
 import type { PatroniSnapshot } from "./snapshot";
 
 /** These actions only start or stop a process and call no REST endpoint. */
-const versionIndependent = ["patroni/restart-patroni", "patroni/fence-old-leader", "patroni/end-second-primary"];
+const versionIndependentActions = ["patroni/restart-patroni", "patroni/fence-old-leader", "patroni/end-second-primary"];
 
 /** The supported versions. Recovery works on PostgreSQL 10 and 11 too, because Patroni writes recovery.conf itself. */
 export const patroniVersions: VersionSupport<PatroniSnapshot> = {
@@ -21,5 +21,5 @@ export const patroniVersions: VersionSupport<PatroniSnapshot> = {
         ...server.map((major) => ({ member, product: "PostgreSQL", version: major, evidence })),
       ];
     }),
-  isVersionIndependent: (action) => versionIndependent.includes(action),
+  isVersionIndependent: (action) => versionIndependentActions.includes(action),
 };

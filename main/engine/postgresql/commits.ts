@@ -1,7 +1,7 @@
 import type { Replica, ServerState } from "./probes";
 
 /** The synchronous standbys that a primary's commits wait for. */
-export interface WaitedFor {
+export interface SynchronousRequirement {
   /** The value of `synchronous_standby_names`. */
   readonly wanted: string;
   readonly needs: number;
@@ -11,16 +11,16 @@ export interface WaitedFor {
  * Returns null if commits do not wait for a standby: `synchronous_standby_names` is empty, or synchronous_commit is off
  * or local and no session is waiting.
  */
-export function waitedFor({ synchronousStandbyNames: wanted, commitsAlone, activity }: ServerState): WaitedFor | null {
-  const isAlone = commitsAlone && (activity?.commitWaitCount ?? 0) === 0;
-  return wanted === "" || isAlone ? null : { wanted, needs: synchronousNeed(wanted) };
+export function getSynchronousRequirement({ synchronousStandbyNames: wanted, commitsAlone, activity }: ServerState): SynchronousRequirement | null {
+  const commitsLocally = commitsAlone && (activity?.commitWaitCount ?? 0) === 0;
+  return wanted === "" || commitsLocally ? null : { wanted, needs: parseSynchronousCount(wanted) };
 }
 
 /**
  * Returns the number of required standbys in `FIRST 2 (a, b, c)`, `ANY 1 (a, b)` or `2 (a, b)`. A bare list requires
  * one.
  */
-export function synchronousNeed(names: string): number {
+export function parseSynchronousCount(names: string): number {
   const found = /^\s*(?:(?:first|any)\s+)?(\d+)\s*\(/i.exec(names);
   return found?.[1] === undefined ? 1 : Number(found[1]);
 }
@@ -36,7 +36,7 @@ export function isListedAsSynchronous(setting: string, name: string): boolean {
   return listSynchronousNames(setting).some((listed) => listed === "*" || listed.toLowerCase() === name.toLowerCase());
 }
 
-export function countSynchronous(replicas: readonly Replica[]): number {
+export function countSynchronousStandbys(replicas: readonly Replica[]): number {
   return replicas.filter(({ state, syncState }) => state === "streaming" && ["sync", "quorum"].includes(syncState))
     .length;
 }

@@ -63,14 +63,14 @@ const optionPattern = String.raw`(\w+)\s*=\s*('(?:[^'\\]|\\.)*'?|(?:[^\s\\]|\\.)
  * Builds an SQL expression that returns a connection string without its secrets. They are removed on the server, so
  * they never appear in a poll result.
  */
-export function selectWithoutSecrets(setting: string): string {
+export function buildRedactedConninfoSql(setting: string): string {
   return String.raw`CASE WHEN ${setting} ~ '^postgres(ql)?://' THEN regexp_replace(regexp_replace(${setting},
   '^(\w+://[^:@/]*):[^@/]*@', '\1@'), '([?&])(${secretKeywords})=[^&]*', '\1\2=', 'gi')
   WHEN ${setting} IS NOT NULL THEN (SELECT coalesce(string_agg(w.part[1] || '=' || w.part[2], ' ' ORDER BY w.at), '')
    FROM regexp_matches(${setting}, '${optionPattern}', 'g') WITH ORDINALITY w(part, at) WHERE w.part[1] !~* '^(${secretKeywords})$') END`;
 }
 
-export function selectHasSecrets(setting: string): string {
+export function buildHasSecretsSql(setting: string): string {
   return String.raw`(CASE WHEN ${setting} ~ '^postgres(ql)?://' THEN ${setting} ~* '^\w+://[^:@/]*:[^@/]*@|[?&](${secretKeywords})='
   ELSE EXISTS (SELECT FROM regexp_matches(${setting}, '${optionPattern}', 'g') w(part) WHERE w.part[1] ~* '^(${secretKeywords})$') END)`;
 }
@@ -79,7 +79,7 @@ export function selectHasSecrets(setting: string): string {
  * SQL that returns the secrets in `primary_conninfo` in keyword form, or null if there are none. Use it only as a
  * step's secret input, never in a probe.
  */
-export const secretsStatement = String.raw`SELECT CASE WHEN c ~ '^postgres(ql)?://' THEN (
+export const conninfoSecretsSql = String.raw`SELECT CASE WHEN c ~ '^postgres(ql)?://' THEN (
  SELECT string_agg(keyword || '=''' || regexp_replace((
    SELECT coalesce(convert_from(string_agg(CASE WHEN length(b[1]) = 3 THEN decode(substr(b[1], 2), 'hex') ELSE convert_to(b[1], 'UTF8') END,
     ''::bytea ORDER BY n), 'UTF8'), '') FROM regexp_matches(encoded, '%[0-9a-fA-F]{2}|.', 'g') WITH ORDINALITY bytes(b, n)

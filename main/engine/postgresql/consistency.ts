@@ -1,63 +1,63 @@
-import type { Consistency, FactTable, WitnessTable } from "../../../contract/model/consistency";
-import type { Figure } from "../../../contract/model/figure";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { factTable } from "../shared/fact-table";
-import { figureOf, missing } from "../shared/figure-of";
-import { compareWitnesses } from "../shared/witnesses";
-import { lagBytes, lagTime } from "./members";
-import type { Slot } from "../shared/postgresql-server/probes";
-import { diskFillerOf, msUntilLost, undeterminedFillerOf } from "../shared/postgresql-server/slots";
+import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { buildDetailTable } from "../shared/fact-table";
+import { extractMetric, createMissingMetric } from "../shared/figure-of";
+import { compareMemberValues } from "../shared/witnesses";
+import { getLagBytesMetric, getLagTimeMetric } from "./members";
+import type { ReplicationSlot } from "../shared/postgresql-server/probes";
+import { forecastDiskFull, estimateMsUntilSlotLost, findUnconfirmedDiskRisk } from "../shared/postgresql-server/slots";
 import type { ServerState } from "./probes";
-import { primariesOf, standbysOf, upstreamOf, whyNoReceiver, type Server, type ServersSnapshot } from "./snapshot";
+import { listPrimaries, listStandbys, findUpstreamServer, explainMissingReceiver, type Server, type ServersSnapshot } from "./snapshot";
 
-export function postgresqlConsistency(snapshot: ServersSnapshot): Consistency {
-  const claim = (name: string, says: (state: ServerState, server: Server) => string | Sentence): WitnessTable =>
-    compareWitnesses(`postgresql/claim.${name}`, snapshot.servers, (server) =>
-      figureOf(server.state, "text", (state) => says(state, server)),
+export function checkPostgresqlConsistency(snapshot: ServersSnapshot): Consistency {
+  const compareValue = (name: string, getValue: (state: ServerState, server: Server) => string | Message): MemberAgreement =>
+    compareMemberValues(`postgresql/claim.${name}`, snapshot.servers, (server) =>
+      extractMetric(server.state, "text", (state) => getValue(state, server)),
     );
   return {
     witnesses: [
       // A primary reports itself, and a standby reports the server that it streams from.
-      claim("primary", (state, server) => {
+      compareValue("primary", (state, server) => {
         if (!state.isInRecovery) return server.member;
-        if (state.receiver === null) return whyNoReceiver(state);
-        const upstream = upstreamOf(state, snapshot.servers);
+        if (state.receiver === null) return explainMissingReceiver(state);
+        const upstream = findUpstreamServer(state, snapshot.servers);
         return upstream?.member ?? `${state.receiver.senderHost}:${state.receiver.senderPort}`;
       }),
-      claim("timeline", (state) => (state.timeline === null ? whyNoReceiver(state) : String(state.timeline))),
-      claim("systemIdentifier", ({ systemIdentifier }) => systemIdentifier),
+      compareValue("timeline", (state) => (state.timeline === null ? explainMissingReceiver(state) : String(state.timeline))),
+      compareValue("systemIdentifier", ({ systemIdentifier }) => systemIdentifier),
     ],
-    tables: [replicaTable(snapshot), slotTable(snapshot), preparedTable(snapshot)],
+    tables: [buildReplicaTable(snapshot), buildSlotTable(snapshot), buildPreparedTransactionTable(snapshot)],
     maps: [],
   };
 }
 
-function replicaTable(snapshot: ServersSnapshot): FactTable {
+function buildReplicaTable(snapshot: ServersSnapshot): DetailTableData {
   const { servers } = snapshot;
-  return factTable({
+  return buildDetailTable({
     name: "postgresql/table.replicas",
-    rows: standbysOf(snapshot).map((of) => ({ subject: of.member, from: of.state.evidence.id, of })),
+    rows: listStandbys(snapshot).map((of) => ({ subject: of.member, from: of.state.evidence.id, of })),
     columns: [
       [
         "postgresql/column.upstream",
         "text",
-        ({ standing }) => upstreamOf(standing.state, servers)?.member ?? sentence("postgresql/upstream-unknown"),
+        ({ standing }) => findUpstreamServer(standing.state, servers)?.member ?? createMessage("postgresql/upstream-unknown"),
       ],
       [
         "postgresql/column.receiver",
         "text",
-        ({ standing }) => standing.state.receiver?.status ?? whyNoReceiver(standing.state),
+        ({ standing }) => standing.state.receiver?.status ?? explainMissingReceiver(standing.state),
       ],
-      ["postgresql/column.lagBytes", "bytes", (server) => lagBytes(server, snapshot)],
-      ["postgresql/column.lagTime", "duration", lagTime],
+      ["postgresql/column.lagBytes", "bytes", (server) => getLagBytesMetric(server, snapshot)],
+      ["postgresql/column.lagTime", "duration", getLagTimeMetric],
     ],
     complete: servers.every(({ standing }) => standing.kind !== "unseen" && standing.kind !== "refusing"),
     evidence: servers.map((server) => server.state.evidence.id),
   });
 }
 
-function slotTable({ servers }: ServersSnapshot): FactTable {
-  return factTable({
+function buildSlotTable({ servers }: ServersSnapshot): DetailTableData {
+  return buildDetailTable({
     name: "postgresql/table.slots",
     rows: servers.flatMap((server) => {
       const { slots } = server;
@@ -68,18 +68,18 @@ function slotTable({ servers }: ServersSnapshot): FactTable {
     columns: [
       ["postgresql/column.slotKind", "text", ({ slot }) => slot.kind],
       ["postgresql/column.active", "flag", ({ slot }) => slot.isActive],
-      ["postgresql/column.walStatus", "text", ({ slot }) => slot.walStatus ?? sentence("postgresql/slot-never-used")],
+      ["postgresql/column.walStatus", "text", ({ slot }) => slot.walStatus ?? createMessage("postgresql/slot-never-used")],
       [
         "postgresql/column.retainedBytes",
         "bytes",
-        ({ slot }) => slot.retainedBytes ?? sentence("postgresql/slot-never-used"),
+        ({ slot }) => slot.retainedBytes ?? createMessage("postgresql/slot-never-used"),
       ],
       [
         "postgresql/column.growth",
         "bytes-per-second",
-        ({ server, slot }) => server.slotGrowth.get(slot.name) ?? sentence("postgresql/needs-a-minute"),
+        ({ server, slot }) => server.slotGrowth.get(slot.name) ?? createMessage("postgresql/needs-a-minute"),
       ],
-      ["postgresql/column.timeLeft", "duration", ({ server, slot }) => timeLeft(server, slot)],
+      ["postgresql/column.timeLeft", "duration", ({ server, slot }) => estimateSlotTimeLeft(server, slot)],
     ],
     complete: isComplete(servers, (server) => server.slots.kind),
     evidence: servers.map((server) => server.slots.evidence.id),
@@ -87,20 +87,20 @@ function slotTable({ servers }: ServersSnapshot): FactTable {
 }
 
 /** Returns the time until the disk is full or the slot is invalidated, whichever comes first. */
-function timeLeft(server: Server, slot: Slot): number | Sentence | Figure {
-  const until = diskFillerOf(server, slot)?.untilFullMs ?? msUntilLost(server, slot);
+function estimateSlotTimeLeft(server: Server, slot: ReplicationSlot): number | Message | ObservedMetric {
+  const until = forecastDiskFull(server, slot)?.untilFullMs ?? estimateMsUntilSlotLost(server, slot);
   if (until !== null) return until;
-  const undetermined = undeterminedFillerOf(server, slot);
-  if (undetermined !== null) return missing(undetermined.reason, server.walDisk.evidence.id);
-  if (slot.isActive) return sentence("postgresql/slot-is-read");
-  if (slot.walStatus === "lost") return sentence("postgresql/slot-is-lost");
-  if (!server.slotGrowth.has(slot.name)) return sentence("postgresql/needs-a-minute");
-  return sentence("postgresql/slot-does-not-grow");
+  const undetermined = findUnconfirmedDiskRisk(server, slot);
+  if (undetermined !== null) return createMissingMetric(undetermined.reason, server.walDisk.evidence.id);
+  if (slot.isActive) return createMessage("postgresql/slot-is-read");
+  if (slot.walStatus === "lost") return createMessage("postgresql/slot-is-lost");
+  if (!server.slotGrowth.has(slot.name)) return createMessage("postgresql/needs-a-minute");
+  return createMessage("postgresql/slot-does-not-grow");
 }
 
-function preparedTable(snapshot: ServersSnapshot): FactTable {
-  const primaries = primariesOf(snapshot);
-  return factTable({
+function buildPreparedTransactionTable(snapshot: ServersSnapshot): DetailTableData {
+  const primaries = listPrimaries(snapshot);
+  return buildDetailTable({
     name: "postgresql/table.prepared",
     rows: primaries.flatMap(({ member, prepared }) => {
       const from = prepared.evidence.id;
@@ -119,6 +119,6 @@ function preparedTable(snapshot: ServersSnapshot): FactTable {
   });
 }
 
-function isComplete(servers: readonly Server[], kindOf: (server: Server) => "value" | "not-there" | "failed"): boolean {
-  return servers.every((server) => kindOf(server) === "value" || server.standing.kind === "stopped");
+function isComplete(servers: readonly Server[], getReadingKind: (server: Server) => "value" | "not-there" | "failed"): boolean {
+  return servers.every((server) => getReadingKind(server) === "value" || server.standing.kind === "stopped");
 }

@@ -1,21 +1,21 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { parseRows, type Row } from "../../probe/parse/rows";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { parseRows, type PostgresRow } from "../../probe/parse/rows";
 import type { NodeAccess } from "../../ssh/access";
-import type { Discovery, DiscoveryAsk, Discovered, HostProcess } from "../engine";
+import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult, HostProcess } from "../engine";
 import { findContainer } from "../shared/control/container";
-import { foundTogether } from "../shared/found-together";
+import { mergeDiscoveryResults } from "../shared/found-together";
 import { isLoopback } from "../shared/loopback";
-import { controlText, type Launch } from "../shared/service-control";
-import { givenTls, inClearOrTls } from "../shared/tls";
-import { parseConnection, selectWithoutSecrets } from "./conninfo";
+import { serializeControl, type LaunchContext } from "../shared/service-control";
+import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
+import { parseConnection, buildRedactedConninfoSql } from "./conninfo";
 import { findServers, isPostgres, type FoundSocket, type HostServers } from "./find-servers";
-import { byHand, loginOf, type PostgresqlSite } from "./settings";
+import { pgCtlControl, buildPostgresLogin, type PostgresqlMemberConfig } from "./settings";
 import { findHostPath } from "./tools";
 
-type Settings = PostgresqlSite["settings"];
+type Settings = PostgresqlMemberConfig["settings"];
 type Login = Pick<Settings, "socketDirectory" | "user" | "peerAccount">;
 
-export const postgresqlDiscovery: Discovery = {
+export const postgresqlDiscovery: EngineDiscovery = {
   processNames: ["postgres", "postmaster"],
   look: async (access, ask) => {
     const { node } = access;
@@ -26,12 +26,12 @@ export const postgresqlDiscovery: Discovery = {
     const own = servers.filter(({ isKeptByPatroni }) => !isKeptByPatroni);
     const underPatroni = servers
       .filter(({ isKeptByPatroni }) => isKeptByPatroni)
-      .map(({ dataDirectory }) => sentence("postgresql/left-to-patroni", { node, dataDirectory }));
+      .map(({ dataDirectory }) => createMessage("postgresql/left-to-patroni", { node, dataDirectory }));
     const closed = closedSockets.filter((socket) => !isStartedByPatroni(socket, processes));
-    const together = foundTogether(
+    const together = mergeDiscoveryResults(
       await Promise.all([
         ...own.map((server) => inspectServer(access, ask, server, processes)),
-        ...closed.map((socket) => inspectClosedServer(access, ask, socket, processes)),
+        ...closed.map((socket) => inspectUnreadableServer(access, ask, socket, processes)),
       ]),
     );
     const onlyPatroni = closed.length === 0 && closedSockets.length > 0;
@@ -48,9 +48,9 @@ function readLoginAccount(access: NodeAccess): string {
   return state.state === "ready" ? state.account : "";
 }
 
-function describeMissingRights(access: NodeAccess, runAs: string): Sentence {
+function describeMissingRights(access: NodeAccess, runAs: string): Message {
   const account = readLoginAccount(access);
-  return sentence("postgresql/rights-missing", {
+  return createMessage("postgresql/rights-missing", {
     node: access.node,
     account,
     runAs,
@@ -66,7 +66,7 @@ function isStartedByPatroni({ port }: FoundSocket, processes: readonly HostProce
 }
 
 function buildSettings(
-  ask: DiscoveryAsk,
+  ask: DiscoveryContext,
   server: Omit<HostServers["servers"][number], "pid" | "isKeptByPatroni">,
   process: HostProcess | undefined,
 ): Settings {
@@ -76,12 +76,12 @@ function buildSettings(
   // Other servers reach a container at its published port.
   const published = container?.ports.find(({ port }) => port === server.port);
   const listenAddress = published?.host ?? server.listenAddress;
-  const isEverywhere = ["*", "", "0.0.0.0", "::"].includes(listenAddress);
+  const isWildcardAddress = ["*", "", "0.0.0.0", "::"].includes(listenAddress);
   const bridgeAddress = published === undefined && container?.address ? container.address : null;
-  const host = bridgeAddress ?? (isEverywhere ? ask.address : listenAddress);
+  const host = bridgeAddress ?? (isWildcardAddress ? ask.address : listenAddress);
   return {
     host,
-    otherAddresses: isEverywhere ? ask.addresses.filter((one) => one !== host).join(",") : "",
+    otherAddresses: isWildcardAddress ? ask.addresses.filter((one) => one !== host).join(",") : "",
     port: published?.hostPort ?? server.port,
     socketDirectory: "",
     socketPort: published === undefined || published.hostPort === server.port ? 0 : server.port,
@@ -89,7 +89,7 @@ function buildSettings(
     configFile: "",
     binDirectory,
     account: container === null ? account : "root",
-    control: service === undefined || service.kind === "plain" ? byHand : controlText(service),
+    control: service === undefined || service.kind === "plain" ? pgCtlControl : serializeControl(service),
     environment: service?.kind === "plain" ? formatEnvironment(process?.environment ?? {}) : "",
     archiveVariables: service?.kind === "plain" ? listArchiveVariables(service).join(", ") : "",
     logFile,
@@ -97,7 +97,7 @@ function buildSettings(
     database: "postgres",
     peerAccount: "",
     fileAccount,
-    ...givenTls(ask),
+    ...getInitialTlsSettings(ask),
   };
 }
 
@@ -112,27 +112,27 @@ function formatEnvironment(environment: Readonly<Record<string, string>>): strin
     .join(" ");
 }
 
-function listArchiveVariables({ withheld = [], required = [], environment = {} }: Launch): readonly string[] {
+function listArchiveVariables({ withheld = [], required = [], environment = {} }: LaunchContext): readonly string[] {
   const names = [...withheld, ...required, ...Object.keys(environment)];
   return names.filter((name) => /^(WAL[GE]|PGBACKREST|BARMAN|AWS|AZURE|GOOGLE|GCS|OS)_/.test(name));
 }
 
 function inspectServer(
   access: NodeAccess,
-  ask: DiscoveryAsk,
+  ask: DiscoveryContext,
   server: HostServers["servers"][number],
   processes: readonly HostProcess[],
-): Promise<Discovered> {
+): Promise<HostDiscoveryResult> {
   const { node } = access;
   const process = processes.find(({ pid }) => pid === server.pid);
   const settings = buildSettings(ask, server, process);
   const { dataDirectory, socketDirectory } = server;
   if (findHostPath({ member: "", node, settings }, dataDirectory) === null) {
-    const problems = [sentence("postgresql/data-not-on-volume", { node, dataDirectory })];
+    const problems = [createMessage("postgresql/data-not-on-volume", { node, dataDirectory })];
     return Promise.resolve({ members: [], peers: [], problems });
   }
   const overTcp = { socketDirectory: "", user: ask.given.user || "postgres", peerAccount: "" };
-  if (ask.given.user !== "" || socketDirectory === "") return identify(access, ask, settings, [overTcp]);
+  if (ask.given.user !== "" || socketDirectory === "") return identifyServer(access, ask, settings, [overTcp]);
   const isInContainer = process?.container != null;
   const peerAccount = isInContainer || server.account !== readLoginAccount(access) ? settings.account : "";
   // The official Docker images name the superuser after POSTGRES_USER, and initdb names it after the OS account.
@@ -140,7 +140,7 @@ function inspectServer(
   const users = [...new Set([superuser, "postgres"])];
   // Try a direct connection as the SSH account first, because it needs no relay through sudo.
   const direct = isInContainer || peerAccount === "" ? [] : [{ socketDirectory, user: "postgres", peerAccount: "" }];
-  return identify(access, ask, settings, [
+  return identifyServer(access, ask, settings, [
     ...direct,
     ...users.map((user) => ({ socketDirectory, user, peerAccount })),
     overTcp,
@@ -151,19 +151,19 @@ function inspectServer(
  * Inspects a server whose files are unreadable. It can be monitored if the SSH account has a database role, but it
  * cannot be recovered.
  */
-function inspectClosedServer(
+function inspectUnreadableServer(
   access: NodeAccess,
-  ask: DiscoveryAsk,
+  ask: DiscoveryContext,
   { owner, directory, port }: FoundSocket,
   processes: readonly HostProcess[],
-): Promise<Discovered> {
+): Promise<HostDiscoveryResult> {
   const unknown = { dataDirectory: "", binDirectory: "", logFile: "", fileAccount: "", listenAddress: "*" };
   const settings = buildSettings(ask, { ...unknown, account: owner, port, socketDirectory: directory }, undefined);
   const logins =
     ask.given.user === ""
       ? [readLoginAccount(access), "postgres"].map((user) => ({ socketDirectory: directory, user, peerAccount: "" }))
       : [{ socketDirectory: "", user: ask.given.user, peerAccount: "" }];
-  return identify(access, ask, settings, logins, (dataDirectory) => {
+  return identifyServer(access, ask, settings, logins, (dataDirectory) => {
     const process = processes.find(
       ({ name, argv }) => isPostgres(name) && argv.some((word) => word.replace(/\/$/, "") === dataDirectory),
     );
@@ -179,8 +179,8 @@ function inspectClosedServer(
 /**
  * Before PostgreSQL 11, pg_stat_wal_receiver has no `sender_host`. Before 12, `primary_conninfo` is not in pg_settings.
  */
-const identityStatement = `SELECT (SELECT system_identifier FROM pg_control_system()) AS system_identifier,
- (SELECT ${selectWithoutSecrets("c")} FROM coalesce((SELECT setting FROM pg_settings WHERE name = 'primary_conninfo'),
+const identitySql = `SELECT (SELECT system_identifier FROM pg_control_system()) AS system_identifier,
+ (SELECT ${buildRedactedConninfoSql("c")} FROM coalesce((SELECT setting FROM pg_settings WHERE name = 'primary_conninfo'),
   (SELECT conninfo FROM pg_stat_wal_receiver)) c WHERE pg_is_in_recovery()) AS upstream,
  (SELECT to_jsonb(r) ->> 'sender_host' FROM pg_stat_wal_receiver r) AS sender_host,
  current_setting('listen_addresses') AS listen_addresses,
@@ -188,33 +188,33 @@ const identityStatement = `SELECT (SELECT system_identifier FROM pg_control_syst
  (SELECT setting FROM pg_settings WHERE name = 'data_directory') AS data_directory`;
 
 /** Excludes logical subscribers, which connect to a specific database and are not cluster members. */
-const peersStatement = `SELECT r.application_name, host(r.client_addr) AS client_address
+const peersSql = `SELECT r.application_name, host(r.client_addr) AS client_address
 FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) WHERE a.datid IS NULL`;
 
 /** Tries the logins in order. `complete` supplies settings that only the server itself could report. */
-async function identify(
+async function identifyServer(
   access: NodeAccess,
-  ask: DiscoveryAsk,
+  ask: DiscoveryContext,
   found: Settings,
   logins: readonly Login[],
   complete?: (dataDirectory: string) => Partial<Settings>,
-): Promise<Discovered> {
+): Promise<HostDiscoveryResult> {
   const { node } = access;
-  const query = async (settings: Settings, statement: string): Promise<readonly Row[]> => {
-    const login = loginOf({ member: "", node, settings });
+  const query = async (settings: Settings, statement: string): Promise<readonly PostgresRow[]> => {
+    const login = buildPostgresLogin({ member: "", node, settings });
     return parseRows("the server's identity", await ask.call({ kind: "postgres", login, statement }));
   };
-  const problems: Sentence[] = [];
+  const problems: Message[] = [];
   for (const login of logins)
     try {
-      const { settings, identity } = await inClearOrTls(ask, async (tls) => {
+      const { settings, identity } = await tryPlaintextThenTls(ask, async (tls) => {
         const tried = { ...found, ...login, tls };
-        return { settings: tried, identity: (await query(tried, identityStatement))[0] };
+        return { settings: tried, identity: (await query(tried, identitySql))[0] };
       });
       const clusterKey = identity?.textOrNull("system_identifier");
       if (identity === undefined || clusterKey == null) continue;
       const dataDirectory = identity.textOrNull("data_directory");
-      const grant = sentence("postgresql/grant-missing", {
+      const grant = createMessage("postgresql/grant-missing", {
         node,
         user: login.user,
         grant: `GRANT pg_monitor TO "${login.user}";`,
@@ -225,7 +225,7 @@ async function identify(
       const member = { node, settings: { ...settings, ...complete?.(dataDirectory ?? ""), configFile, host } };
       return {
         members: [{ clusterKeys: [clusterKey], clusterName: "postgresql", member }],
-        peers: listPeers(identity, await query(settings, peersStatement)),
+        peers: listPeers(identity, await query(settings, peersSql)),
         problems: dataDirectory === null ? [grant] : [],
       };
     } catch (error) {
@@ -238,14 +238,14 @@ async function identify(
  * Chooses an address that standbys can reach. postmaster.pid contains only the first listen address, which is often
  * `localhost`.
  */
-function chooseHost(first: string, listenAddresses: string, { address }: DiscoveryAsk): string {
+function chooseHost(first: string, listenAddresses: string, { address }: DiscoveryContext): string {
   if (!isLoopback(first)) return first;
   const listed = listenAddresses.split(",").map((one) => one.trim());
   if (listed.some((one) => ["*", "0.0.0.0", address].includes(one)) && !isLoopback(address)) return address;
   return listed.find((one) => !["", "*", "0.0.0.0", "::"].includes(one) && !isLoopback(one)) ?? first;
 }
 
-function listPeers(identity: Row, replicas: readonly Row[]): Discovered["peers"] {
+function listPeers(identity: PostgresRow, replicas: readonly PostgresRow[]): HostDiscoveryResult["peers"] {
   const configured = parseConnection(identity.textOrNull("upstream")).get("host")?.split(",") ?? [];
   const senderHost = identity.textOrNull("sender_host");
   const upstreams = configured.length > 1 ? configured.map((host) => [host]) : [[senderHost, ...configured]];

@@ -1,6 +1,6 @@
-import type { Sentence } from "../../../contract/i18n/message";
+import type { Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
-import type { DiscoveryAsk } from "../engine";
+import type { DiscoveryContext } from "../engine";
 import { isAccountRefused } from "../shared/postgresql-server/socket";
 
 /**
@@ -8,7 +8,7 @@ import { isAccountRefused } from "../shared/postgresql-server/socket";
  * have different PIDs. In a container, the file holds the PID in the inner namespace, which is the last value on the
  * NSpid line.
  */
-const findScript = `
+const findServersScript = `
 for p in /proc/[0-9]*; do
  name=; read -r name <"$p/comm" || continue
  case $name in postgres|postmaster) ;; *) continue ;; esac
@@ -47,7 +47,7 @@ export interface FoundSocket {
   readonly port: number;
 }
 
-interface Scan {
+interface HostScan {
   readonly servers: readonly FoundServer[];
   /** The OS accounts needed to read the servers that this scan could not read. */
   readonly neededAccounts: readonly string[];
@@ -71,7 +71,7 @@ interface Scan {
  * socket postgres /var/run/postgresql/.s.PGSQL.5432
  * ```
  */
-export function parseScan(text: string): Scan {
+export function parseScan(text: string): HostScan {
   const lines = text.split("\n");
   const servers = text.split(/^(?=server \d+$)/m).flatMap((block): readonly FoundServer[] => {
     const own = block.split("\n");
@@ -112,14 +112,14 @@ export interface HostServers {
   /** Sockets of servers whose files could not be read, one for each port. */
   readonly closedSockets: readonly FoundSocket[];
   /** The accounts that sudo refused to switch to, with the reason. */
-  readonly refusals: readonly { readonly account: string; readonly reason: Sentence }[];
+  readonly refusals: readonly { readonly account: string; readonly reason: Message }[];
 }
 
 const limits = { deadlineMs: 15_000, maxBytes: 1 << 20 };
 
 /** Scans the host as the SSH account, and then through sudo as the owner of each server that was unreadable. */
-export async function findServers(access: NodeAccess, ask: DiscoveryAsk): Promise<HostServers> {
-  const first = parseScan((await access.run({ argv: ["/bin/sh", "-c", findScript] }, limits)).stdout);
+export async function findServers(access: NodeAccess, ask: DiscoveryContext): Promise<HostServers> {
+  const first = parseScan((await access.run({ argv: ["/bin/sh", "-c", findServersScript] }, limits)).stdout);
   const servers = new Map(first.servers.map((server) => [server.pid, { ...server, fileAccount: "" }]));
   const accounts = new Set(first.neededAccounts);
   // With hidepid, this scan sees neither a container's process nor its socket. The shared process list may, because it
@@ -134,7 +134,7 @@ export async function findServers(access: NodeAccess, ask: DiscoveryAsk): Promis
   // Try root last, so that each server is read with the least privilege necessary.
   for (const runAs of [...accounts].sort((one, other) => Number(one === "root") - Number(other === "root")))
     try {
-      const scan = parseScan((await access.read(findScript, { ...limits, runAs })).stdout);
+      const scan = parseScan((await access.read(findServersScript, { ...limits, runAs })).stdout);
       for (const server of scan.servers)
         if (!servers.has(server.pid)) servers.set(server.pid, { ...server, fileAccount: isRoot(access) ? "" : runAs });
     } catch (error) {

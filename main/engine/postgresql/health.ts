@@ -1,18 +1,18 @@
 import type { HealthRule } from "../engine";
-import { workRules } from "../shared/postgresql-server/health";
+import { createWorkloadRules } from "../shared/postgresql-server/health";
 import { replicationRules } from "./health/replication";
 import { serverRules } from "./health/servers";
 import { slotRules } from "./health/slots";
 import { stallRules } from "./health/stalls";
-import { unmonitoredRule } from "./unmonitored";
-import { asJudged } from "./health/subjects";
+import { unmonitoredStandbyRule } from "./unmonitored";
+import { toPostgresqlServers } from "./health/subjects";
 import type { ServersSnapshot } from "./snapshot";
 
-export const postgresqlHealth: readonly HealthRule<ServersSnapshot>[] = [
+export const postgresqlHealthRules: readonly HealthRule<ServersSnapshot>[] = [
   ...serverRules,
   ...replicationRules,
   ...stallRules,
-  unmonitoredRule,
+  unmonitoredStandbyRule,
   ...slotRules,
-  ...workRules("postgresql", asJudged),
+  ...createWorkloadRules("postgresql", toPostgresqlServers),
 ];

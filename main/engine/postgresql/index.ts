@@ -1,10 +1,10 @@
-import { defineEngine, checkBy } from "../engine";
-import { postgresqlBalance } from "./balance";
-import { postgresqlConsistency } from "./consistency";
+import { defineEngine, createConditionEvaluator } from "../engine";
+import { computePostgresqlBalance } from "./balance";
+import { checkPostgresqlConsistency } from "./consistency";
 import { postgresqlDiscovery } from "./discovery";
-import { postgresqlHealth } from "./health";
+import { postgresqlHealthRules } from "./health";
 import { postgresqlLogs } from "./logs";
-import { postgresqlMembers } from "./members";
+import { listPostgresqlMembers } from "./members";
 import { withClientRouting } from "../shared/client-routing/with-client-routing";
 import { postgresqlRouting } from "./client-routing";
 import { withSharedMessages } from "../shared/messages";
@@ -12,26 +12,26 @@ import { postgresqlServerMessages } from "../shared/postgresql-server/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { postgresqlPreflight } from "./preflight";
-import { postgresqlProbes } from "./probes";
-import { dropSlot } from "./recovery/drop-slot";
-import { failover, failoverOnAttestation } from "./recovery/failover";
+import { createPostgresqlProbes } from "./probes";
+import { dropSlotAction } from "./recovery/drop-slot";
+import { failoverAction, attestedFailoverAction } from "./recovery/failover";
 import { fencePrimary } from "./recovery/fence-primary";
-import { postgresqlJudges } from "./recovery/judges";
-import { notUnderPatroni } from "./recovery/not-under-patroni";
-import { rejoin } from "./recovery/rejoin";
-import { repoint } from "./recovery/repoint";
-import { restart } from "./recovery/restart";
+import { postgresqlConditionChecks } from "./recovery/judges";
+import { blockIfPatroniManaged } from "./recovery/not-under-patroni";
+import { rejoinAsStandby } from "./recovery/rejoin";
+import { repointStandby } from "./recovery/repoint";
+import { restartServerAction } from "./recovery/restart";
 import { rollingRestart } from "./recovery/rolling-restart";
-import { rebuild, rewind } from "./recovery/rewind";
+import { rebuildAction, rewindAction } from "./recovery/rewind";
 import { commitPrepared, rollBackPrepared } from "./recovery/settle-prepared";
 import { startPrimary } from "./recovery/start-primary";
 import { startStandby } from "./recovery/start-standby";
-import { switchover } from "./recovery/switchover";
+import { switchoverAction } from "./recovery/switchover";
 import { postgresqlSettings } from "./settings";
-import { snapshotServers } from "./snapshot";
-import { postgresqlIfGone } from "./if-gone";
+import { buildServersSnapshot } from "./snapshot";
+import { assessPostgresqlFailureImpact } from "./if-gone";
 import { postgresqlVersions } from "./versions";
-import { postgresqlTolerance } from "./tolerance";
+import { computePostgresqlTolerance } from "./tolerance";
 
 /** The engine for PostgreSQL with streaming replication. */
 export const postgresql = defineEngine(
@@ -40,35 +40,35 @@ export const postgresql = defineEngine(
     settings: postgresqlSettings,
     messages: withSharedMessages("postgresql", { en, "zh-CN": zhCN }, postgresqlServerMessages),
     discovery: postgresqlDiscovery,
-    probes: postgresqlProbes,
-    snapshot: snapshotServers,
-    members: postgresqlMembers,
+    probes: createPostgresqlProbes,
+    snapshot: buildServersSnapshot,
+    members: listPostgresqlMembers,
     versions: postgresqlVersions,
-    health: postgresqlHealth,
-    balance: postgresqlBalance,
-    consistency: postgresqlConsistency,
-    tolerance: postgresqlTolerance,
-    ifGone: postgresqlIfGone,
+    health: postgresqlHealthRules,
+    balance: computePostgresqlBalance,
+    consistency: checkPostgresqlConsistency,
+    tolerance: computePostgresqlTolerance,
+    ifGone: assessPostgresqlFailureImpact,
     logs: postgresqlLogs,
     recoveries: [
-      switchover,
+      switchoverAction,
       // Listed before failover, because restarting the primary loses no data and a failover may.
       startPrimary,
       startStandby,
-      failover,
-      failoverOnAttestation,
+      failoverAction,
+      attestedFailoverAction,
       fencePrimary,
-      rejoin,
-      rewind,
-      rebuild,
-      repoint,
-      restart,
+      rejoinAsStandby,
+      rewindAction,
+      rebuildAction,
+      repointStandby,
+      restartServerAction,
       rollingRestart,
-      dropSlot,
+      dropSlotAction,
       commitPrepared,
       rollBackPrepared,
-    ].map(notUnderPatroni),
+    ].map(blockIfPatroniManaged),
     preflight: postgresqlPreflight,
-    judge: checkBy(postgresqlJudges),
+    judge: createConditionEvaluator(postgresqlConditionChecks),
   }),
 );

@@ -1,7 +1,7 @@
 import type { EngineLogs } from "../engine";
-import { controlLogSources } from "../shared/control/logs";
-import { inCommonForm, type postgresqlSettings } from "./settings";
-import { findHostDirectory, findHostPath } from "./tools";
+import { listServiceLogSources } from "../shared/control/logs";
+import { normalizeMemberConfig, type postgresqlSettings } from "./settings";
+import { findHostDataDirectory, findHostPath } from "./tools";
 
 /**
  * Parses the timestamp of a log line with the default log_line_prefix `%m [%p]`:
@@ -11,7 +11,7 @@ import { findHostDirectory, findHostPath } from "./tools";
  * The zone comes from `log_timezone`. It is an abbreviation (`CST`) or, if the zone has none, an offset (`+03`,
  * `+0545`).
  */
-function timeOf(line: string): string | null {
+function parseLogTimestamp(line: string): string | null {
   const [, day, time, zone] =
     /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d(?:\.\d{1,3})?) ([A-Z]{2,6}|[+-]\d\d(?:\d\d)?)\b/.exec(line) ?? [];
   return day === undefined ? null : `${day}T${time ?? ""} ${zone ?? ""}`;
@@ -20,17 +20,17 @@ function timeOf(line: string): string | null {
 /** Log sources and patterns for PostgreSQL 15 to 18. Only English log messages are recognized. */
 export const postgresqlLogs: EngineLogs<typeof postgresqlSettings> = {
   sources: (stored) => {
-    const site = inCommonForm(stored);
+    const site = normalizeMemberConfig(stored);
     const { logFile, control } = site.settings;
     const file = logFile === "" ? null : findHostPath(site, logFile);
     return [
       // With logging_collector on, output moves from stderr to rotating files. current_logfiles names the active one.
-      { kind: "listed", list: `${findHostDirectory(site)}/current_logfiles`, word: "stderr" },
+      { kind: "listed", list: `${findHostDataDirectory(site)}/current_logfiles`, word: "stderr" },
       ...(file === null ? [] : [{ kind: "file", path: file } as const]),
-      ...controlLogSources(control),
+      ...listServiceLogSources(control),
     ];
   },
-  timeOf,
+  timeOf: parseLogTimestamp,
   patterns: [
     { code: "postgresql/log.panic", level: "critical", pattern: /PANIC: / },
     { code: "postgresql/log.disk-full", level: "critical", pattern: /No space left on device/ },

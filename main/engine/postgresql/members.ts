@@ -1,105 +1,105 @@
-import type { Figure, Unit } from "../../../contract/model/figure";
-import type { NamedFigure } from "../../../contract/model/health";
-import { sentence } from "../../../contract/i18n/message";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { NamedMetric } from "../../../contract/model/health";
+import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { figureOf, known, missing, nothing, type NothingOfTheKind } from "../shared/figure-of";
-import { notableRise } from "../shared/notable-rise";
-import { hitRatio } from "../shared/postgresql-server/blocks";
-import type { Activity, ServerState } from "./probes";
-import { solePrimary, whyNoReceiver, type Server, type ServersSnapshot } from "./snapshot";
+import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable, type NotApplicable } from "../shared/figure-of";
+import { anomalyThresholds } from "../shared/notable-rise";
+import { getHitRatioMetric } from "../shared/postgresql-server/blocks";
+import type { SessionActivity, ServerState } from "./probes";
+import { findSolePrimary, explainMissingReceiver, type Server, type ServersSnapshot } from "./snapshot";
 
 /** Builds one row per server, with the metrics for the members table. Aliases of a server come last. */
-export function postgresqlMembers(snapshot: ServersSnapshot): readonly EngineMember[] {
+export function listPostgresqlMembers(snapshot: ServersSnapshot): readonly EngineMember[] {
   const servers = snapshot.servers.map((server) => ({
     member: server.member,
     node: server.node,
-    role: roleOf(server),
-    figures: figuresOf(server, snapshot),
+    role: getRoleMetric(server),
+    figures: listServerMetrics(server, snapshot),
   }));
   const aliases = snapshot.aliases.map(({ member, node, of }) => {
     const evidence = snapshot.servers.find((server) => server.member === of)?.state.evidence.id ?? "";
-    return { member, node, role: known("postgresql/role.alias", "text", evidence), figures: [] };
+    return { member, node, role: createKnownMetric("postgresql/role.alias", "text", evidence), figures: [] };
   });
   return [...servers, ...aliases];
 }
 
-export function roleOf(server: Server): Figure {
+export function getRoleMetric(server: Server): ObservedMetric {
   const { standing } = server;
   switch (standing.kind) {
     case "primary":
     case "standby":
-      return known(`postgresql/role.${standing.kind}`, "text", server.state.evidence.id);
+      return createKnownMetric(`postgresql/role.${standing.kind}`, "text", server.state.evidence.id);
     case "stopped":
     case "hung":
-      return known(`postgresql/role.${standing.kind}`, "text", server.liveness.evidence.id);
+      return createKnownMetric(`postgresql/role.${standing.kind}`, "text", server.liveness.evidence.id);
     case "refusing":
     case "silent":
     case "unseen":
-      return missing(standing.reason, server.state.evidence.id);
+      return createMissingMetric(standing.reason, server.state.evidence.id);
   }
 }
 
-function figuresOf(server: Server, snapshot: ServersSnapshot): readonly NamedFigure[] {
-  const of = (unit: Unit, pick: (state: ServerState) => string | number): Figure => figureOf(server.state, unit, pick);
+function listServerMetrics(server: Server, snapshot: ServersSnapshot): readonly NamedMetric[] {
+  const of = (unit: MetricUnit, pick: (state: ServerState) => string | number): ObservedMetric => extractMetric(server.state, unit, pick);
   return [
     {
       name: "postgresql/figure.timeline",
-      figure: figureOf(server.state, "count", (state) => state.timeline ?? whyNoReceiver(state)),
+      figure: extractMetric(server.state, "count", (state) => state.timeline ?? explainMissingReceiver(state)),
     },
     {
       name: "postgresql/figure.lagBytes",
       charted: "bytes",
-      notableRise: notableRise.lagBytes,
-      figure: lagBytes(server, snapshot),
+      notableRise: anomalyThresholds.lagBytes,
+      figure: getLagBytesMetric(server, snapshot),
     },
-    { name: "postgresql/figure.lagTime", charted: "duration", notableRise: notableRise.lagMs, figure: lagTime(server) },
+    { name: "postgresql/figure.lagTime", charted: "duration", notableRise: anomalyThresholds.lagMs, figure: getLagTimeMetric(server) },
     {
       name: "postgresql/figure.connections",
       charted: "count",
-      notableRise: notableRise.connections,
-      figure: activityFigure(server, "count", (activity) => activity.connectionCount),
+      notableRise: anomalyThresholds.connections,
+      figure: getActivityMetric(server, "count", (activity) => activity.connectionCount),
     },
     { name: "postgresql/figure.connectionLimit", figure: of("count", (state) => state.maxConnections) },
     {
       name: "postgresql/figure.lockWaits",
       charted: "count",
-      notableRise: notableRise.waiting,
-      figure: activityFigure(server, "count", (activity) => activity.lockWaitCount),
+      notableRise: anomalyThresholds.waiting,
+      figure: getActivityMetric(server, "count", (activity) => activity.lockWaitCount),
     },
     {
       name: "postgresql/figure.idleInTransaction",
       charted: "count",
-      notableRise: notableRise.waiting,
-      figure: activityFigure(server, "count", (activity) => activity.idleInTransactionCount),
+      notableRise: anomalyThresholds.waiting,
+      figure: getActivityMetric(server, "count", (activity) => activity.idleInTransactionCount),
     },
     {
       name: "postgresql/figure.longestTransaction",
       charted: "duration",
-      figure: activityFigure(
+      figure: getActivityMetric(
         server,
         "duration",
-        (activity) => activity.longestTransactionMs ?? nothing(sentence("postgresql/no-open-transaction")),
+        (activity) => activity.longestTransactionMs ?? markNotApplicable(createMessage("postgresql/no-open-transaction")),
       ),
     },
     {
       name: "postgresql/figure.commitWaits",
       charted: "count",
-      notableRise: notableRise.waiting,
-      figure: activityFigure(server, "count", (activity) => activity.commitWaitCount),
+      notableRise: anomalyThresholds.waiting,
+      figure: getActivityMetric(server, "count", (activity) => activity.commitWaitCount),
     },
-    { name: "postgresql/figure.hitRatio", charted: "ratio", figure: hitRatio(server.state, server.blocks) },
-    { name: "postgresql/figure.version", figure: of("text", (state) => versionText(state.versionNumber)) },
+    { name: "postgresql/figure.hitRatio", charted: "ratio", figure: getHitRatioMetric(server.state, server.blocks) },
+    { name: "postgresql/figure.version", figure: of("text", (state) => formatVersion(state.versionNumber)) },
     { name: "postgresql/figure.startedAt", figure: of("instant", (state) => state.startedAt) },
   ];
 }
 
-export function activityFigure(
+export function getActivityMetric(
   server: Server,
-  unit: Unit,
-  pick: (activity: Activity) => number | NothingOfTheKind,
-): Figure {
-  return figureOf(server.state, unit, ({ activity }) =>
-    activity === null ? sentence("postgresql/sessions-not-seen") : pick(activity),
+  unit: MetricUnit,
+  pick: (activity: SessionActivity) => number | NotApplicable,
+): ObservedMetric {
+  return extractMetric(server.state, unit, ({ activity }) =>
+    activity === null ? createMessage("postgresql/sessions-not-seen") : pick(activity),
   );
 }
 
@@ -107,25 +107,25 @@ export function activityFigure(
  * Returns the standby's replay lag behind the primary's write position. The lag is unknown unless there is exactly one
  * primary.
  */
-export function lagBytes(server: Server, snapshot: ServersSnapshot): Figure {
-  const written = solePrimary(snapshot)?.standing.state.writeBytes ?? null;
-  return figureOf(server.state, "bytes", (state) => {
-    if (!state.isInRecovery) return nothing(sentence("postgresql/is-the-primary"));
-    if (written === null) return sentence("postgresql/no-primary-to-compare");
-    if (state.replayBytes === null) return sentence("postgresql/nothing-replayed");
+export function getLagBytesMetric(server: Server, snapshot: ServersSnapshot): ObservedMetric {
+  const written = findSolePrimary(snapshot)?.standing.state.writeBytes ?? null;
+  return extractMetric(server.state, "bytes", (state) => {
+    if (!state.isInRecovery) return markNotApplicable(createMessage("postgresql/is-the-primary"));
+    if (written === null) return createMessage("postgresql/no-primary-to-compare");
+    if (state.replayBytes === null) return createMessage("postgresql/nothing-replayed");
     // The primary and the standby are read at slightly different times, so the difference can be negative.
     return Math.max(0, written - state.replayBytes);
   });
 }
 
-export function lagTime(server: Server): Figure {
+export function getLagTimeMetric(server: Server): ObservedMetric {
   if (server.standing.kind === "primary")
-    return figureOf(server.state, "duration", () => nothing(sentence("postgresql/is-the-primary")));
-  return figureOf(server.replay, "duration", ({ lagMs }) => lagMs ?? sentence("postgresql/lag-time-unknown"));
+    return extractMetric(server.state, "duration", () => markNotApplicable(createMessage("postgresql/is-the-primary")));
+  return extractMetric(server.replay, "duration", ({ lagMs }) => lagMs ?? createMessage("postgresql/lag-time-unknown"));
 }
 
 // Formats server_version_num: 180004 becomes 18.4, and 90624 becomes 9.6.24.
-function versionText(number: number): string {
+function formatVersion(number: number): string {
   return number >= 100_000
     ? `${Math.floor(number / 10_000)}.${number % 10_000}`
     : `${Math.floor(number / 10_000)}.${Math.floor(number / 100) % 100}.${number % 100}`;

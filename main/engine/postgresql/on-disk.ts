@@ -1,22 +1,22 @@
-import { sentence } from "../../../contract/i18n/message";
-import { countOf } from "../../probe/parse/key-values";
-import { NotThere, ParseError } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
-import { processAgeMs, uptimeScript } from "../shared/process-liveness";
+import { createMessage } from "../../../contract/i18n/message";
+import { parseNonNegativeInt } from "../../probe/parse/key-values";
+import { ValueUnavailableError, ParseError } from "../../probe/probe";
+import { quoteShellArgs } from "../../ssh/quote";
+import { getProcessAgeMs, uptimeScript } from "../shared/process-liveness";
 
 /**
  * Whether a postmaster is running on the data directory. It is read from the host's files and processes, so it does not
  * depend on the server responding.
  */
 export type Liveness =
-  | (OnDisk & {
+  | (DataDirectoryState & {
       readonly kind: "not-running";
       /** The `primary_slot_name` in postgresql.auto.conf, or null if it is not set. */
       readonly slotName: string | null;
       /** The server's own replication slots, from its pg_replslot directory. */
       readonly keptSlots: readonly string[];
     })
-  | (OnDisk & {
+  | (DataDirectoryState & {
       readonly kind: "running";
       readonly pid: number;
       readonly isStopped: boolean;
@@ -33,9 +33,9 @@ const startLocks = ["masked", "recovery.conf", "own"] as const;
 export type StartLock = (typeof startLocks)[number];
 
 /** The prefix of a recovery.conf that Evenkeel wrote during a failover. */
-export const ownLock = "# Evenkeel:";
+export const failoverLockPrefix = "# Evenkeel:";
 
-interface OnDisk {
+interface DataDirectoryState {
   /**
    * The first line of standby.signal, or null if the file does not exist. Before PostgreSQL 12, recovery.conf is
    * checked instead.
@@ -65,8 +65,8 @@ interface OnDisk {
  * followed by an option only by the option's `name=` form. Without the directory, Patroni is detected from the
  * arguments that it passes to the postmaster, and ruled out if no Patroni runs on the host.
  */
-export function livenessScript(dataDirectory: string, unitFile: string): string {
-  return `d=${quote([dataDirectory])} unit=${quote([unitFile])}
+export function buildLivenessScript(dataDirectory: string, unitFile: string): string {
+  return `d=${quoteShellArgs([dataDirectory])} unit=${quoteShellArgs([unitFile])}
 version=; [ ! -r "$d/PG_VERSION" ] || read -r version <"$d/PG_VERSION"; case $version in 9.*|10|11) old=yes ;; *) old= ;; esac
 signal() { [ -z "$old" ] || [ ! -e "$d/recovery.conf" ] || echo standby; [ ! -e "$d/standby.signal" ] || { mark=; [ -r "$d/standby.signal" ] && read -r mark <"$d/standby.signal"; echo "standby $mark"; }; }
 slot() { slot=; [ ! -r "$d/postgresql.auto.conf" ] || while read -r line; do case $line in primary_slot_name*=*) slot=$line;; esac; done <"$d/postgresql.auto.conf"
@@ -101,13 +101,13 @@ else none stale; fi; fi
 [ ! -e "$d/patroni.dynamic.json" ] || echo patroni
 [ -z "$version" ] || echo "version $version"
 [ -n "$old" ] || [ ! -e "$d/recovery.conf" ] || { line=; [ -r "$d/recovery.conf" ] && read -r line <"$d/recovery.conf"
- case $line in ${quote([ownLock])}*) echo own ;; *) echo recovery.conf ;; esac; }
+ case $line in ${quoteShellArgs([failoverLockPrefix])}*) echo own ;; *) echo recovery.conf ;; esac; }
 [ ! "$unit" -ef /dev/null ] || echo masked
 ${uptimeScript}`;
 }
 
 /**
- * Parses the output of `livenessScript`:
+ * Parses the output of `buildLivenessScript`:
  * ```
  * running 57 (postgres) S 1 57 57 0 -1 4194304 …
  * standby host=10.0.0.5/port=5432/application_name=keel-1/slot_keel_1
@@ -128,7 +128,7 @@ export function parseLiveness(text: string): Liveness {
   const [line = "", ...rest] = text.trim().split("\n");
   const signal = rest.find((one) => one.startsWith("standby"));
   const version = /^version (\d+)/m.exec(text)?.[1];
-  const onDisk: OnDisk = {
+  const onDisk: DataDirectoryState = {
     ...(version !== undefined && { majorVersion: Number(version) }),
     standbyMark: signal === undefined ? null : signal.replace(/^standby ?/, ""),
     isDirectoryClosed: rest.includes("shut"),
@@ -140,15 +140,15 @@ export function parseLiveness(text: string): Liveness {
     const keptSlots = rest.filter((one) => one.startsWith("keeps ")).map((one) => one.slice("keeps ".length));
     return { kind: "not-running", ...onDisk, slotName: slotName ?? null, keptSlots };
   }
-  if (line === "closed") throw new NotThere(sentence("postgresql/data-directory-closed"));
+  if (line === "closed") throw new ValueUnavailableError(createMessage("postgresql/data-directory-closed"));
   const found = /^running (\d+) \(.*\) (\w) /.exec(line);
   if (found === null) throw new ParseError("whether the postmaster runs", line);
   // State T means that the process was stopped by a signal. It still holds its port but does not respond.
   return {
     kind: "running",
-    pid: countOf("process id", found[1]),
+    pid: parseNonNegativeInt("process id", found[1]),
     isStopped: found[2] === "T" || found[2] === "t",
-    ageMs: processAgeMs(line, rest),
+    ageMs: getProcessAgeMs(line, rest),
     ...onDisk,
   };
 }
@@ -157,8 +157,8 @@ export function parseLiveness(text: string): Liveness {
  * Builds a script that prints the latest timeline history file, using only shell builtins. A promoted server writes
  * this file first, its standbys fetch it first, and it is never removed.
  */
-export function historyScript(dataDirectory: string): string {
-  return `d=${quote([`${dataDirectory}/pg_wal`])} last=none
+export function buildTimelineHistoryScript(dataDirectory: string): string {
+  return `d=${quoteShellArgs([`${dataDirectory}/pg_wal`])} last=none
 if [ -r "$d" ] && [ -x "$d" ]; then for f in "$d/"????????.history; do [ ! -e "$f" ] || last=\${f##*/}; done; echo "history $last"; else echo closed; fi`;
 }
 
@@ -166,8 +166,8 @@ if [ -r "$d" ] && [ -x "$d" ]; then for f in "$d/"????????.history; do [ ! -e "$
  * Parses the latest timeline that a server knows of from output such as `history 0000000B.history`. `history none`
  * means timeline 1.
  */
-export function parseHistory(text: string): number {
-  if (text.trim() === "closed") throw new NotThere(sentence("postgresql/data-directory-closed"));
+export function parseLatestTimeline(text: string): number {
+  if (text.trim() === "closed") throw new ValueUnavailableError(createMessage("postgresql/data-directory-closed"));
   const found = /^history (?:(none)|([0-9A-F]{8})\.history)$/.exec(text.trim());
   if (found === null) throw new ParseError("the latest timeline", text);
   return found[2] === undefined ? 1 : Number.parseInt(found[2], 16);
@@ -192,10 +192,10 @@ export interface ControlFile {
  */
 export function parseControlFile(text: string): ControlFile {
   // If the file is unreadable, od prints nothing to stdout and reports the error on stderr.
-  if (text.trim() === "") throw new NotThere(sentence("postgresql/data-directory-closed"));
+  if (text.trim() === "") throw new ValueUnavailableError(createMessage("postgresql/data-directory-closed"));
   const words = text.trim().split(/\s+/);
   const [identifier, , state, , checkpoint] = words;
-  if (words.length !== 5 || state === undefined || checkpoint === undefined || !words.every(isWord))
+  if (words.length !== 5 || state === undefined || checkpoint === undefined || !words.every(isHexWord))
     throw new ParseError("the control file", text);
   return {
     systemIdentifier: BigInt(`0x${identifier}`).toString(),
@@ -204,6 +204,6 @@ export function parseControlFile(text: string): ControlFile {
   };
 }
 
-function isWord(text: string): boolean {
+function isHexWord(text: string): boolean {
   return /^[0-9a-f]{16}$/.test(text);
 }

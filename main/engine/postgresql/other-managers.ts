@@ -1,5 +1,5 @@
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere, ParseError, type Probe } from "../../probe/probe";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 
 /**
  * Finds other HA managers that can promote or start PostgreSQL: repmgr, pg_auto_failover, Stolon, Pacemaker, Pgpool-II
@@ -20,16 +20,16 @@ done 2>/dev/null
  * seen
  * ```
  */
-export function parseManagers(text: string): readonly string[] {
+export function parseHaManagers(text: string): readonly string[] {
   const lines = text.trim().split("\n");
   const found = lines.flatMap((line) => /^manager (\S+)$/.exec(line)?.[1] ?? []);
-  if (lines.at(-1) === "hidden" && found.length === 0) throw new NotThere(sentence("probe/processes-hidden"));
+  if (lines.at(-1) === "hidden" && found.length === 0) throw new ValueUnavailableError(createMessage("probe/processes-hidden"));
   if (!["seen", "hidden"].includes(lines.at(-1) ?? "")) throw new ParseError("who else manages the server", text);
   return [...new Set(found)];
 }
 
-export const managersProbe: Probe<readonly string[]> = {
+export const haManagersProbe: Probe<readonly string[]> = {
   ask: { kind: "read", script },
-  parse: parseManagers,
+  parse: parseHaManagers,
   asked: "for-recoveries",
 };

@@ -1,50 +1,50 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
 import type { ServerState } from "./probes";
-import { solePrimary, standbysOf, upstreamOf, type Server, type ServersSnapshot } from "./snapshot";
+import { findSolePrimary, listStandbys, findUpstreamServer, type Server, type ServersSnapshot } from "./snapshot";
 
-const rejoins = ["postgresql/rejoin-as-standby", "postgresql/rewind-to-primary", "postgresql/rebuild-from-primary"];
+const rejoinActions = ["postgresql/rejoin-as-standby", "postgresql/rewind-to-primary", "postgresql/rebuild-from-primary"];
 
 export const postgresqlPreflight: PreflightSupport<ServersSnapshot> = {
   routine: ["postgresql/switchover", "postgresql/restart-server", "postgresql/rolling-restart"],
   outages: (simulator) => {
     const { now } = simulator;
-    const primary = solePrimary(now);
+    const primary = findSolePrimary(now);
     const kill = ({ member, state, slots }: Server) =>
       simulator.kill([member], {
         slotName: state.kind === "value" ? state.value.primarySlotName : null,
         keptSlots: slots.kind === "value" ? slots.value.map(({ name }) => name) : [],
       });
-    const standbysDown = standbysOf(now).map((standby) => ({
-      scenario: sentence("discover/scenario.member-down"),
+    const standbysDown = listStandbys(now).map((standby) => ({
+      scenario: createMessage("discover/scenario.member-down"),
       snapshot: kill(standby),
       recoveries: [{ action: "postgresql/start-standby", targets: [standby.member] }],
     }));
     if (primary === null) return standbysDown;
     const { member } = primary;
-    const killed = cutOffStandbys(kill(primary), now, primary);
-    const [successor, ...others] = standbysOf(now).filter(
-      ({ standing }) => upstreamOf(standing.state, now.servers) === primary,
+    const killed = disconnectStandbys(kill(primary), now, primary);
+    const [successor, ...others] = listStandbys(now).filter(
+      ({ standing }) => findUpstreamServer(standing.state, now.servers) === primary,
     );
     const outages = [
       ...standbysDown,
       {
-        scenario: sentence("discover/scenario.leader-down", { member }),
+        scenario: createMessage("discover/scenario.leader-down", { member }),
         snapshot: killed,
         recoveries: [{ action: "postgresql/start-primary" }, { action: "postgresql/failover" }],
       },
       {
-        scenario: sentence("discover/scenario.host-down", { member }),
-        snapshot: cutOffStandbys(simulator.disconnect([member]), now, primary),
+        scenario: createMessage("discover/scenario.host-down", { member }),
+        snapshot: disconnectStandbys(simulator.disconnect([member]), now, primary),
         recoveries: [{ action: "postgresql/failover-on-attestation" }],
       },
     ];
     if (successor === undefined) return outages;
     const afterFailover = {
-      scenario: sentence("discover/scenario.after-failover", { member, successor: successor.member }),
-      snapshot: promote(killed, successor.member, primary.standing.state),
+      scenario: createMessage("discover/scenario.after-failover", { member, successor: successor.member }),
+      snapshot: simulatePromotion(killed, successor.member, primary.standing.state),
       recoveries: [
-        ...rejoins.map((action) => ({ action, targets: [member] })),
+        ...rejoinActions.map((action) => ({ action, targets: [member] })),
         ...others.map((other) => ({ action: "postgresql/point-at-primary", targets: [other.member] })),
       ],
     };
@@ -56,7 +56,7 @@ export const postgresqlPreflight: PreflightSupport<ServersSnapshot> = {
  * Simulates the standbys losing their connection to the primary. Those that were streaming are assumed to have all its
  * WAL, so each is a candidate.
  */
-function cutOffStandbys<S extends ServersSnapshot>(snapshot: S, now: S, primary: Server): S {
+function disconnectStandbys<S extends ServersSnapshot>(snapshot: S, now: S, primary: Server): S {
   const positions = now.servers.flatMap(({ state }) =>
     state.kind === "value"
       ? [state.value.writeBytes ?? 0, state.value.receiveBytes ?? 0, state.value.replayBytes ?? 0]
@@ -65,8 +65,8 @@ function cutOffStandbys<S extends ServersSnapshot>(snapshot: S, now: S, primary:
   const servers = snapshot.servers.map((server): Server => {
     if (server.standing.kind !== "standby") return { ...server, receivers: [] };
     const before = server.standing.state;
-    const isDirect = upstreamOf(before, now.servers) === primary;
-    return withState(server, "standby", {
+    const isDirect = findUpstreamServer(before, now.servers) === primary;
+    return replaceServerState(server, "standby", {
       ...before,
       ...(before.receiver?.status === "streaming" && { receiveBytes: Math.max(...positions) }),
       ...(isDirect && { receiver: null, timeline: null }),
@@ -75,11 +75,11 @@ function cutOffStandbys<S extends ServersSnapshot>(snapshot: S, now: S, primary:
   return { ...snapshot, servers };
 }
 
-function promote<S extends ServersSnapshot>(snapshot: S, member: string, oldPrimary: ServerState): S {
+function simulatePromotion<S extends ServersSnapshot>(snapshot: S, member: string, oldPrimary: ServerState): S {
   const servers = snapshot.servers.map((server): Server => {
     if (server.member !== member || server.standing.kind !== "standby") return server;
     const { state } = server.standing;
-    return withState(server, "primary", {
+    return replaceServerState(server, "primary", {
       ...state,
       isInRecovery: false,
       timeline: (oldPrimary.timeline ?? 0) + 1,
@@ -91,6 +91,6 @@ function promote<S extends ServersSnapshot>(snapshot: S, member: string, oldPrim
   return { ...snapshot, servers };
 }
 
-function withState(server: Server, kind: "primary" | "standby", state: ServerState): Server {
+function replaceServerState(server: Server, kind: "primary" | "standby", state: ServerState): Server {
   return { ...server, standing: { kind, state }, state: alterReading(server.state, () => state) };
 }

@@ -1,40 +1,40 @@
-import { parseRows, type Row } from "../../probe/parse/rows";
-import { ParseError, type Ask, type Probe, type Reading } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
+import { parseRows, type PostgresRow } from "../../probe/parse/rows";
+import { ParseError, type ProbeQuery, type Probe, type Reading } from "../../probe/probe";
+import { quoteShellArgs } from "../../ssh/quote";
 import { addressesScript, parseAddresses } from "../shared/host-addresses";
-import { keeperProbe, type Keeper } from "../shared/keeper";
-import { activityBehind, parseActivity, type Activity as ProcessActivity } from "../shared/process-activity";
-import { askedBy, serverProbes, type ServerProbes } from "../shared/postgresql-server/probes";
-import { workColumns, workIn, type Work } from "../shared/postgresql-server/work";
-import { controlOf } from "../shared/service-control";
-import { parseConnection, selectHasSecrets, selectWithoutSecrets } from "./conninfo";
+import { createServiceManagerProbe, type ServiceManagerState } from "../shared/keeper";
+import { buildChainedActivityScript, parseActivity, type ProcessActivityStats as ProcessActivity } from "../shared/process-activity";
+import { createSqlProbeFactory, createServerProbes, type ServerProbes } from "../shared/postgresql-server/probes";
+import { healthIndicatorColumns, parseHealthIndicators, type HealthIndicators } from "../shared/postgresql-server/work";
+import { parseServiceControl } from "../shared/service-control";
+import { parseConnection, buildHasSecretsSql, buildRedactedConninfoSql } from "./conninfo";
 import {
   buildMissingProgramsScript,
-  localOnlyStatement,
-  parseLocalOnly,
+  localOnlyRoleSql,
+  parseLocalOnlyRole,
   parseMissingPrograms,
   parseNames,
-  rewindRolesStatement,
-  tablespacesStatement,
-  unloggedStatement,
+  rewindRolesSql,
+  externalTablespacesSql,
+  unloggedDatabasesSql,
 } from "./recovery-probes";
 import { buildStoredSettingsScript, parseStoredSettings, type StoredSettings } from "./stored-settings";
 import { buildWalTimelineScript, parseWalTimeline } from "./wal-timeline";
-import { findHostDirectory, findHostPath, isInContainer } from "./tools";
-import { managersProbe } from "./other-managers";
-import { inCommonForm, loginOf, type PostgresqlSite } from "./settings";
+import { findHostDataDirectory, findHostPath, isInContainer } from "./tools";
+import { haManagersProbe } from "./other-managers";
+import { normalizeMemberConfig, buildPostgresLogin, type PostgresqlMemberConfig } from "./settings";
 import {
-  historyScript,
-  livenessScript,
+  buildTimelineHistoryScript,
+  buildLivenessScript,
   parseControlFile,
-  parseHistory,
+  parseLatestTimeline,
   parseLiveness,
   type ControlFile,
   type Liveness,
 } from "./on-disk";
 
 /** Session statistics for all roles, from pg_stat_activity. */
-export interface Activity {
+export interface SessionActivity {
   readonly connectionCount: number;
   /** The number of sessions that are waiting for a lock. */
   readonly lockWaitCount: number;
@@ -52,7 +52,7 @@ export interface Activity {
  * The server's state, read through SQL. WAL positions are byte offsets from 0/0, and are exact up to 2^53 (8 PiB of
  * WAL).
  */
-export interface ServerState extends Work {
+export interface ServerState extends HealthIndicators {
   readonly isInRecovery: boolean;
   readonly versionNumber: number;
   readonly name: string;
@@ -77,7 +77,7 @@ export interface ServerState extends Work {
    * Null if the role lacks pg_read_all_stats. Such a role cannot see other roles' sessions, the WAL receiver or the
    * replicas.
    */
-  readonly activity: Activity | null;
+  readonly activity: SessionActivity | null;
   /**
    * The number of blocks found in shared buffers (hit) and requested from the operating system (read) since the last
    * statistics reset.
@@ -105,7 +105,7 @@ export interface ServerState extends Work {
 }
 
 /** Each of these settings must be at least as high on a standby as on its primary. */
-const limitNames = [
+const standbyLimitSettings = [
   "max_connections",
   "max_worker_processes",
   "max_wal_senders",
@@ -120,7 +120,7 @@ const limitNames = [
  * used. Before 11, the receiver has no `sender_host`. For a role without pg_read_all_stats, the session counts are null
  * instead of a misleading zero.
  */
-const stateStatement = `SELECT pg_is_in_recovery() AS in_recovery,
+const serverStateSql = `SELECT pg_is_in_recovery() AS in_recovery,
  current_setting('server_version_num') AS version_number, current_setting('cluster_name') AS name,
  (SELECT system_identifier FROM pg_control_system()) AS system_identifier,
  CASE WHEN pg_is_in_recovery() THEN (SELECT received_tli FROM pg_stat_wal_receiver)
@@ -130,7 +130,7 @@ const stateStatement = `SELECT pg_is_in_recovery() AS in_recovery,
  CASE WHEN pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_last_wal_replay_lsn(), '0/0') END AS replay_bytes,
  r.status AS receiver_status, to_jsonb(r) ->> 'sender_host' AS sender_host, to_jsonb(r) ->> 'sender_port' AS sender_port,
  round(extract(epoch FROM clock_timestamp() - r.last_msg_receipt_time) * 1000) AS receiver_silent_ms,
- ${limitNames
+ ${standbyLimitSettings
    .slice(1)
    .map((name) => `current_setting('${name}') AS ${name}`)
    .join(", ")},
@@ -138,13 +138,13 @@ const stateStatement = `SELECT pg_is_in_recovery() AS in_recovery,
  a.connections, current_setting('max_connections') AS max_connections, a.lock_waits, a.commit_waits,
  a.idle_in_transaction, a.idle_in_transaction_ms, a.longest_transaction_ms,
  d.hit_blocks, d.read_blocks,
- ${workColumns},
+ ${healthIndicatorColumns},
  coalesce((SELECT setting <> '' FROM pg_settings WHERE name = 'restore_command'), false) AS has_archive,
  'on' IN (current_setting('data_checksums'), current_setting('wal_log_hints')) AS logs_hints,
  current_setting('synchronous_standby_names') AS synchronous_standby_names,
  (SELECT setting IN ('off', 'local') AND source IN ('configuration file', 'command line') FROM pg_settings
   WHERE name = 'synchronous_commit') AS commits_alone,
- ${selectWithoutSecrets("coalesce(c.setting, r.conninfo)")} AS primary_connection, ${selectHasSecrets("c.setting")} AS has_password,
+ ${buildRedactedConninfoSql("coalesce(c.setting, r.conninfo)")} AS primary_connection, ${buildHasSecretsSql("c.setting")} AS has_password,
  coalesce(s.setting, r.slot_name, '') AS primary_slot_name
 FROM (SELECT sum(blks_hit) AS hit_blocks, sum(blks_read) AS read_blocks FROM pg_stat_database) d
 LEFT JOIN (SELECT count(*) FILTER (WHERE backend_type = 'client backend') AS connections,
@@ -165,7 +165,7 @@ LEFT JOIN pg_settings s ON s.name = 'primary_slot_name'`;
  * [{"in_recovery":"f","version_number":"180004","name":"keel-1","system_identifier":"7576…","timeline":"1","write_bytes":"50331920",…}]
  * ```
  */
-export function parseState(text: string): ServerState {
+export function parseServerState(text: string): ServerState {
   const rows = parseRows("the server's state", text);
   const row = rows[0];
   if (row === undefined) throw new ParseError("the server's state has no row", text);
@@ -178,15 +178,15 @@ export function parseState(text: string): ServerState {
     writeBytes: row.numberOrNull("write_bytes"),
     receiveBytes: row.numberOrNull("receive_bytes"),
     replayBytes: row.numberOrNull("replay_bytes"),
-    receiver: receiverOf(row),
+    receiver: parseWalReceiver(row),
     receiverSilentMs: readOptional(row, "receiver_silent_ms"),
-    limits: Object.fromEntries(limitNames.filter((name) => row.has(name)).map((name) => [name, row.number(name)])),
+    limits: Object.fromEntries(standbyLimitSettings.filter((name) => row.has(name)).map((name) => [name, row.number(name)])),
     startedAt: row.number("started_at"),
     maxConnections: row.number("max_connections"),
-    activity: activityOf(row),
+    activity: parseSessionActivity(row),
     hitBlocks: row.numberOrNull("hit_blocks"),
     readBlocks: row.numberOrNull("read_blocks"),
-    ...workIn(row),
+    ...parseHealthIndicators(row),
     synchronousStandbyNames: row.text("synchronous_standby_names"),
     // Older recordings lack this column.
     commitsAlone: row.has("commits_alone") && row.flag("commits_alone"),
@@ -199,11 +199,11 @@ export function parseState(text: string): ServerState {
 }
 
 /** Reads a column that older recordings may lack. */
-function readOptional(row: Row, column: string): number | null {
+function readOptional(row: PostgresRow, column: string): number | null {
   return row.has(column) ? row.numberOrNull(column) : null;
 }
 
-function activityOf(row: Row): Activity | null {
+function parseSessionActivity(row: PostgresRow): SessionActivity | null {
   const connectionCount = row.numberOrNull("connections");
   if (connectionCount === null) return null;
   return {
@@ -216,7 +216,7 @@ function activityOf(row: Row): Activity | null {
   };
 }
 
-function receiverOf(row: Row): ServerState["receiver"] {
+function parseWalReceiver(row: PostgresRow): ServerState["receiver"] {
   const status = row.textOrNull("receiver_status");
   if (status === null) return null;
   const configured = parseConnection(row.textOrNull("primary_connection"));
@@ -228,7 +228,7 @@ function receiverOf(row: Row): ServerState["receiver"] {
 }
 
 /** The state of WAL replay on a standby. It does not apply to a primary. */
-export interface Replay {
+export interface ReplayState {
   readonly isPaused: boolean | null;
   /**
    * The name of the recovery target setting in use, such as `recovery_target_time`, or null. Resuming replay at the
@@ -252,7 +252,7 @@ export interface Replay {
 }
 
 /** The query corrects for clock skew by using the send and receipt times of the last replication message. */
-const replayStatement = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,
+const replayStateSql = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,
  (SELECT setting FROM pg_settings WHERE name = 'recovery_min_apply_delay') AS delay_ms,
  (SELECT min(name) FROM pg_settings WHERE setting <> '' AND name ~ '^recovery_target(_lsn|_name|_time|_xid)?$') AS target,
  CASE WHEN pg_is_in_recovery() THEN CASE WHEN pg_last_wal_receive_lsn() = pg_last_wal_replay_lsn() THEN 0
@@ -262,7 +262,7 @@ const replayStatement = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_rep
 FROM (SELECT 1) one LEFT JOIN pg_stat_wal_receiver r ON true`;
 
 /** `[{"paused":"f","delay_ms":"0","lag_ms":"0","heard_at":"1795522030123"}]` */
-export function parseReplay(text: string): Replay {
+export function parseReplay(text: string): ReplayState {
   const row = parseRows("how it replays", text)[0];
   if (row === undefined) throw new ParseError("how it replays has no row", text);
   const lagMs = row.numberOrNull("lag_ms");
@@ -290,7 +290,7 @@ export interface Replica {
   readonly replayLagMs: number | null;
 }
 
-const replicationStatement = `SELECT application_name, host(client_addr) AS client_address, state, sync_state,
+const replicationSql = `SELECT application_name, host(client_addr) AS client_address, state, sync_state,
  EXISTS (SELECT FROM pg_stat_activity a WHERE a.pid = r.pid AND a.datid IS NOT NULL) AS is_logical,
  pg_wal_lsn_diff(w.lsn, flush_lsn) AS flush_lag_bytes, pg_wal_lsn_diff(w.lsn, replay_lsn) AS replay_lag_bytes,
  round(extract(epoch FROM replay_lag) * 1000) AS replay_lag_ms
@@ -311,11 +311,11 @@ export function parseReplication(text: string): readonly Replica[] {
 }
 
 /** This query scans the data directory on the server, so it runs infrequently. */
-const sizesStatement = "SELECT sum(pg_database_size(oid)) AS bytes FROM pg_database";
+const databaseSizeSql = "SELECT sum(pg_database_size(oid)) AS bytes FROM pg_database";
 
-const sizesEveryMs = 60_000;
+const sizesIntervalMs = 60_000;
 
-export function parseSizes(text: string): { readonly databaseBytes: number } {
+export function parseDatabaseSize(text: string): { readonly databaseBytes: number } {
   const row = parseRows("the database sizes", text)[0];
   if (row === undefined) throw new ParseError("the database sizes have no row", text);
   return { databaseBytes: row.number("bytes") };
@@ -329,12 +329,12 @@ export interface PostgresqlProbes extends ServerProbes, Readonly<Record<string, 
   readonly state: Probe<ServerState>;
   readonly replication: Probe<readonly Replica[]>;
   readonly sizes: Probe<{ readonly databaseBytes: number }>;
-  readonly replay: Probe<Replay>;
+  readonly replay: Probe<ReplayState>;
   /** The host's current IP addresses. A virtual IP can move between hosts. */
   readonly addresses: Probe<readonly string[]>;
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<ProcessActivity>;
-  readonly keeper: Probe<Keeper>;
+  readonly keeper: Probe<ServiceManagerState>;
   readonly controlFile: Probe<ControlFile>;
   /** The latest timeline for which the server has a history file, written by itself or fetched from its upstream. */
   readonly latestTimeline: Probe<number>;
@@ -351,44 +351,44 @@ export interface PostgresqlProbes extends ServerProbes, Readonly<Record<string, 
   readonly managers: Probe<readonly string[]>;
 }
 
-export function postgresqlProbes(asKept: PostgresqlSite): PostgresqlProbes {
-  const site = inCommonForm(asKept);
+export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): PostgresqlProbes {
+  const site = normalizeMemberConfig(storedConfig);
   const { control, port, socketPort, configFile, fileAccount } = site.settings;
-  const dataDirectory = findHostDirectory(site);
+  const dataDirectory = findHostDataDirectory(site);
   const asAccount = fileAccount === "" ? {} : { runAs: fileAccount };
-  const read = (script: string): Ask => ({ kind: "read", script, ...asAccount });
+  const read = (script: string): ProbeQuery => ({ kind: "read", script, ...asAccount });
   const settingFiles = [
     configFile === "" ? null : findHostPath(site, configFile),
     `${dataDirectory}/postgresql.auto.conf`,
   ];
-  const service = controlOf(control);
+  const service = parseServiceControl(control);
   // The path where `systemctl mask` creates its link. A `--runtime` mask is ignored because it does not survive a
   // reboot.
   const unitFile = service?.kind === "systemd" ? `/etc/systemd/system/${service.unit}` : "/nowhere";
-  const login = loginOf(site);
-  const sql = askedBy(login);
+  const login = buildPostgresLogin(site);
+  const sql = createSqlProbeFactory(login);
   return {
-    state: sql(stateStatement, parseState),
-    replication: sql(replicationStatement, parseReplication),
-    ...serverProbes("postgresql", login, dataDirectory, fileAccount),
-    sizes: sql(sizesStatement, parseSizes, sizesEveryMs),
-    replay: sql(replayStatement, parseReplay),
+    state: sql(serverStateSql, parseServerState),
+    replication: sql(replicationSql, parseReplication),
+    ...createServerProbes("postgresql", login, dataDirectory, fileAccount),
+    sizes: sql(databaseSizeSql, parseDatabaseSize, sizesIntervalMs),
+    replay: sql(replayStateSql, parseReplay),
     addresses: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses },
-    liveness: { ask: read(livenessScript(dataDirectory, unitFile)), parse: parseLiveness },
+    liveness: { ask: read(buildLivenessScript(dataDirectory, unitFile)), parse: parseLiveness },
     activity: {
-      ask: read(activityBehind("running", livenessScript(dataDirectory, unitFile), socketPort || port)),
+      ask: read(buildChainedActivityScript("running", buildLivenessScript(dataDirectory, unitFile), socketPort || port)),
       parse: parseActivity,
       asked: "when-silent",
     },
-    keeper: keeperProbe(control),
+    keeper: createServiceManagerProbe(control),
     controlFile: {
-      ask: read(quote(["od", "-An", "-v", "-tx8", "-N40", `${dataDirectory}/global/pg_control`])),
+      ask: read(quoteShellArgs(["od", "-An", "-v", "-tx8", "-N40", `${dataDirectory}/global/pg_control`])),
       parse: parseControlFile,
       asked: "for-recoveries",
     },
     latestTimeline: {
-      ask: read(historyScript(dataDirectory)),
-      parse: parseHistory,
+      ask: read(buildTimelineHistoryScript(dataDirectory)),
+      parse: parseLatestTimeline,
       asked: "for-recoveries",
     },
     walTimeline: {
@@ -401,15 +401,15 @@ export function postgresqlProbes(asKept: PostgresqlSite): PostgresqlProbes {
       parse: parseStoredSettings,
       isNeeded: ({ state }) => state?.kind !== "value",
     },
-    tablespaces: { ...sql(tablespacesStatement, parseNames), asked: "for-recoveries" },
-    rewindRoles: { ...sql(rewindRolesStatement, parseNames), asked: "for-recoveries" },
-    isLocalOnlyUser: { ...sql(localOnlyStatement, parseLocalOnly), asked: "for-recoveries" },
+    tablespaces: { ...sql(externalTablespacesSql, parseNames), asked: "for-recoveries" },
+    rewindRoles: { ...sql(rewindRolesSql, parseNames), asked: "for-recoveries" },
+    isLocalOnlyUser: { ...sql(localOnlyRoleSql, parseLocalOnlyRole), asked: "for-recoveries" },
     missingPrograms: {
       ask: read(buildMissingProgramsScript(isInContainer(site) ? null : site.settings.binDirectory)),
       parse: parseMissingPrograms,
       asked: "for-recoveries",
     },
-    unlogged: { ...sql(unloggedStatement, parseNames), asked: "for-recoveries" },
-    managers: managersProbe,
+    unlogged: { ...sql(unloggedDatabasesSql, parseNames), asked: "for-recoveries" },
+    managers: haManagersProbe,
   };
 }

@@ -1,7 +1,7 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { parseRows } from "../../probe/parse/rows";
-import { NotThere, ParseError } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
+import { ValueUnavailableError, ParseError } from "../../probe/probe";
+import { quoteShellArgs } from "../../ssh/quote";
 
 /** The functions that pg_rewind calls on the source server. */
 export const rewindFunctions = [
@@ -11,17 +11,17 @@ export const rewindFunctions = [
   "pg_read_binary_file(text, bigint, bigint, boolean)",
 ].map((signature) => `pg_catalog.${signature}`);
 
-export const rewindRolesStatement = `SELECT rolname AS name FROM pg_roles WHERE rolcanlogin AND (rolreplication OR rolsuper)
+export const rewindRolesSql = `SELECT rolname AS name FROM pg_roles WHERE rolcanlogin AND (rolreplication OR rolsuper)
 ${rewindFunctions.map((signature) => ` AND has_function_privilege(oid, '${signature}', 'EXECUTE')`).join("\n")}`;
 
 /** Lists the tablespaces that are outside the data directory. */
-export const tablespacesStatement = `SELECT spcname AS name FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%' ORDER BY 1`;
+export const externalTablespacesSql = `SELECT spcname AS name FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%' ORDER BY 1`;
 
 /**
  * Lists the databases that have unlogged relations. `pg_class` covers only the current database, so the query looks for
  * init forks, which also exist on standbys.
  */
-export const unloggedStatement = String.raw`SELECT datname AS name FROM pg_database d WHERE EXISTS (
+export const unloggedDatabasesSql = String.raw`SELECT datname AS name FROM pg_database d WHERE EXISTS (
  SELECT FROM (SELECT 'base' UNION ALL
    SELECT 'pg_tblspc/' || t || '/' || v FROM pg_ls_dir('pg_tblspc', true, false) t, pg_ls_dir('pg_tblspc/' || t, true, false) v
   ) spaces(path), pg_ls_dir(path || '/' || d.oid, true, false) file WHERE file LIKE '%\_init') ORDER BY 1`;
@@ -35,11 +35,11 @@ export function parseNames(text: string): readonly string[] {
  * Checks whether this role cannot log in from other hosts, because it has no password and every network rule in
  * pg_hba.conf requires one. The query needs a superuser.
  */
-export const localOnlyStatement = `SELECT rolpassword IS NULL AND NOT EXISTS (SELECT FROM pg_hba_file_rules WHERE type <> 'local'
+export const localOnlyRoleSql = `SELECT rolpassword IS NULL AND NOT EXISTS (SELECT FROM pg_hba_file_rules WHERE type <> 'local'
  AND auth_method NOT IN ('md5', 'scram-sha-256', 'password', 'reject') AND address NOT IN ('127.0.0.1', '::1', 'localhost')) AS local_only
 FROM pg_authid WHERE rolname = current_user`;
 
-export function parseLocalOnly(text: string): boolean {
+export function parseLocalOnlyRole(text: string): boolean {
   const [row] = parseRows("whether the user has a password", text);
   if (row === undefined) throw new ParseError("whether the user has a password", text);
   return row.flag("local_only");
@@ -51,14 +51,14 @@ export function parseLocalOnly(text: string): boolean {
  */
 export function buildMissingProgramsScript(binDirectory: string | null): string {
   if (binDirectory === null) return "echo container";
-  return `d=${quote([binDirectory])}
+  return `d=${quoteShellArgs([binDirectory])}
 if [ -x "$d" ]; then for name in pg_rewind pg_basebackup; do [ -e "$d/$name" ] || echo "missing $name"; done; echo end; else echo closed; fi`;
 }
 
 /** Parses lines such as `missing pg_rewind`, followed by `end`. */
 export function parseMissingPrograms(text: string): readonly string[] {
   const lines = text.trim().split("\n");
-  if (lines[0] === "container" || lines[0] === "closed") throw new NotThere(sentence("postgresql/programs-not-seen"));
+  if (lines[0] === "container" || lines[0] === "closed") throw new ValueUnavailableError(createMessage("postgresql/programs-not-seen"));
   if (lines.at(-1) !== "end") throw new ParseError("the installed programs", text);
   return lines.slice(0, -1).map((line) => line.replace("missing ", ""));
 }

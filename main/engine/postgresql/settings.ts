@@ -1,12 +1,12 @@
-import type { SettingFields, Site } from "../engine";
+import type { SettingFields, MemberConfig } from "../engine";
 import type { PostgresLogin } from "../../probe/probe";
-import { findContainer, hostPath } from "../shared/control/container";
+import { findContainer, mapPathToHost } from "../shared/control/container";
 import { buildContainerSocketTarget, buildSocketTarget } from "../shared/postgresql-server/socket";
-import { controlOf } from "../shared/service-control";
-import { tlsOf, tlsSettings } from "../shared/tls";
+import { parseServiceControl } from "../shared/service-control";
+import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The `control` value for a server without a service manager, which is started and stopped with pg_ctl. */
-export const byHand = "pg_ctl";
+export const pgCtlControl = "pg_ctl";
 
 /** The settings of one server. Discovery fills them in. */
 export const postgresqlSettings = {
@@ -34,7 +34,7 @@ export const postgresqlSettings = {
    * The service that starts and stops the server, such as `systemd:postgresql@15-main.service`, or `pg_ctl` if there is
    * no service manager.
    */
-  control: { kind: "text", default: byHand },
+  control: { kind: "text", default: pgCtlControl },
   /** The environment for starting the server with pg_ctl, as space-separated `NAME=value` pairs. */
   environment: { kind: "text", default: "" },
   /**
@@ -53,28 +53,28 @@ export const postgresqlSettings = {
   ...tlsSettings,
 } as const satisfies SettingFields;
 
-export type PostgresqlSite = Site<typeof postgresqlSettings>;
+export type PostgresqlMemberConfig = MemberConfig<typeof postgresqlSettings>;
 
-function chooseTarget(settings: PostgresqlSite["settings"]): PostgresLogin["target"] {
+function chooseConnectionTarget(settings: PostgresqlMemberConfig["settings"]): PostgresLogin["target"] {
   const { socketDirectory, host, port, socketPort, peerAccount, dataDirectory } = settings;
   if (socketDirectory === "") return { kind: "tcp", host, port };
-  const control = controlOf(settings.control);
-  const volume = findContainer(control) === null ? null : hostPath(control, dataDirectory);
+  const control = parseServiceControl(settings.control);
+  const volume = findContainer(control) === null ? null : mapPathToHost(control, dataDirectory);
   return volume === null
     ? buildSocketTarget(socketDirectory, port, peerAccount)
     : buildContainerSocketTarget(socketDirectory, socketPort || port, volume);
 }
 
-export function loginOf({ settings }: PostgresqlSite): PostgresLogin {
+export function buildPostgresLogin({ settings }: PostgresqlMemberConfig): PostgresLogin {
   const { user, database } = settings;
-  const target = chooseTarget(settings);
-  const tls = tlsOf(settings);
+  const target = chooseConnectionTarget(settings);
+  const tls = getTlsOptions(settings);
   return { target, user, database, ...(tls !== null && { tls }) };
 }
 
 /** Adds the `systemd:` prefix to a `control` value from earlier versions, which stored only the unit name. */
-export function inCommonForm(site: PostgresqlSite): PostgresqlSite {
+export function normalizeMemberConfig(site: PostgresqlMemberConfig): PostgresqlMemberConfig {
   const { control } = site.settings;
-  if (control === byHand || controlOf(control) !== null) return site;
+  if (control === pgCtlControl || parseServiceControl(control) !== null) return site;
   return { ...site, settings: { ...site.settings, control: `systemd:${control}` } };
 }

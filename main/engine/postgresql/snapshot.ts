@@ -1,41 +1,41 @@
 import type { Reachability } from "../../../contract/model/health";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { MemberReadings } from "../engine";
 import type { Reading } from "../../probe/probe";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
-import { blocksSince, type Blocks } from "../shared/postgresql-server/blocks";
-import type { Keeper } from "../shared/keeper";
-import { notServing, type NotServing } from "../shared/member-process";
+import { computeBlockDelta, type BlockAccessDelta } from "../shared/postgresql-server/blocks";
+import type { ServiceManagerState } from "../shared/keeper";
+import { classifyNotServing, type NotServingState } from "../shared/member-process";
 import { isOutOfConnections } from "../shared/postgresql-server/health";
-import type { Archiving, PreparedTransaction, Slot } from "../shared/postgresql-server/probes";
-import { growthOfSlots, type SlotKeeper } from "../shared/postgresql-server/slots";
-import { keepsRestarting } from "../shared/process-liveness";
+import type { ArchivingStatus, PreparedTransaction, ReplicationSlot } from "../shared/postgresql-server/probes";
+import { computeSlotGrowth, type ServerSlotUsage } from "../shared/postgresql-server/slots";
+import { isCrashLooping } from "../shared/process-liveness";
 import { parseConnection } from "./conninfo";
 import type { StoredSettings } from "./stored-settings";
 import type { ControlFile, Liveness } from "./on-disk";
-import type { PostgresqlProbes, Replay, Replica, ServerState } from "./probes";
-import { inCommonForm, type PostgresqlSite, type postgresqlSettings } from "./settings";
+import type { PostgresqlProbes, ReplayState, Replica, ServerState } from "./probes";
+import { normalizeMemberConfig, type PostgresqlMemberConfig, type postgresqlSettings } from "./settings";
 
 /** A server's current role, or the reason why it is not serving. */
-export type Standing =
+export type PostgresqlMemberState =
   | { readonly kind: "primary"; readonly state: ServerState }
   | { readonly kind: "standby"; readonly state: ServerState }
-  | NotServing;
+  | NotServingState;
 
-export interface Server extends SlotKeeper, Place {
-  readonly site: PostgresqlSite;
+export interface Server extends ServerSlotUsage, ServerAddresses {
+  readonly site: PostgresqlMemberConfig;
   readonly member: string;
   readonly node: string;
   readonly reachability: Reachability;
-  readonly standing: Standing;
+  readonly standing: PostgresqlMemberState;
   readonly state: Reading<ServerState>;
   readonly replication: Reading<readonly Replica[]>;
   readonly prepared: Reading<readonly PreparedTransaction[]>;
   readonly sizes: Reading<{ readonly databaseBytes: number }>;
-  readonly replay: Reading<Replay>;
-  readonly archiving: Reading<Archiving>;
+  readonly replay: Reading<ReplayState>;
+  readonly archiving: Reading<ArchivingStatus>;
   readonly liveness: Reading<Liveness>;
-  readonly keeper: Reading<Keeper>;
+  readonly keeper: Reading<ServiceManagerState>;
   readonly controlFile: Reading<ControlFile>;
   readonly latestTimeline: Reading<number>;
   readonly walTimeline: Reading<number>;
@@ -56,7 +56,7 @@ export interface Server extends SlotKeeper, Place {
    * The rate of WAL written (primary) or received (standby) since the previous poll. Null until there are two readings.
    */
   readonly walBytesPerSecond: number | null;
-  readonly blocks: Blocks | null;
+  readonly blocks: BlockAccessDelta | null;
   readonly stalledWriteCount: number;
   readonly keepsRestarting: boolean;
   /** True if WAL that had been received by the previous poll has still not been replayed. */
@@ -68,9 +68,9 @@ export interface Server extends SlotKeeper, Place {
 }
 
 /** The addresses at which a server can be reached. */
-interface Place {
+interface ServerAddresses {
   /** The server's inventory entries, one for each address under which it was added. */
-  readonly sites: readonly PostgresqlSite[];
+  readonly sites: readonly PostgresqlMemberConfig[];
   readonly addresses: Reading<readonly string[]>;
 }
 
@@ -83,27 +83,27 @@ export interface ServersSnapshot {
 
 type Readings = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
 
-export function snapshotServers(members: readonly Readings[]): ServersSnapshot {
-  const all = members.map((one) => ({ ...one, site: inCommonForm(one.site) }));
-  const firstOf = (one: Readings): Readings => all.find((other) => isSameServer(other, one)) ?? one;
-  const distinct = all.filter((one) => firstOf(one) === one);
-  const places = distinct.map((one) => ({
+export function buildServersSnapshot(members: readonly Readings[]): ServersSnapshot {
+  const all = members.map((one) => ({ ...one, site: normalizeMemberConfig(one.site) }));
+  const findFirstEntry = (one: Readings): Readings => all.find((other) => isSameServer(other, one)) ?? one;
+  const distinct = all.filter((one) => findFirstEntry(one) === one);
+  const serverAddresses = distinct.map((one) => ({
     member: one.site.member,
-    sites: all.filter((other) => firstOf(other) === one).map(({ site }) => site),
+    sites: all.filter((other) => findFirstEntry(other) === one).map(({ site }) => site),
     addresses: one.readings.addresses,
   }));
-  const receivers = distinct.flatMap((one) => receivingFrom(one, places));
+  const receivers = distinct.flatMap((one) => findActiveSender(one, serverAddresses));
   return {
     servers: distinct.map((one, at) =>
-      serverOf(
+      buildServer(
         one,
         receivers.filter(({ from }) => from === one.site.member).map(({ member }) => member),
-        places[at]?.sites ?? [],
+        serverAddresses[at]?.sites ?? [],
       ),
     ),
     aliases: all
-      .filter((one) => firstOf(one) !== one)
-      .map((one) => ({ member: one.site.member, node: one.site.node, of: firstOf(one).site.member })),
+      .filter((one) => findFirstEntry(one) !== one)
+      .map((one) => ({ member: one.site.member, node: one.site.node, of: findFirstEntry(one).site.member })),
   };
 }
 
@@ -114,45 +114,45 @@ export function snapshotServers(members: readonly Readings[]): ServersSnapshot {
  */
 function isSameServer(one: Readings, other: Readings): boolean {
   if (one === other) return true;
-  const [own, its] = [one.readings.state, other.readings.state];
-  if (own.kind !== "value" || its.kind !== "value") return false;
-  const [ownProcess, itsProcess] = [pidIn(one), pidIn(other)];
+  const [own, otherState] = [one.readings.state, other.readings.state];
+  if (own.kind !== "value" || otherState.kind !== "value") return false;
+  const [ownProcess, otherProcess] = [getPostmasterPid(one), getPostmasterPid(other)];
   return (
-    own.value.systemIdentifier === its.value.systemIdentifier &&
-    own.value.startedAt === its.value.startedAt &&
+    own.value.systemIdentifier === otherState.value.systemIdentifier &&
+    own.value.startedAt === otherState.value.startedAt &&
     one.site.settings.dataDirectory === other.site.settings.dataDirectory &&
-    (ownProcess === null || itsProcess === null || ownProcess === itsProcess)
+    (ownProcess === null || otherProcess === null || ownProcess === otherProcess)
   );
 }
 
-function pidIn({ readings: { liveness } }: Readings): number | null {
+function getPostmasterPid({ readings: { liveness } }: Readings): number | null {
   return liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : null;
 }
 
 /** Finds the member from which a standby has received WAL or a keepalive since the previous poll. */
-function receivingFrom(
+function findActiveSender(
   { site, readings, previous }: Readings,
-  places: readonly (Place & { readonly member: string })[],
+  serverAddresses: readonly (ServerAddresses & { readonly member: string })[],
 ): readonly { readonly member: string; readonly from: string }[] {
   const { state, replay } = readings;
   if (state.kind !== "value" || state.value.receiver === null || previous === undefined) return [];
-  const others = places.filter(({ member }) => member !== site.member);
-  const from = findAt(others, upstreamAddress(state.value))?.member;
-  const hasHeard = isLater(previous.replay, replay, ({ heardAt }) => heardAt);
-  const hasReceived = isLater(previous.state, state, ({ receiveBytes }) => receiveBytes);
+  const others = serverAddresses.filter(({ member }) => member !== site.member);
+  const from = findServerByAddress(others, getUpstreamAddress(state.value))?.member;
+  const hasHeard = hasIncreased(previous.replay, replay, ({ heardAt }) => heardAt);
+  const hasReceived = hasIncreased(previous.state, state, ({ receiveBytes }) => receiveBytes);
   return from !== undefined && (hasHeard || hasReceived) ? [{ member: site.member, from }] : [];
 }
 
-function isLater<T>(before: Reading<T>, now: Reading<T>, of: (value: T) => number | null): boolean {
+function hasIncreased<T>(before: Reading<T>, now: Reading<T>, of: (value: T) => number | null): boolean {
   if (before.kind !== "value" || now.kind !== "value") return false;
   const [from, to] = [of(before.value), of(now.value)];
   return from !== null && to !== null && to > from;
 }
 
-function serverOf(
+function buildServer(
   { site, reachability, readings, previous }: Readings,
   receivers: readonly string[],
-  sites: readonly PostgresqlSite[],
+  sites: readonly PostgresqlMemberConfig[],
 ): Server {
   const previousState = previous?.state.kind === "value" ? previous.state.value : null;
   return {
@@ -161,40 +161,40 @@ function serverOf(
     member: site.member,
     node: site.node,
     reachability,
-    standing: standingOf(site.member, readings, previous, receivers),
+    standing: computeMemberState(site.member, readings, previous, receivers),
     ...readings,
     lastState: readings.state.kind === "value" ? readings.state.value : previousState,
     previousState,
     receivers,
-    walBytesPerSecond: previous === undefined ? null : walRate(previous.state, readings.state),
-    blocks: previous === undefined ? null : blocksSince(previous.state, readings.state),
+    walBytesPerSecond: previous === undefined ? null : computeWalRate(previous.state, readings.state),
+    blocks: previous === undefined ? null : computeBlockDelta(previous.state, readings.state),
     stalledWriteCount: countStalledWrites(previous?.state, readings.state),
-    slotGrowth: previous === undefined ? new Map() : growthOfSlots(previous.slotsEachMinute, readings.slots),
-    keepsRestarting: keepsRestarting(previous?.liveness, readings.liveness),
-    hungCommits: previous === undefined ? null : hungCommits(previous.state, readings.state),
-    replayStoodStill: previous !== undefined && hasStoodStill(previous.state, readings.state),
+    slotGrowth: previous === undefined ? new Map() : computeSlotGrowth(previous.slotsEachMinute, readings.slots),
+    keepsRestarting: isCrashLooping(previous?.liveness, readings.liveness),
+    hungCommits: previous === undefined ? null : countHungCommits(previous.state, readings.state),
+    replayStoodStill: previous !== undefined && isReplayStalled(previous.state, readings.state),
   };
 }
 
-function standingOf(
+function computeMemberState(
   member: string,
   { state, liveness, activity }: Readings["readings"],
   previous: Readings["previous"],
   receivers: readonly string[],
-): Standing {
+): PostgresqlMemberState {
   if (state.kind === "value") return { kind: state.value.isInRecovery ? "standby" : "primary", state: state.value };
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers };
-  return notServing("postgresql", member, state.reason, witnesses);
+  return classifyNotServing("postgresql", member, state.reason, witnesses);
 }
 
 /** Returns true if WAL that had been received by the previous poll has still not been replayed. */
-function hasStoodStill(before: Reading<ServerState>, now: Reading<ServerState>): boolean {
+function isReplayStalled(before: Reading<ServerState>, now: Reading<ServerState>): boolean {
   if (before.kind !== "value" || now.kind !== "value") return false;
   const [had, replayed] = [before.value.receiveBytes, now.value.replayBytes];
   return had !== null && replayed !== null && replayed < had;
 }
 
-function hungCommits(before: Reading<ServerState>, now: Reading<ServerState>): number | null {
+function countHungCommits(before: Reading<ServerState>, now: Reading<ServerState>): number | null {
   const [had, has] = [before, now].map((one) => (one.kind === "value" ? one.value.activity?.commitWaitCount : null));
   return had == null || has == null ? null : Math.min(had, has);
 }
@@ -208,7 +208,7 @@ export function isDelayed({ replay, storedSettings }: Server): boolean {
   return storedSettings.kind === "value" && storedSettings.value.applyDelay !== null;
 }
 
-function walRate(before: Reading<ServerState>, now: Reading<ServerState>): number | null {
+function computeWalRate(before: Reading<ServerState>, now: Reading<ServerState>): number | null {
   if (before.kind !== "value" || now.kind !== "value") return null;
   const seconds = (now.evidence.takenAt - before.evidence.takenAt) / 1000;
   const from = before.value.writeBytes ?? before.value.receiveBytes;
@@ -218,23 +218,23 @@ function walRate(before: Reading<ServerState>, now: Reading<ServerState>): numbe
 }
 
 /** Explains why a standby shows no WAL receiver: it has none, or the role lacks the privilege to see it. */
-export function whyNoReceiver({ activity }: ServerState): Sentence {
-  return sentence(activity === null ? "postgresql/sessions-not-seen" : "postgresql/no-receiver");
+export function explainMissingReceiver({ activity }: ServerState): Message {
+  return createMessage(activity === null ? "postgresql/sessions-not-seen" : "postgresql/no-receiver");
 }
 
-export function primariesOf({
+export function listPrimaries({
   servers,
-}: ServersSnapshot): readonly (Server & { standing: Standing & { kind: "primary" } })[] {
+}: ServersSnapshot): readonly (Server & { standing: PostgresqlMemberState & { kind: "primary" } })[] {
   return servers.filter(
-    (server): server is Server & { standing: Standing & { kind: "primary" } } => server.standing.kind === "primary",
+    (server): server is Server & { standing: PostgresqlMemberState & { kind: "primary" } } => server.standing.kind === "primary",
   );
 }
 
-export function standbysOf({
+export function listStandbys({
   servers,
-}: ServersSnapshot): readonly (Server & { standing: Standing & { kind: "standby" } })[] {
+}: ServersSnapshot): readonly (Server & { standing: PostgresqlMemberState & { kind: "standby" } })[] {
   return servers.filter(
-    (server): server is Server & { standing: Standing & { kind: "standby" } } => server.standing.kind === "standby",
+    (server): server is Server & { standing: PostgresqlMemberState & { kind: "standby" } } => server.standing.kind === "standby",
   );
 }
 
@@ -242,7 +242,7 @@ export function standbysOf({
  * Returns true for a primary that has reached its connection limit. It cannot be queried, so its role comes from its
  * files.
  */
-export function isFullPrimary({ state, liveness }: Server): boolean {
+export function isPrimaryAtConnectionLimit({ state, liveness }: Server): boolean {
   return (
     isOutOfConnections(state) &&
     liveness.kind === "value" &&
@@ -255,7 +255,7 @@ export function isFullPrimary({ state, liveness }: Server): boolean {
  * Returns true for a primary that is starting up or shutting down: it rejects connections for that reason and has no
  * standby.signal.
  */
-export function isPrimaryInRecovery({ standing, liveness }: Server): boolean {
+export function isPrimaryStartingOrStopping({ standing, liveness }: Server): boolean {
   return (
     standing.kind === "refusing" &&
     (standing.reason.code === "wire/starting-up" || standing.reason.code === "wire/shutting-down") &&
@@ -266,8 +266,8 @@ export function isPrimaryInRecovery({ standing, liveness }: Server): boolean {
 }
 
 /** Returns the primary, or null if there is none or more than one. */
-export function solePrimary(snapshot: ServersSnapshot): (Server & { standing: Standing & { kind: "primary" } }) | null {
-  const primaries = primariesOf(snapshot);
+export function findSolePrimary(snapshot: ServersSnapshot): (Server & { standing: PostgresqlMemberState & { kind: "primary" } }) | null {
+  const primaries = listPrimaries(snapshot);
   return primaries.length === 1 ? (primaries[0] ?? null) : null;
 }
 
@@ -275,7 +275,7 @@ export function solePrimary(snapshot: ServersSnapshot): (Server & { standing: St
  * Returns true for a log-shipping standby, which has no `primary_conninfo` and restores WAL from an archive. Its lag is
  * still reported.
  */
-export function followsArchive({ primaryConnection, hasArchive }: ServerState): boolean {
+export function isLogShippingStandby({ primaryConnection, hasArchive }: ServerState): boolean {
   return primaryConnection === "" && hasArchive;
 }
 
@@ -289,18 +289,18 @@ export function wasStandby({ liveness }: Server): boolean {
  * monitored servers are or were standbys, and one of them streams from an unknown server or is down, so that its
  * upstream is unknown.
  */
-export function whyPrimaryElsewhere(snapshot: ServersSnapshot): Sentence | null {
+export function detectUnmonitoredPrimary(snapshot: ServersSnapshot): Message | null {
   const { servers } = snapshot;
-  const gone = servers.filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung");
-  if (servers.some(({ standing }) => standing.kind === "primary") || gone.some((one) => !wasStandby(one))) return null;
-  const fed = standbysOf(snapshot).find(
-    ({ standing: { state } }) => state.receiver?.status === "streaming" && upstreamOf(state, servers) === null,
+  const downServers = servers.filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung");
+  if (servers.some(({ standing }) => standing.kind === "primary") || downServers.some((one) => !wasStandby(one))) return null;
+  const streamingStandby = listStandbys(snapshot).find(
+    ({ standing: { state } }) => state.receiver?.status === "streaming" && findUpstreamServer(state, servers) === null,
   );
-  if (fed !== undefined) {
-    const upstream = upstreamName(fed.standing.state, servers);
-    return sentence("postgresql/fed-from-elsewhere", { member: fed.member, upstream });
+  if (streamingStandby !== undefined) {
+    const upstream = formatUpstreamName(streamingStandby.standing.state, servers);
+    return createMessage("postgresql/fed-from-elsewhere", { member: streamingStandby.member, upstream });
   }
-  return gone[0] === undefined ? null : sentence("postgresql/was-standby", { member: gone[0].member });
+  return downServers[0] === undefined ? null : createMessage("postgresql/was-standby", { member: downServers[0].member });
 }
 
 /**
@@ -308,7 +308,7 @@ export function whyPrimaryElsewhere(snapshot: ServersSnapshot): Sentence | null 
  * received position is null until the standby connects, and can then be the start of a segment that was already partly
  * replayed.
  */
-export function receivedBytes({ standing }: Server): number | null {
+export function getReceivedWalPosition({ standing }: Server): number | null {
   if (standing.kind !== "standby") return null;
   const { receiveBytes, replayBytes } = standing.state;
   return receiveBytes === null || replayBytes === null
@@ -329,7 +329,7 @@ export function isStreamingFrom(standby: ServerState, primary: ServerState): boo
  * Returns true only if the standby is confirmed not to stream from the primary. A role without pg_read_all_stats cannot
  * see the WAL receiver, so the result is then false.
  */
-export function isLeftOutOf(standby: ServerState, primary: ServerState): boolean {
+export function isConfirmedNotStreaming(standby: ServerState, primary: ServerState): boolean {
   return standby.activity !== null && !isStreamingFrom(standby, primary);
 }
 
@@ -338,7 +338,7 @@ interface Address {
   readonly port: number;
 }
 
-function upstreamAddress({ receiver, primaryConnection }: ServerState): Address {
+function getUpstreamAddress({ receiver, primaryConnection }: ServerState): Address {
   const configured = parseConnection(primaryConnection);
   return {
     host: receiver?.senderHost ?? configured.get("host") ?? configured.get("hostaddr") ?? null,
@@ -350,9 +350,9 @@ function upstreamAddress({ receiver, primaryConnection }: ServerState): Address 
  * Finds the server at an address. Current host addresses take priority, because a virtual IP moves between hosts.
  * Addresses saved at discovery are the fallback.
  */
-function findAt<P extends Place>(places: readonly P[], { host, port }: Address): P | null {
+function findServerByAddress<P extends ServerAddresses>(serverAddresses: readonly P[], { host, port }: Address): P | null {
   if (host === null) return null;
-  const listening = places.filter(({ sites }) => sites.some(({ settings }) => settings.port === port));
+  const listening = serverAddresses.filter(({ sites }) => sites.some(({ settings }) => settings.port === port));
   return (
     listening.find(({ addresses }) => addresses.kind === "value" && addresses.value.includes(host)) ??
     listening.find(({ sites }) => sites.some(({ node, settings }) => [settings.host, node].includes(host))) ??
@@ -368,9 +368,9 @@ function findAt<P extends Place>(places: readonly P[], { host, port }: Address):
  * Returns the monitored server that a standby's connection string points at, or null if there is none. The standby
  * itself is excluded.
  */
-export function upstreamOf(state: ServerState, servers: readonly Server[]): Server | null {
+export function findUpstreamServer(state: ServerState, servers: readonly Server[]): Server | null {
   const others = servers.filter((server) => server.state.kind !== "value" || server.state.value !== state);
-  const listed = listUpstreamAddresses(state).map((address) => findAt(others, address));
+  const listed = listUpstreamAddresses(state).map((address) => findServerByAddress(others, address));
   // With several hosts, libpq connects to the primary, so choose the entry that is not and was not a standby.
   const isOrWasPrimary = (server: Server | null): boolean =>
     server !== null && server.standing.kind !== "standby" && !wasStandby(server);
@@ -381,7 +381,7 @@ export function upstreamOf(state: ServerState, servers: readonly Server[]): Serv
  * Lists the WAL receiver's sender, or otherwise each host in `primary_conninfo`. A single port applies to all hosts.
  */
 function listUpstreamAddresses(state: ServerState): readonly Address[] {
-  const address = upstreamAddress(state);
+  const address = getUpstreamAddress(state);
   if (address.host?.includes(",") !== true) return [address];
   const ports = parseConnection(state.primaryConnection).get("port")?.split(",") ?? [];
   return address.host
@@ -393,21 +393,21 @@ function listUpstreamAddresses(state: ServerState): readonly Address[] {
  * Returns the server that currently has the standby's upstream address. It can be the standby itself, or null if the
  * address is unknown.
  */
-export function whoIsFollowed(state: ServerState, servers: readonly Server[]): Server | null {
-  return findAt(servers, upstreamAddress(state));
+export function findUpstreamAddressOwner(state: ServerState, servers: readonly Server[]): Server | null {
+  return findServerByAddress(servers, getUpstreamAddress(state));
 }
 
 /** Returns the upstream's member name for display, or its address if it is not a monitored server. */
-export function upstreamName(state: ServerState, servers: readonly Server[]): string {
-  const { host, port } = upstreamAddress(state);
-  return upstreamOf(state, servers)?.member ?? (host === null ? "?" : `${host}:${port}`);
+export function formatUpstreamName(state: ServerState, servers: readonly Server[]): string {
+  const { host, port } = getUpstreamAddress(state);
+  return findUpstreamServer(state, servers)?.member ?? (host === null ? "?" : `${host}:${port}`);
 }
 
 /**
  * Returns the slot that a server is configured to use. The result is empty if it uses none, and null if that is
  * unknown.
  */
-export function usedSlot({ standing, liveness }: Server): string | null {
+export function getConfiguredSlot({ standing, liveness }: Server): string | null {
   if (standing.kind === "primary") return "";
   if (standing.kind === "standby") return standing.state.primarySlotName;
   return liveness.kind === "value" && liveness.value.kind === "not-running" ? liveness.value.slotName : null;
@@ -417,12 +417,12 @@ export function usedSlot({ standing, liveness }: Server): string | null {
  * Returns true for an inactive slot on a standby that no other standby is configured to use, which is left over from
  * when it was the primary. Synchronized failover slots (PostgreSQL 17 and newer) are excluded.
  */
-export function isLeftOver({ servers }: ServersSnapshot, standby: Server, slot: Slot): boolean {
+export function isLeftoverSlot({ servers }: ServersSnapshot, standby: Server, slot: ReplicationSlot): boolean {
   if (slot.isActive || slot.isSynced || slot.walStatus === null || slot.walStatus === "lost") return false;
   return !servers.some(
     (other) =>
       other.standing.kind === "standby" &&
       other.standing.state.primarySlotName === slot.name &&
-      upstreamOf(other.standing.state, servers) === standby,
+      findUpstreamServer(other.standing.state, servers) === standby,
   );
 }

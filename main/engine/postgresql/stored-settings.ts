@@ -1,6 +1,6 @@
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere, ParseError } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError } from "../../probe/probe";
+import { quoteShellArgs } from "../../ssh/quote";
 
 /** Replication settings from the configuration files, for a server that is stopped. Included files are not followed. */
 export interface StoredSettings {
@@ -19,7 +19,7 @@ export interface StoredSettings {
  * only the application name, because the rest may contain a password.
  */
 export function buildStoredSettingsScript(files: readonly string[]): string {
-  return `seen=closed; for f in ${quote(files)}; do [ -r "$f" ] || continue; seen=end
+  return `seen=closed; for f in ${quoteShellArgs(files)}; do [ -r "$f" ] || continue; seen=end
  while read -r line || [ -n "$line" ]; do case $line in
   cluster_name*|wal_log_hints*|synchronous_standby_names*|recovery_min_apply_delay*) printf '%s\\n' "$line" ;;
   primary_conninfo*[\\ \\'?\\&]application_name=*) line=\${line##*[\\ \\'?\\&]application_name=}
@@ -40,7 +40,7 @@ done; echo "$seen"`;
  */
 export function parseStoredSettings(text: string): StoredSettings {
   const lines = text.trim().split("\n");
-  if (lines.at(-1) === "closed") throw new NotThere(sentence("postgresql/data-directory-closed"));
+  if (lines.at(-1) === "closed") throw new ValueUnavailableError(createMessage("postgresql/data-directory-closed"));
   if (lines.at(-1) !== "end") throw new ParseError("the replication settings", text);
   const settings = new Map(
     lines.map((line) => {

@@ -1,9 +1,9 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { toldByMajority } from "../shared/told-by-most";
-import { receivedBytes, solePrimary, standbysOf, upstreamOf, type Server, type ServersSnapshot } from "./snapshot";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { findMajorityValue } from "../shared/told-by-most";
+import { getReceivedWalPosition, findSolePrimary, listStandbys, findUpstreamServer, type Server, type ServersSnapshot } from "./snapshot";
 
 /** Returns the server's system identifier, or null if the server could not be queried. */
-function identifierOf({ state }: Server): string | null {
+function getSystemIdentifier({ state }: Server): string | null {
   return state.kind === "value" ? state.value.systemIdentifier : null;
 }
 
@@ -11,49 +11,49 @@ function identifierOf({ state }: Server): string | null {
  * Lists the servers whose system identifier differs from the majority of the responding servers. Returns null if there
  * is no majority.
  */
-export function strangersIn({ servers }: ServersSnapshot): readonly Server[] | null {
-  const telling = servers.filter((server) => identifierOf(server) !== null);
-  const most = toldByMajority(telling.map((server) => identifierOf(server) ?? ""));
-  return most === null && telling.length > 0 ? null : telling.filter((server) => identifierOf(server) !== most);
+export function findIdentifierMismatches({ servers }: ServersSnapshot): readonly Server[] | null {
+  const respondingServers = servers.filter((server) => getSystemIdentifier(server) !== null);
+  const majorityId = findMajorityValue(respondingServers.map((server) => getSystemIdentifier(server) ?? ""));
+  return majorityId === null && respondingServers.length > 0 ? null : respondingServers.filter((server) => getSystemIdentifier(server) !== majorityId);
 }
 
 /**
  * Blocks using a server as a data source or promoting it unless it has the majority's system identifier. If the primary
  * was reinitialized or replaced, the standbys hold the only copy of the old data.
  */
-export function objectionsToModel(snapshot: ServersSnapshot, server: Server): readonly Sentence[] {
-  const strangers = strangersIn(snapshot);
-  return strangers !== null && !strangers.includes(server)
+export function checkMajorityIdentifier(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+  const mismatchedServers = findIdentifierMismatches(snapshot);
+  return mismatchedServers !== null && !mismatchedServers.includes(server)
     ? []
-    : [sentence("postgresql/cluster-not-shown", { member: server.member })];
+    : [createMessage("postgresql/cluster-not-shown", { member: server.member })];
 }
 
 /**
  * Blocks an action if the server's system identifier differs from the primary's, because it can then neither stream nor
  * be rewound.
  */
-export function objectionsToHistory(primary: Server, server: Server): readonly Sentence[] {
-  const [own, its] = [identifierOf(server), identifierOf(primary)];
-  return own === null || its === null || own === its
+export function checkSameIdentifier(primary: Server, server: Server): readonly Message[] {
+  const [own, primaryId] = [getSystemIdentifier(server), getSystemIdentifier(primary)];
+  return own === null || primaryId === null || own === primaryId
     ? []
-    : [sentence("postgresql/other-cluster", { member: server.member, primary: primary.member })];
+    : [createMessage("postgresql/other-cluster", { member: server.member, primary: primary.member })];
 }
 
 /**
  * How far a standby may appear to be ahead of the primary. It is more than a busy primary writes between the readings
  * of two servers.
  */
-const aheadBytes = 64 << 20;
+const maxAheadBytes = 64 << 20;
 
 /**
  * Lists the standbys that stream from an unmonitored server and have more WAL than the primary ever wrote. Their source
  * must be a writable clone of the primary, with the same identifier and timeline.
  */
-export function followersOfClones(snapshot: ServersSnapshot): readonly Server[] {
-  const written = solePrimary(snapshot)?.standing.state.writeBytes ?? null;
+export function listStandbysOfClones(snapshot: ServersSnapshot): readonly Server[] {
+  const written = findSolePrimary(snapshot)?.standing.state.writeBytes ?? null;
   if (written === null) return [];
-  return standbysOf(snapshot).filter(
+  return listStandbys(snapshot).filter(
     (one) =>
-      upstreamOf(one.standing.state, snapshot.servers) === null && (receivedBytes(one) ?? 0) - written > aheadBytes,
+      findUpstreamServer(one.standing.state, snapshot.servers) === null && (getReceivedWalPosition(one) ?? 0) - written > maxAheadBytes,
   );
 }

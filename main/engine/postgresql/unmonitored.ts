@@ -1,9 +1,9 @@
 import { createUnmonitoredRule } from "../shared/unmonitored";
 import type { Replica } from "./probes";
-import { upstreamOf, type Server, type ServersSnapshot } from "./snapshot";
+import { findUpstreamServer, type Server, type ServersSnapshot } from "./snapshot";
 import { findStandbyName } from "./standby-names";
 
-export const unmonitoredRule = createUnmonitoredRule<ServersSnapshot>(({ servers }) =>
+export const unmonitoredStandbyRule = createUnmonitoredRule<ServersSnapshot>(({ servers }) =>
   servers.flatMap((source) =>
     listUnmonitoredStandbys(source, servers).map(({ applicationName, clientAddress }) => {
       const address = clientAddress ?? source.node;
@@ -27,8 +27,8 @@ function listUnmonitoredStandbys(source: Server, servers: readonly Server[]): re
     (server: Server, replica: Replica) => hasAddress(server, replica) && hasName(server, replica),
     hasAddress,
     // Behind NAT or a container's bridge the address is not the standby's own.
-    (server: Server, replica: Replica) => mayFollow(server, source, servers) && hasName(server, replica),
-    (server: Server) => mayFollow(server, source, servers),
+    (server: Server, replica: Replica) => mayStreamFrom(server, source, servers) && hasName(server, replica),
+    (server: Server) => mayStreamFrom(server, source, servers),
   ];
   for (const matches of criteria)
     for (const replica of unmatched) {
@@ -48,7 +48,7 @@ function hasAddress({ addresses, sites }: Server, { clientAddress }: Replica): b
   );
 }
 
-function mayFollow({ standing }: Server, source: Server, servers: readonly Server[]): boolean {
+function mayStreamFrom({ standing }: Server, source: Server, servers: readonly Server[]): boolean {
   if (standing.kind !== "standby") return standing.kind !== "stopped" && standing.kind !== "primary";
-  return (upstreamOf(standing.state, servers) ?? source) === source;
+  return (findUpstreamServer(standing.state, servers) ?? source) === source;
 }

@@ -18,7 +18,7 @@ export function isOlderThan(server: Server, majorVersion: number): boolean {
  * These actions change no replication setting and write no file, so they also work before PostgreSQL 12. The others
  * would need to edit recovery.conf, which Evenkeel does not do.
  */
-const versionIndependent = [
+const versionIndependentActions = [
   "start-primary",
   "start-standby",
   "restart-server",
@@ -38,5 +38,5 @@ export const postgresqlVersions: VersionSupport<ServersSnapshot> = {
         ? []
         : [{ member: server.member, product: "PostgreSQL", version: String(version), evidence: evidence.id }];
     }),
-  isVersionIndependent: (action) => versionIndependent.includes(action),
+  isVersionIndependent: (action) => versionIndependentActions.includes(action),
 };

@@ -1,43 +1,43 @@
 import type { NodeAccess } from "../../ssh/access";
-import type { Discovery, DiscoveryAsk, Discovered } from "../engine";
-import { foundTogether } from "../shared/found-together";
+import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../engine";
+import { mergeDiscoveryResults } from "../shared/found-together";
 import {
-  callOf,
-  foundServers,
+  buildDiscoveryCall,
+  findRedisServers,
   listLocalAddresses,
-  lookAtServer,
+  inspectRedisServer,
   redisProcessNames,
-  spokenTo,
-  type FoundServer,
+  detectConnectionOptions,
+  type RedisServerProcess,
 } from "../shared/redis-server/discovery";
-import { parseNodes, type KnownNode } from "./topology";
+import { parseClusterNodes, type KnownNode } from "./topology";
 
-const nothing: Discovered = { members: [], peers: [], problems: [] };
+const emptyDiscovery: HostDiscoveryResult = { members: [], peers: [], problems: [] };
 
 /** Discovers the Redis Cluster nodes on a host, and the other hosts that belong to their cluster. */
-export const redisClusterDiscovery: Discovery = {
+export const redisClusterDiscovery: EngineDiscovery = {
   processNames: redisProcessNames,
   look: async (access, ask) => {
-    const servers = foundServers(await ask.processes(), redisProcessNames);
-    const sighted = await Promise.all(servers.map((found) => lookAt(access, ask, found)));
-    return foundTogether(sighted);
+    const servers = findRedisServers(await ask.processes(), redisProcessNames);
+    const discovered = await Promise.all(servers.map((found) => inspectClusterServer(access, ask, found)));
+    return mergeDiscoveryResults(discovered);
   },
 };
 
-async function lookAt(access: NodeAccess, ask: DiscoveryAsk, server: FoundServer): Promise<Discovered> {
+async function inspectClusterServer(access: NodeAccess, ask: DiscoveryContext, server: RedisServerProcess): Promise<HostDiscoveryResult> {
   const isMarked = server.process.argv.join(" ").includes("[cluster]");
   try {
-    const found = await spokenTo(access, ask, server, false);
-    const { info, settings, problems } = await lookAtServer(access, ask, found, false);
-    if (info.mode !== "cluster") return nothing;
-    const known = parseNodes(await ask.call(callOf(found, ["CLUSTER", "NODES"])));
+    const found = await detectConnectionOptions(access, ask, server, false);
+    const { info, settings, problems } = await inspectRedisServer(access, ask, found, false);
+    if (info.mode !== "cluster") return emptyDiscovery;
+    const known = parseClusterNodes(await ask.call(buildDiscoveryCall(found, ["CLUSTER", "NODES"])));
     const own = known.find(({ isMyself }) => isMyself);
-    if (own === undefined) return nothing;
+    if (own === undefined) return emptyDiscovery;
     const local = [own.host, ...(await listLocalAddresses(ask))];
     return {
       members: [
         {
-          clusterKeys: [keyOf(known)],
+          clusterKeys: [getClusterKey(known)],
           clusterName: "redis-cluster",
           member: { node: access.node, settings: { ...settings, nodeId: own.id } },
         },
@@ -49,11 +49,11 @@ async function lookAt(access: NodeAccess, ask: DiscoveryAsk, server: FoundServer
     };
   } catch (error) {
     // Errors from Redis servers that are not in cluster mode are reported by the Sentinel engine's discovery.
-    return isMarked ? { ...nothing, problems: [ask.reasonOf(error)] } : nothing;
+    return isMarked ? { ...emptyDiscovery, problems: [ask.reasonOf(error)] } : emptyDiscovery;
   }
 }
 
 /** Redis Cluster has no cluster name, so the lowest node ID, on which all nodes agree, identifies the cluster. */
-function keyOf(known: readonly KnownNode[]): string {
+function getClusterKey(known: readonly KnownNode[]): string {
   return known.map(({ id }) => id).sort()[0] ?? "";
 }

@@ -1,16 +1,16 @@
-import type { IfGone } from "../../../contract/model/tolerance";
-import { sentence } from "../../../contract/i18n/message";
-import { numberOf } from "../shared/figure-of";
-import { successionIfGone } from "../shared/succession";
-import { lagBytes } from "./members";
-import { showRanges } from "./topology";
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { createMessage } from "../../../contract/i18n/message";
+import { getMetricNumber } from "../shared/figure-of";
+import { assessFailoverImpact } from "../shared/succession";
+import { getClusterLagMetric } from "./members";
+import { formatSlotRanges } from "./topology";
 import {
-  isBlind,
-  isEligible,
-  isUnknown,
-  nameOf,
-  nodeIn,
-  nodeTimeoutMs,
+  lacksReliableView,
+  canAutoFailOver,
+  isReplicaStateUnknown,
+  getNodeName,
+  findClusterNode,
+  getNodeTimeoutMs,
   type ClusterSnapshot,
   type Shard,
 } from "./snapshot";
@@ -19,41 +19,41 @@ import {
  * Predicts the impact of losing each member. A failed master is replaced by one of its own replicas, elected by the
  * other masters.
  */
-export function redisClusterIfGone(snapshot: ClusterSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
-  if (snapshot.leading === null || isBlind(snapshot)) return [];
+export function assessRedisClusterFailureImpact(snapshot: ClusterSnapshot, downMembers: ReadonlySet<string>): readonly FailureImpact[] {
+  if (snapshot.leading === null || lacksReliableView(snapshot)) return [];
   const voting = snapshot.shards.filter(({ master }) => master.failure === "none");
   const majority = Math.floor(snapshot.shards.length / 2) + 1;
   return voting.flatMap((shard) => {
-    const others = voting.filter((one) => one !== shard && !ended.has(nameOf(snapshot, one.master)));
-    return ofShard(snapshot, shard, others.length >= majority, ended);
+    const others = voting.filter((one) => one !== shard && !downMembers.has(getNodeName(snapshot, one.master)));
+    return assessShardFailureImpact(snapshot, shard, others.length >= majority, downMembers);
   });
 }
 
-function ofShard(
+function assessShardFailureImpact(
   snapshot: ClusterSnapshot,
   { master, replicas }: Shard,
   hasVotes: boolean,
-  ended: ReadonlySet<string>,
-): readonly IfGone[] {
-  const leader = nameOf(snapshot, master);
-  const left = replicas.filter((one) => !ended.has(nameOf(snapshot, one)));
+  downMembers: ReadonlySet<string>,
+): readonly FailureImpact[] {
+  const leader = getNodeName(snapshot, master);
+  const left = replicas.filter((one) => !downMembers.has(getNodeName(snapshot, one)));
   const succession = {
     leader,
-    copies: replicas.filter(({ failure }) => failure === "none").map((one) => nameOf(snapshot, one)),
-    heirs: left.filter((one) => isEligible(snapshot, one)).map((one) => nameOf(snapshot, one)),
-    mayMiss: left.some((one) => isUnknown(snapshot, one)),
-    lagBytesOf: (heir: string) => {
-      const node = nodeIn(snapshot, heir);
-      return node === null ? null : numberOf(lagBytes(snapshot, node));
+    copies: replicas.filter(({ failure }) => failure === "none").map((one) => getNodeName(snapshot, one)),
+    heirs: left.filter((one) => canAutoFailOver(snapshot, one)).map((one) => getNodeName(snapshot, one)),
+    mayMiss: left.some((one) => isReplicaStateUnknown(snapshot, one)),
+    lagBytesOf: (candidate: string) => {
+      const node = findClusterNode(snapshot, candidate);
+      return node === null ? null : getMetricNumber(getClusterLagMetric(snapshot, node));
     },
-    waitedMs: nodeTimeoutMs(snapshot),
+    waitedMs: getNodeTimeoutMs(snapshot),
   };
-  const slots = showRanges(master.ranges);
-  const unvoted = { level: "critical", outcome: sentence("redis-cluster/gone.no-votes", { slots }) } as const;
+  const slots = formatSlotRanges(master.ranges);
+  const noMajorityImpact = { level: "critical", outcome: createMessage("redis-cluster/gone.no-votes", { slots }) } as const;
   // A master that is not replaced takes down only its own slots, so name them instead of using the generic message.
-  return successionIfGone("redis-cluster", succession, hasVotes ? null : unvoted).map((one) =>
+  return assessFailoverImpact("redis-cluster", succession, hasVotes ? null : noMajorityImpact).map((one) =>
     one.outcome.code === "redis-cluster/gone.nobody"
-      ? { ...one, outcome: sentence("redis-cluster/gone.slots", { slots }) }
+      ? { ...one, outcome: createMessage("redis-cluster/gone.slots", { slots }) }
       : one,
   );
 }

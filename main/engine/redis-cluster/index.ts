@@ -1,62 +1,62 @@
-import { defineEngine, checkBy } from "../engine";
-import { redisClusterBalance } from "./balance";
-import { redisClusterConsistency } from "./consistency";
+import { defineEngine, createConditionEvaluator } from "../engine";
+import { assessRedisClusterBalance } from "./balance";
+import { assessRedisClusterConsistency } from "./consistency";
 import { redisClusterDiscovery } from "./discovery";
-import { redisClusterHealth } from "./health";
+import { redisClusterHealthRules } from "./health";
 import { redisClusterLogs } from "./logs";
-import { redisClusterMembers } from "./members";
+import { listRedisClusterMembers } from "./members";
 import { withSharedMessages } from "../shared/messages";
 import { redisServerMessages } from "../shared/redis-server/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { redisClusterPreflight } from "./preflight";
-import { redisClusterProbes } from "./probes";
-import { failover, forcedFailover, takeover } from "./recovery/failover";
-import { forgetNode } from "./recovery/forget";
-import { giveUpLostSlots } from "./recovery/give-up";
-import { redisClusterJudges } from "./recovery/judges";
-import { moveReplica } from "./recovery/replica";
-import { restartNode, startNode } from "./recovery/restart";
-import { rollingRestart } from "./recovery/rolling-restart";
-import { assignSlots, finishOpenSlots, rebalanceByBytes, rebalanceBySlots } from "./recovery/slots";
+import { createRedisClusterProbes } from "./probes";
+import { clusterFailoverAction, forcedFailoverAction, takeoverAction } from "./recovery/failover";
+import { forgetNodeAction } from "./recovery/forget";
+import { abandonLostSlotsAction } from "./recovery/give-up";
+import { redisClusterEvaluators } from "./recovery/judges";
+import { moveReplicaAction } from "./recovery/replica";
+import { restartNodeAction, startNodeAction } from "./recovery/restart";
+import { clusterRollingRestartAction } from "./recovery/rolling-restart";
+import { assignSlotsAction, finishSlotMigrationAction, rebalanceByBytesAction, rebalanceBySlotsAction } from "./recovery/slots";
 import { redisClusterSettings } from "./settings";
-import { snapshotCluster, type ClusterSnapshot } from "./snapshot";
-import { redisClusterIfGone } from "./if-gone";
-import { redisClusterTolerance } from "./tolerance";
-import { declareVersions } from "../shared/redis-server/version";
+import { buildRedisClusterSnapshot, type ClusterSnapshot } from "./snapshot";
+import { assessRedisClusterFailureImpact } from "./if-gone";
+import { assessRedisClusterTolerance } from "./tolerance";
+import { createRedisVersionSupport } from "../shared/redis-server/version";
 
 /** The engine for Redis Cluster and Valkey Cluster. */
-export const redisCluster = defineEngine({
+export const redisClusterEngine = defineEngine({
   id: "redis-cluster",
   settings: redisClusterSettings,
   messages: withSharedMessages("redis-cluster", { en, "zh-CN": zhCN }, redisServerMessages),
-  versions: declareVersions<ClusterSnapshot>(({ nodes }) => nodes, "redis-cluster/start-node"),
+  versions: createRedisVersionSupport<ClusterSnapshot>(({ nodes }) => nodes, "redis-cluster/start-node"),
   discovery: redisClusterDiscovery,
-  probes: redisClusterProbes,
-  snapshot: snapshotCluster,
-  members: redisClusterMembers,
+  probes: createRedisClusterProbes,
+  snapshot: buildRedisClusterSnapshot,
+  members: listRedisClusterMembers,
   drawing: () => ({ figures: ["redis-cluster/figure.slots"], parts: [] }),
-  health: redisClusterHealth,
-  balance: redisClusterBalance,
-  consistency: redisClusterConsistency,
-  tolerance: redisClusterTolerance,
-  ifGone: redisClusterIfGone,
+  health: redisClusterHealthRules,
+  balance: assessRedisClusterBalance,
+  consistency: assessRedisClusterConsistency,
+  tolerance: assessRedisClusterTolerance,
+  ifGone: assessRedisClusterFailureImpact,
   logs: redisClusterLogs,
   preflight: redisClusterPreflight,
-  judge: checkBy(redisClusterJudges),
+  judge: createConditionEvaluator(redisClusterEvaluators),
   recoveries: [
-    failover,
-    startNode,
-    forcedFailover,
-    takeover,
-    moveReplica,
-    assignSlots,
-    finishOpenSlots,
-    giveUpLostSlots,
-    rebalanceBySlots,
-    rebalanceByBytes,
-    forgetNode,
-    restartNode,
-    rollingRestart,
+    clusterFailoverAction,
+    startNodeAction,
+    forcedFailoverAction,
+    takeoverAction,
+    moveReplicaAction,
+    assignSlotsAction,
+    finishSlotMigrationAction,
+    abandonLostSlotsAction,
+    rebalanceBySlotsAction,
+    rebalanceByBytesAction,
+    forgetNodeAction,
+    restartNodeAction,
+    clusterRollingRestartAction,
   ],
 });

@@ -1,7 +1,7 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
-import { replicationOf } from "../shared/redis-server/server";
-import { nodeById, type ClusterSnapshot, type Shard } from "./snapshot";
+import { getReplicationInfo } from "../shared/redis-server/server";
+import { findNodeById, type ClusterSnapshot, type Shard } from "./snapshot";
 
 export const redisClusterPreflight: PreflightSupport<ClusterSnapshot> = {
   routine: ["redis-cluster/failover", "redis-cluster/restart-node", "redis-cluster/rolling-restart"],
@@ -9,7 +9,7 @@ export const redisClusterPreflight: PreflightSupport<ClusterSnapshot> = {
   outages: (simulator) => {
     const { now } = simulator;
     const loseMasters = (shards: readonly Shard[], action: string) => {
-      const masters = shards.flatMap(({ master }) => nodeById(now, master.id)?.member ?? []);
+      const masters = shards.flatMap(({ master }) => findNodeById(now, master.id)?.member ?? []);
       const killed = simulator.kill(masters);
       const isLost = (id: string): boolean => shards.some(({ master }) => master.id === id);
       const snapshot = {
@@ -22,7 +22,7 @@ export const redisClusterPreflight: PreflightSupport<ClusterSnapshot> = {
           isLost(shard.master.id) ? { ...shard, master: { ...shard.master, failure: "agreed" as const } } : shard,
         ),
       };
-      const scenario = sentence("discover/scenario.leader-down", { member: masters.join(", ") });
+      const scenario = createMessage("discover/scenario.leader-down", { member: masters.join(", ") });
       return {
         scenario,
         snapshot,
@@ -42,7 +42,7 @@ export const redisClusterPreflight: PreflightSupport<ClusterSnapshot> = {
 function chooseCandidate({ nodes }: ClusterSnapshot, { master }: Shard): readonly string[] {
   return nodes
     .filter(({ own }) => own?.masterId === master.id)
-    .toSorted((one, other) => (replicationOf(other)?.offsetBytes ?? 0) - (replicationOf(one)?.offsetBytes ?? 0))
+    .toSorted((one, other) => (getReplicationInfo(other)?.offsetBytes ?? 0) - (getReplicationInfo(one)?.offsetBytes ?? 0))
     .slice(0, 1)
     .map(({ member }) => member);
 }

@@ -1,19 +1,19 @@
-import { sentence } from "../../../contract/i18n/message";
-import { fieldsOf } from "../../probe/parse/redis-info";
-import { parseClients, parsePairs, type SlowCall, type ToldClient } from "../../probe/parse/redis-lists";
-import { wordsOf } from "../../probe/parse/redis-reply";
-import { NotThere, ParseError, type Probe } from "../../probe/probe";
+import { createMessage } from "../../../contract/i18n/message";
+import { parseInfoFields } from "../../probe/parse/redis-info";
+import { parseClientList, parseRedisMap, type SlowLogEntry, type ClientListEntry } from "../../probe/parse/redis-lists";
+import { parseStringReply } from "../../probe/parse/redis-reply";
+import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 import {
-  callProbe,
-  replicasNeededProbe,
-  savingProbe,
-  serverProbes,
-  slowCallsProbe,
-  type Saving,
+  createRedisCommandProbe,
+  createMinReplicasProbe,
+  createRdbSettingsProbe,
+  createCommonRedisProbes,
+  createSlowLogProbe,
+  type RdbSaveSettings,
   type ServerProbes,
 } from "../shared/redis-server/server";
-import type { RedisClusterSite } from "./settings";
-import { parseNodes, type KnownNode } from "./topology";
+import type { RedisClusterMemberConfig } from "./settings";
+import { parseClusterNodes, type KnownNode } from "./topology";
 
 /** The cluster state that one node reports in CLUSTER INFO. */
 export interface ClusterState {
@@ -36,7 +36,7 @@ export interface ClusterState {
  * ```
  */
 export function parseClusterState(text: string): ClusterState {
-  const fields = fieldsOf(wordsOf("CLUSTER INFO", text));
+  const fields = parseInfoFields(parseStringReply("CLUSTER INFO", text));
   const state = fields.text("cluster_state");
   if (state !== "ok" && state !== "fail") throw new ParseError("the state in CLUSTER INFO", state);
   return {
@@ -63,17 +63,17 @@ export interface ClusterSettings {
   readonly validityFactor: number;
 }
 
-export const standardValidityFactor = 10;
+export const defaultValidityFactor = 10;
 
 /** Parses a reply such as `["cluster-node-timeout","15000","cluster-require-full-coverage","yes",…]`. */
 export function parseClusterSettings(text: string): ClusterSettings {
-  const pairs = parsePairs("CONFIG GET cluster-*", text);
+  const pairs = parseRedisMap("CONFIG GET cluster-*", text);
   const timeout = pairs.get("cluster-node-timeout");
-  if (timeout === undefined) throw new NotThere(sentence("redis-cluster/settings-hidden"));
+  if (timeout === undefined) throw new ValueUnavailableError(createMessage("redis-cluster/settings-hidden"));
   const factor =
     pairs.get("cluster-replica-validity-factor") ??
     pairs.get("cluster-slave-validity-factor") ??
-    String(standardValidityFactor);
+    String(defaultValidityFactor);
   if (!/^\d+$/.test(timeout) || !/^\d+$/.test(factor))
     throw new ParseError("cluster-node-timeout or the validity factor", `${timeout} ${factor}`);
   return {
@@ -82,28 +82,28 @@ export function parseClusterSettings(text: string): ClusterSettings {
   };
 }
 
-const settingsEveryMs = 60_000;
+const settingsIntervalMs = 60_000;
 
 export interface RedisClusterProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly nodes: Probe<readonly KnownNode[]>;
   readonly state: Probe<ClusterState>;
   readonly settings: Probe<ClusterSettings>;
   /** The client connections of this node's replicas. */
-  readonly replicas: Probe<readonly ToldClient[]>;
-  readonly slowCalls: Probe<readonly SlowCall[]>;
+  readonly replicas: Probe<readonly ClientListEntry[]>;
+  readonly slowCalls: Probe<readonly SlowLogEntry[]>;
   readonly replicasNeeded: Probe<number>;
-  readonly saving: Probe<Saving>;
+  readonly saving: Probe<RdbSaveSettings>;
 }
 
-export function redisClusterProbes(site: RedisClusterSite): RedisClusterProbes {
+export function createRedisClusterProbes(site: RedisClusterMemberConfig): RedisClusterProbes {
   return {
-    ...serverProbes(site),
-    nodes: callProbe(site, ["CLUSTER", "NODES"], parseNodes),
-    state: callProbe(site, ["CLUSTER", "INFO"], parseClusterState),
-    settings: callProbe(site, ["CONFIG", "GET", "cluster-*"], parseClusterSettings, settingsEveryMs),
-    replicas: callProbe(site, ["CLIENT", "LIST", "TYPE", "replica"], parseClients),
-    slowCalls: slowCallsProbe(site),
-    replicasNeeded: replicasNeededProbe(site),
-    saving: savingProbe(site),
+    ...createCommonRedisProbes(site),
+    nodes: createRedisCommandProbe(site, ["CLUSTER", "NODES"], parseClusterNodes),
+    state: createRedisCommandProbe(site, ["CLUSTER", "INFO"], parseClusterState),
+    settings: createRedisCommandProbe(site, ["CONFIG", "GET", "cluster-*"], parseClusterSettings, settingsIntervalMs),
+    replicas: createRedisCommandProbe(site, ["CLIENT", "LIST", "TYPE", "replica"], parseClientList),
+    slowCalls: createSlowLogProbe(site),
+    replicasNeeded: createMinReplicasProbe(site),
+    saving: createRdbSettingsProbe(site),
   };
 }

@@ -1,4 +1,4 @@
-import type { SettingFields, Site } from "../engine";
+import type { SettingFields, MemberConfig } from "../engine";
 import { redisServerSettings } from "../shared/redis-server/settings";
 
 /** The settings of one Redis Cluster server, filled in by discovery. */
@@ -8,4 +8,4 @@ export const redisClusterSettings = {
   nodeId: { kind: "text", default: null },
 } as const satisfies SettingFields;
 
-export type RedisClusterSite = Site<typeof redisClusterSettings>;
+export type RedisClusterMemberConfig = MemberConfig<typeof redisClusterSettings>;

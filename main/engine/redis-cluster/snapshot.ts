@@ -1,26 +1,26 @@
-import type { ToldClient } from "../../probe/parse/redis-lists";
+import type { ClientListEntry } from "../../probe/parse/redis-lists";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import {
-  hasHeardMasterSince,
-  infoOf,
-  isGone,
-  isUndetermined,
-  lookBefore,
-  serverOf,
+  hasMasterContactSince,
+  getServerInfo,
+  isServerDown,
+  isServerStateUnknown,
+  getPreviousPollTime,
+  buildRedisServer,
   type RedisServer,
 } from "../shared/redis-server/server";
-import { standardValidityFactor, type ClusterSettings, type ClusterState, type RedisClusterProbes } from "./probes";
-import type { RedisClusterSite, redisClusterSettings } from "./settings";
-import { allSlots, showRanges, without, type KnownNode, type SlotRange } from "./topology";
-import { repairControl } from "../shared/redis-server/settings";
+import { defaultValidityFactor, type ClusterSettings, type ClusterState, type RedisClusterProbes } from "./probes";
+import type { RedisClusterMemberConfig, redisClusterSettings } from "./settings";
+import { allSlots, formatSlotRanges, subtractSlotRanges, type KnownNode, type SlotRange } from "./topology";
+import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
 export interface ClusterNode extends RedisServer {
-  readonly site: RedisClusterSite;
+  readonly site: RedisClusterMemberConfig;
   readonly nodes: Reading<readonly KnownNode[]>;
   readonly state: Reading<ClusterState>;
   readonly settings: Reading<ClusterSettings>;
-  readonly replicas: Reading<readonly ToldClient[]>;
+  readonly replicas: Reading<readonly ClientListEntry[]>;
   /** The node ID that the server reports, or else the one saved by discovery. */
   readonly id: string;
   /** The node's own (`myself`) entry in CLUSTER NODES. Null if the node does not respond. */
@@ -29,7 +29,7 @@ export interface ClusterNode extends RedisServer {
 
 export interface ClusterSnapshot {
   readonly nodes: readonly ClusterNode[];
-  /** The reference view from which the cluster layout is taken; see `leadingView`. Null if no node responds. */
+  /** The reference view from which the cluster layout is taken; see `chooseReferenceView`. Null if no node responds. */
   readonly leading: {
     readonly node: ClusterNode;
     readonly known: readonly KnownNode[];
@@ -46,20 +46,20 @@ export interface Shard {
 
 type Readings = MemberReadings<typeof redisClusterSettings, RedisClusterProbes>;
 
-export function snapshotCluster(members: readonly Readings[]): ClusterSnapshot {
-  const nodes = members.map((one) => nodeOf(one, members));
-  const leading = leadingView(nodes);
-  return { nodes, leading, shards: leading === null ? [] : shardsOf(leading.known) };
+export function buildRedisClusterSnapshot(members: readonly Readings[]): ClusterSnapshot {
+  const nodes = members.map((one) => buildClusterNode(one, members));
+  const leading = chooseReferenceView(nodes);
+  return { nodes, leading, shards: leading === null ? [] : buildShards(leading.known) };
 }
 
-function nodeOf(told: Readings, all: readonly Readings[]): ClusterNode {
-  const { site, readings } = told;
+function buildClusterNode(reported: Readings, all: readonly Readings[]): ClusterNode {
+  const { site, readings } = reported;
   const own = readings.nodes.kind === "value" ? (readings.nodes.value.find(({ isMyself }) => isMyself) ?? null) : null;
   const id = own?.id ?? site.settings.nodeId;
   return {
     ...readings,
-    ...serverOf("redis-cluster", told, hearersOf(id, lookBefore(told), all)),
-    site: repairControl(site),
+    ...buildRedisServer("redis-cluster", reported, listPeersInContact(id, getPreviousPollTime(reported), all)),
+    site: migrateLegacyStartCommand(site),
     id,
     own,
   };
@@ -69,7 +69,7 @@ function nodeOf(told: Readings, all: readonly Readings[]): ClusterNode {
  * Lists the members that have been in contact with this node since the previous poll: peers that received a pong from
  * it, and replicas that received its data.
  */
-function hearersOf(id: string, sinceMs: number | null, all: readonly Readings[]): readonly string[] {
+function listPeersInContact(id: string, sinceMs: number | null, all: readonly Readings[]): readonly string[] {
   const heardAt = (nodes: Reading<readonly KnownNode[]> | undefined): number | null =>
     nodes?.kind === "value" ? (nodes.value.find((one) => one.id === id && !one.isMyself)?.heardAt ?? null) : null;
   return all
@@ -78,41 +78,41 @@ function hearersOf(id: string, sinceMs: number | null, all: readonly Readings[])
       const isCopying =
         readings.nodes.kind === "value" && readings.nodes.value.some((one) => one.isMyself && one.masterId === id);
       return (
-        (before !== null && now !== null && now > before) || (isCopying && hasHeardMasterSince(readings.info, sinceMs))
+        (before !== null && now !== null && now > before) || (isCopying && hasMasterContactSince(readings.info, sinceMs))
       );
     })
     .map(({ site }) => site.member);
 }
 
-type View = NonNullable<ClusterSnapshot["leading"]>;
+type ClusterView = NonNullable<ClusterSnapshot["leading"]>;
 
 /**
  * Chooses the view to trust, avoiding nodes that most peers flag as failed. A slot layout reported by more than half of
  * all members wins, even over a higher epoch or a healthier state. Otherwise prefer a node that reports
  * `cluster_state:ok`, because it is probably in the serving partition, and then the higher epoch, which is more recent.
  */
-function leadingView(nodes: readonly ClusterNode[]): ClusterSnapshot["leading"] {
-  const views = nodes.flatMap((node): readonly View[] =>
+function chooseReferenceView(nodes: readonly ClusterNode[]): ClusterSnapshot["leading"] {
+  const views = nodes.flatMap((node): readonly ClusterView[] =>
     node.nodes.kind === "value" && node.state.kind === "value"
       ? [{ node, known: node.nodes.value, state: node.state.value }]
       : [],
   );
-  const backers = new Map<string, number>();
-  for (const { known } of views) backers.set(ownersText(known), (backers.get(ownersText(known)) ?? 0) + 1);
-  const isMajority = ({ known }: View): boolean => (backers.get(ownersText(known)) ?? 0) > nodes.length / 2;
-  const better = (one: View, other: View): number =>
-    Number(isAccused(one.node, views)) - Number(isAccused(other.node, views)) ||
+  const viewCounts = new Map<string, number>();
+  for (const { known } of views) viewCounts.set(formatSlotOwners(known), (viewCounts.get(formatSlotOwners(known)) ?? 0) + 1);
+  const isMajority = ({ known }: ClusterView): boolean => (viewCounts.get(formatSlotOwners(known)) ?? 0) > nodes.length / 2;
+  const compareViews = (one: ClusterView, other: ClusterView): number =>
+    Number(isFailedByMajority(one.node, views)) - Number(isFailedByMajority(other.node, views)) ||
     Number(isMajority(other)) - Number(isMajority(one)) ||
     Number(other.state.isOk) - Number(one.state.isOk) ||
     other.state.currentEpoch - one.state.currentEpoch ||
     other.state.okSlotCount - one.state.okSlotCount;
-  return [...views].sort(better)[0] ?? null;
+  return [...views].sort(compareViews)[0] ?? null;
 }
 
-function ownersText(known: readonly KnownNode[]): string {
+function formatSlotOwners(known: readonly KnownNode[]): string {
   const owners = known.filter(({ role, ranges }) => role === "master" && ranges.length > 0);
   return owners
-    .map(({ id, ranges }) => `${id} ${showRanges(ranges)}`)
+    .map(({ id, ranges }) => `${id} ${formatSlotRanges(ranges)}`)
     .sort()
     .join("; ");
 }
@@ -121,13 +121,13 @@ function ownersText(known: readonly KnownNode[]): string {
  * Returns true if most of the node's peers flag it as failed. Its own view may then date from before it hung or was
  * partitioned.
  */
-function isAccused({ id }: ClusterNode, views: readonly View[]): boolean {
-  const said = views.flatMap(({ known }) => known.filter((one) => one.id === id && !one.isMyself));
-  const accusers = said.filter(({ failure }) => failure === "agreed").length;
-  return accusers > said.length - accusers;
+function isFailedByMajority({ id }: ClusterNode, views: readonly ClusterView[]): boolean {
+  const reports = views.flatMap(({ known }) => known.filter((one) => one.id === id && !one.isMyself));
+  const failReportCount = reports.filter(({ failure }) => failure === "agreed").length;
+  return failReportCount > reports.length - failReportCount;
 }
 
-function shardsOf(known: readonly KnownNode[]): readonly Shard[] {
+function buildShards(known: readonly KnownNode[]): readonly Shard[] {
   return known
     .filter(({ role, ranges }) => role === "master" && ranges.length > 0)
     .map((master) => ({ master, replicas: known.filter(({ masterId }) => masterId === master.id) }))
@@ -135,60 +135,60 @@ function shardsOf(known: readonly KnownNode[]): readonly Shard[] {
 }
 
 /** Returns the member with this cluster node ID, or null if it is not in the inventory. */
-export function nodeById({ nodes }: ClusterSnapshot, id: string): ClusterNode | null {
+export function findNodeById({ nodes }: ClusterSnapshot, id: string): ClusterNode | null {
   return nodes.find((node) => node.id === id) ?? null;
 }
 
-export function nodeIn({ nodes }: ClusterSnapshot, member: string): ClusterNode | null {
+export function findClusterNode({ nodes }: ClusterSnapshot, member: string): ClusterNode | null {
   return nodes.find((node) => node.member === member) ?? null;
 }
 
 /** Returns true if the node responds but knows none of the cluster's other nodes. */
-export function isOutside({ leading }: ClusterSnapshot, { nodes }: ClusterNode): boolean {
+export function isOutsideCluster({ leading }: ClusterSnapshot, { nodes }: ClusterNode): boolean {
   if (leading === null || nodes.kind !== "value") return false;
   const own = new Set(nodes.value.filter(({ isMyself }) => !isMyself).map(({ id }) => id));
   return leading.known.length > 1 && !leading.known.some(({ id }) => own.has(id));
 }
 
 /** Returns the member name, or the node's address if it is not in the inventory. */
-export function nameOf(snapshot: ClusterSnapshot, { id, host, port }: Pick<KnownNode, "id" | "host" | "port">): string {
-  return nodeById(snapshot, id)?.member ?? placeOf({ id, host, port });
+export function getNodeName(snapshot: ClusterSnapshot, { id, host, port }: Pick<KnownNode, "id" | "host" | "port">): string {
+  return findNodeById(snapshot, id)?.member ?? formatNodeAddress({ id, host, port });
 }
 
 /** Formats the node's address. A node without an address (`noaddr`) is shown as the first 8 characters of its ID. */
-function placeOf({ id, host, port }: Pick<KnownNode, "id" | "host" | "port">): string {
+function formatNodeAddress({ id, host, port }: Pick<KnownNode, "id" | "host" | "port">): string {
   return host === "" ? id.slice(0, 8) : `${host}:${port}`;
 }
 
-export function nameOfId(snapshot: ClusterSnapshot, id: string): string {
+export function getNodeNameById(snapshot: ClusterSnapshot, id: string): string {
   const known = snapshot.leading?.known.find((one) => one.id === id);
-  return nodeById(snapshot, id)?.member ?? placeOf(known ?? { id, host: "", port: 0 });
+  return findNodeById(snapshot, id)?.member ?? formatNodeAddress(known ?? { id, host: "", port: 0 });
 }
 
 /**
  * Lists the nodes that report themselves as masters with slots. A node's own report is the strongest evidence of
  * ownership.
  */
-export function claimants({ nodes }: ClusterSnapshot): readonly (ClusterNode & { readonly own: KnownNode })[] {
+export function listSlotOwningMasters({ nodes }: ClusterSnapshot): readonly (ClusterNode & { readonly own: KnownNode })[] {
   return nodes.filter(
     (node): node is ClusterNode & { own: KnownNode } => node.own?.role === "master" && node.own.ranges.length > 0,
   );
 }
 
 export function isReplica(node: ClusterNode): boolean {
-  return node.own?.role === "replica" && infoOf(node)?.replication?.role === "replica";
+  return node.own?.role === "replica" && getServerInfo(node)?.replication?.role === "replica";
 }
 
 /** Finds the slots that two or more nodes claim. */
-export function contested(snapshot: ClusterSnapshot): readonly {
+export function findSlotConflicts(snapshot: ClusterSnapshot): readonly {
   readonly range: SlotRange;
   readonly by: readonly ClusterNode[];
 }[] {
-  const all = claimants(snapshot);
+  const all = listSlotOwningMasters(snapshot);
   return all.flatMap((one, at) =>
     all.slice(at + 1).flatMap((other) => {
-      const mineAlone = without(one.own.ranges, other.own.ranges);
-      return without(one.own.ranges, mineAlone).map((range) => ({ range, by: [one, other] }));
+      const mineAlone = subtractSlotRanges(one.own.ranges, other.own.ranges);
+      return subtractSlotRanges(one.own.ranges, mineAlone).map((range) => ({ range, by: [one, other] }));
     }),
   );
 }
@@ -197,19 +197,19 @@ export function contested(snapshot: ClusterSnapshot): readonly {
  * Finds the slots that have no owner. A responding node's report of its own slots takes precedence over the reference
  * view.
  */
-export function unowned(snapshot: ClusterSnapshot): readonly SlotRange[] {
+export function findUnassignedSlots(snapshot: ClusterSnapshot): readonly SlotRange[] {
   const owners = [
-    ...snapshot.shards.map(({ master }) => nodeById(snapshot, master.id)?.own ?? master),
-    ...claimants(snapshot).map(({ own }) => own),
+    ...snapshot.shards.map(({ master }) => findNodeById(snapshot, master.id)?.own ?? master),
+    ...listSlotOwningMasters(snapshot).map(({ own }) => own),
   ];
-  return without(
+  return subtractSlotRanges(
     allSlots,
     owners.flatMap(({ ranges }) => ranges),
   );
 }
 
 /** How up to date a replica's copy of its master's data is. */
-export type HeldCopy =
+export type ReplicaDataState =
   | { readonly kind: "current" }
   | { readonly kind: "old"; readonly ageMs: number }
   /**
@@ -226,60 +226,60 @@ const pingPeriodMs = 10_000;
  * if the link has been down for longer than the validity factor allows, plus the node timeout needed to detect the
  * master's failure. Returns null if the node is not a responding replica.
  */
-export function heldCopy(snapshot: ClusterSnapshot, node: ClusterNode): HeldCopy | null {
-  const info = infoOf(node);
+export function assessReplicaData(snapshot: ClusterSnapshot, node: ClusterNode): ReplicaDataState | null {
+  const info = getServerInfo(node);
   if (info?.replication?.role !== "replica") return null;
   const { isLinkUp, linkDownSeconds } = info.replication;
   if (isLinkUp) return { kind: "current" };
   if (linkDownSeconds === null) return { kind: "never-linked", keyCount: info.keyCount };
-  const factor = node.settings.kind === "value" ? node.settings.value.validityFactor : standardValidityFactor;
+  const factor = node.settings.kind === "value" ? node.settings.value.validityFactor : defaultValidityFactor;
   const ageMs = linkDownSeconds * 1000;
-  const mostMs = nodeTimeoutMs(snapshot) * (factor + 1) + pingPeriodMs;
-  return factor > 0 && ageMs > mostMs ? { kind: "old", ageMs } : { kind: "current" };
+  const maxAgeMs = getNodeTimeoutMs(snapshot) * (factor + 1) + pingPeriodMs;
+  return factor > 0 && ageMs > maxAgeMs ? { kind: "old", ageMs } : { kind: "current" };
 }
 
 /** Returns true if the replica started without data and has never connected to its master. */
-export function holdsNothing(copy: HeldCopy | null): boolean {
+export function isReplicaEmpty(copy: ReplicaDataState | null): boolean {
   return copy?.kind === "never-linked" && copy.keyCount === 0;
 }
 
 /** Returns true if the replica could take over automatically. */
-export function isEligible(snapshot: ClusterSnapshot, replica: KnownNode): boolean {
-  return isFit(snapshot, replica) && !isHeldOff(replica);
+export function canAutoFailOver(snapshot: ClusterSnapshot, replica: KnownNode): boolean {
+  return isPromotableReplica(snapshot, replica) && !hasNoFailoverFlag(replica);
 }
 
 /**
  * Returns true if automatic failover is disabled on the replica (`cluster-replica-no-failover`). An operator can still
  * promote it manually.
  */
-export function isHeldOff({ flags }: KnownNode): boolean {
+export function hasNoFailoverFlag({ flags }: KnownNode): boolean {
   return flags.includes("nofailover");
 }
 
 /**
  * Returns true if the replica is serving and is connected to its master, or was connected until the master went down.
  */
-export function isFit(snapshot: ClusterSnapshot, replica: KnownNode): boolean {
-  const node = nodeById(snapshot, replica.id);
-  const info = node === null ? null : infoOf(node);
-  const master = replica.masterId === null ? null : nodeById(snapshot, replica.masterId);
-  const copy = node === null ? null : heldCopy(snapshot, node);
+export function isPromotableReplica(snapshot: ClusterSnapshot, replica: KnownNode): boolean {
+  const node = findNodeById(snapshot, replica.id);
+  const info = node === null ? null : getServerInfo(node);
+  const master = replica.masterId === null ? null : findNodeById(snapshot, replica.masterId);
+  const copy = node === null ? null : assessReplicaData(snapshot, node);
   return (
     info?.replication?.role === "replica" &&
-    (info.replication.isLinkUp || (master !== null && isGone(master) && copy?.kind === "current")) &&
+    (info.replication.isLinkUp || (master !== null && isServerDown(master) && copy?.kind === "current")) &&
     info.persistence?.isLoading !== true &&
     replica.failure === "none"
   );
 }
 
 /** Returns true if Evenkeel has no information about the replica and the cluster has not flagged it as failed. */
-export function isUnknown(snapshot: ClusterSnapshot, { id, failure }: KnownNode): boolean {
-  const node = nodeById(snapshot, id);
-  return failure !== "agreed" && (node === null || isUndetermined(node));
+export function isReplicaStateUnknown(snapshot: ClusterSnapshot, { id, failure }: KnownNode): boolean {
+  const node = findNodeById(snapshot, id);
+  return failure !== "agreed" && (node === null || isServerStateUnknown(node));
 }
 
 /** Lists the nodes that a majority of masters have flagged as failed. */
-export function agreedGone({ leading }: ClusterSnapshot): readonly KnownNode[] {
+export function listFailedNodes({ leading }: ClusterSnapshot): readonly KnownNode[] {
   return (leading?.known ?? []).filter(({ failure }) => failure === "agreed");
 }
 
@@ -287,13 +287,13 @@ export function agreedGone({ leading }: ClusterSnapshot): readonly KnownNode[] {
  * Returns true if there is no reference view, or it comes from a partitioned node while other nodes are unreachable.
  * Such a view does not describe the whole cluster.
  */
-export function isBlind({ leading, nodes }: ClusterSnapshot): boolean {
-  return leading === null || (!leading.state.isOk && nodes.some(isUndetermined));
+export function lacksReliableView({ leading, nodes }: ClusterSnapshot): boolean {
+  return leading === null || (!leading.state.isOk && nodes.some(isServerStateUnknown));
 }
 
 /** Returns the highest node timeout that any node reports, or the Redis default if none could be read. */
-export function nodeTimeoutMs({ nodes }: ClusterSnapshot): number {
-  const told = nodes.map(({ settings }) => (settings.kind === "value" ? settings.value.nodeTimeoutMs : 0));
-  const most = Math.max(0, ...told);
-  return most === 0 ? 15_000 : most;
+export function getNodeTimeoutMs({ nodes }: ClusterSnapshot): number {
+  const reported = nodes.map(({ settings }) => (settings.kind === "value" ? settings.value.nodeTimeoutMs : 0));
+  const maxTimeoutMs = Math.max(0, ...reported);
+  return maxTimeoutMs === 0 ? 15_000 : maxTimeoutMs;
 }

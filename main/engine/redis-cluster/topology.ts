@@ -1,4 +1,4 @@
-import { wordsOf } from "../../probe/parse/redis-reply";
+import { parseStringReply } from "../../probe/parse/redis-reply";
 import { ParseError } from "../../probe/probe";
 
 /** An inclusive range of hash slots. */
@@ -51,21 +51,21 @@ export const slotCount = 16_384;
  * ```
  * An address may be empty (`:0@0`) while the node is `noaddr`, and carry a host name after a comma (7.0).
  */
-export function parseNodes(text: string): readonly KnownNode[] {
-  const lines = wordsOf("CLUSTER NODES", text)
+export function parseClusterNodes(text: string): readonly KnownNode[] {
+  const lines = parseStringReply("CLUSTER NODES", text)
     .split("\n")
     .filter((line) => line !== "");
-  const nodes = lines.map(nodeOf);
+  const nodes = lines.map(parseNodeLine);
   if (nodes.filter(({ isMyself }) => isMyself).length !== 1)
     throw new ParseError("CLUSTER NODES has not exactly one line of its own", text);
   return nodes;
 }
 
-function nodeOf(line: string): KnownNode {
+function parseNodeLine(line: string): KnownNode {
   const [id = "", address = "", flagText = "", masterId = "", , heardAt = "", epoch = "", link = "", ...slots] =
     line.split(" ");
-  const place = /^(.*):(\d+)@\d+(?:,([^,]*))?/.exec(address);
-  if (!/^[0-9a-f]{40}$/.test(id) || place === null || !/^\d+$/.test(epoch) || !/^\d+$/.test(heardAt))
+  const addressMatch = /^(.*):(\d+)@\d+(?:,([^,]*))?/.exec(address);
+  if (!/^[0-9a-f]{40}$/.test(id) || addressMatch === null || !/^\d+$/.test(epoch) || !/^\d+$/.test(heardAt))
     throw new ParseError("a line of CLUSTER NODES", line);
   const flags = flagText.split(",");
   if (
@@ -77,9 +77,9 @@ function nodeOf(line: string): KnownNode {
     throw new ParseError("the flags in a line of CLUSTER NODES", line);
   return {
     id,
-    host: place[1] ?? "",
-    port: Number(place[2]),
-    hostName: place[3] ?? "",
+    host: addressMatch[1] ?? "",
+    port: Number(addressMatch[2]),
+    hostName: addressMatch[3] ?? "",
     isMyself: flags.includes("myself"),
     role: flags.includes("slave") ? "replica" : "master",
     failure: flags.includes("fail") ? "agreed" : flags.includes("fail?") ? "suspected" : "none",
@@ -88,13 +88,13 @@ function nodeOf(line: string): KnownNode {
     configEpoch: Number(epoch),
     heardAt: Number(heardAt),
     isLinked: link === "connected",
-    ranges: slots.filter((slot) => !slot.startsWith("[")).map((slot) => rangeOf(slot, line)),
-    openSlots: slots.filter((slot) => slot.startsWith("[")).map((slot) => openSlotOf(slot, line)),
+    ranges: slots.filter((slot) => !slot.startsWith("[")).map((slot) => parseSlotRange(slot, line)),
+    openSlots: slots.filter((slot) => slot.startsWith("[")).map((slot) => parseOpenSlot(slot, line)),
   };
 }
 
 /** Parses a range such as `0-5460` or `100`. */
-function rangeOf(text: string, line: string): SlotRange {
+function parseSlotRange(text: string, line: string): SlotRange {
   const found = /^(\d+)(?:-(\d+))?$/.exec(text);
   const from = Number(found?.[1]);
   const to = Number(found?.[2] ?? found?.[1]);
@@ -103,7 +103,7 @@ function rangeOf(text: string, line: string): SlotRange {
 }
 
 /** Parses a migrating slot, `[100->-f796969b…]`, or an importing slot, `[100-<-c3d37cc6…]`. */
-function openSlotOf(text: string, line: string): OpenSlot {
+function parseOpenSlot(text: string, line: string): OpenSlot {
   const found = /^\[(\d+)-([<>])-([0-9a-f]{40})\]$/.exec(text);
   if (found === null) throw new ParseError(`the open slot ${text} in CLUSTER NODES`, line);
   return {
@@ -118,7 +118,7 @@ export function countSlots(ranges: readonly SlotRange[]): number {
 }
 
 /** Formats ranges as, for example, `0-5460, 7000`. */
-export function showRanges(ranges: readonly SlotRange[]): string {
+export function formatSlotRanges(ranges: readonly SlotRange[]): string {
   return ranges.map(({ from, to }) => (from === to ? String(from) : `${from}-${to}`)).join(", ");
 }
 
@@ -128,7 +128,7 @@ export const allSlots: readonly SlotRange[] = [{ from: 0, to: slotCount - 1 }];
  * Removes the `taken` slots from the ranges. This runs on every poll, so it works on ranges and not on individual
  * slots.
  */
-export function without(ranges: readonly SlotRange[], taken: readonly SlotRange[]): readonly SlotRange[] {
+export function subtractSlotRanges(ranges: readonly SlotRange[], taken: readonly SlotRange[]): readonly SlotRange[] {
   return taken.reduce(
     (left, { from, to }) =>
       left.flatMap((one) =>
@@ -142,10 +142,10 @@ export function without(ranges: readonly SlotRange[], taken: readonly SlotRange[
 }
 
 /** Returns the slots that satisfy the predicate, as sorted ranges. */
-export function rangesWhere(holds: (slot: number) => boolean): readonly SlotRange[] {
+export function findMatchingSlotRanges(predicate: (slot: number) => boolean): readonly SlotRange[] {
   const ranges: SlotRange[] = [];
   for (let slot = 0; slot < slotCount; slot += 1) {
-    if (!holds(slot)) continue;
+    if (!predicate(slot)) continue;
     const last = ranges.at(-1);
     if (last?.to === slot - 1) ranges[ranges.length - 1] = { from: last.from, to: slot };
     else ranges.push({ from: slot, to: slot });
@@ -154,7 +154,7 @@ export function rangesWhere(holds: (slot: number) => boolean): readonly SlotRang
 }
 
 /** Returns the owner ID of each slot. If several owners list the same slot, the first one wins. */
-export function ownersOf(
+export function buildSlotOwnerTable(
   owners: readonly { readonly id: string; readonly ranges: readonly SlotRange[] }[],
 ): readonly (string | null)[] {
   const table: (string | null)[] = Array.from({ length: slotCount }, () => null);

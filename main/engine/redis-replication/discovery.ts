@@ -1,46 +1,46 @@
 import type { RedisReplication } from "../../probe/parse/redis-info";
-import { parseClients } from "../../probe/parse/redis-lists";
+import { parseClientList } from "../../probe/parse/redis-lists";
 import type { NodeAccess } from "../../ssh/access";
-import type { Discovered, Discovery, DiscoveryAsk } from "../engine";
-import { foundTogether } from "../shared/found-together";
+import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../engine";
+import { mergeDiscoveryResults } from "../shared/found-together";
 import { isLoopback } from "../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
 import {
-  askOptionally,
-  callOf,
-  foundServers,
+  tryOptionalQuery,
+  buildDiscoveryCall,
+  findRedisServers,
   listLocalAddresses,
-  lookAtServer,
+  inspectRedisServer,
   readSetting,
   redisProcessNames,
-  spokenTo,
-  type FoundServer,
+  detectConnectionOptions,
+  type RedisServerProcess,
 } from "../shared/redis-server/discovery";
-import { findSentinelManaged } from "../shared/redis-server/upstream";
+import { findSentinelManagedServer } from "../shared/redis-server/upstream";
 import { fenceAddress, getMasterAddress } from "./snapshot";
 
-const nothing: Discovered = { members: [], peers: [], problems: [] };
+const emptyDiscovery: HostDiscoveryResult = { members: [], peers: [], problems: [] };
 
 /** Finds the servers that belong to neither a Redis Cluster nor a Sentinel deployment. */
-export const replicationDiscovery: Discovery = {
+export const replicationDiscovery: EngineDiscovery = {
   processNames: redisProcessNames,
   look: async (access, ask) => {
-    const servers = foundServers(await ask.processes(), redisProcessNames).filter(
+    const servers = findRedisServers(await ask.processes(), redisProcessNames).filter(
       ({ process }) => !/\[(?:cluster|sentinel)\]/.test(process.argv.join(" ")),
     );
-    return foundTogether(await Promise.all(servers.map((server) => inspectServer(access, ask, server))));
+    return mergeDiscoveryResults(await Promise.all(servers.map((server) => inspectServer(access, ask, server))));
   },
 };
 
-async function inspectServer(access: NodeAccess, ask: DiscoveryAsk, server: FoundServer): Promise<Discovered> {
+async function inspectServer(access: NodeAccess, ask: DiscoveryContext, server: RedisServerProcess): Promise<HostDiscoveryResult> {
   // Sentinel's discovery reports a server that cannot be queried, so that the problem appears once.
-  const found = await askOptionally(() => spokenTo(access, ask, server, false));
-  if (found === null) return nothing;
+  const found = await tryOptionalQuery(() => detectConnectionOptions(access, ask, server, false));
+  if (found === null) return emptyDiscovery;
   try {
-    const { info, settings, configFile, problems } = await lookAtServer(access, ask, found, false);
+    const { info, settings, configFile, problems } = await inspectRedisServer(access, ask, found, false);
     const { replication } = info;
-    if (info.mode !== "standalone" || replication === null) return nothing;
-    if ((await findSentinelManaged(ask, { place: found, info })) !== null) return nothing;
+    if (info.mode !== "standalone" || replication === null) return emptyDiscovery;
+    if ((await findSentinelManagedServer(ask, { place: found, info })) !== null) return emptyDiscovery;
     const resolved = await resolveMaster(ask, found, replication);
     const configured = replication.role === "replica" ? [getMasterAddress(replication)] : [];
     const masters = (resolved === null ? configured : [resolved]).filter(({ port }) => port !== fenceAddress.port);
@@ -79,7 +79,7 @@ async function inspectServer(access: NodeAccess, ask: DiscoveryAsk, server: Foun
       problems,
     };
   } catch (error) {
-    return { ...nothing, problems: [ask.reasonOf(error)] };
+    return { ...emptyDiscovery, problems: [ask.reasonOf(error)] };
   }
 }
 
@@ -88,13 +88,13 @@ async function inspectServer(access: NodeAccess, ask: DiscoveryAsk, server: Foun
  * configured by IP address.
  */
 async function resolveMaster(
-  ask: DiscoveryAsk,
-  found: FoundServer,
+  ask: DiscoveryContext,
+  found: RedisServerProcess,
   replication: RedisReplication,
 ): Promise<Address | null> {
   if (replication.role !== "replica" || /^[\d.]+$|:/.test(replication.masterHost)) return null;
-  const clients = await askOptionally(async () =>
-    parseClients(await ask.call(callOf(found, ["CLIENT", "LIST", "TYPE", "master"]))),
+  const clients = await tryOptionalQuery(async () =>
+    parseClientList(await ask.call(buildDiscoveryCall(found, ["CLIENT", "LIST", "TYPE", "master"]))),
   );
   const [link] = clients ?? [];
   return link === undefined ? null : parseAddress(link.address);
@@ -102,8 +102,8 @@ async function resolveMaster(
 
 /** Prefers what the server announces, then the address that it is bound to, then the host's address that is nearest to its peers. */
 async function findAnnouncedAddress(
-  ask: DiscoveryAsk,
-  found: FoundServer,
+  ask: DiscoveryContext,
+  found: RedisServerProcess,
   related: readonly Address[],
 ): Promise<Address> {
   const host = await readSetting(ask, found, "replica-announce-ip");

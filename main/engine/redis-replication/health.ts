@@ -1,30 +1,30 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../engine";
-import { numberOf } from "../shared/figure-of";
+import { getMetricNumber } from "../shared/figure-of";
 import { formatAddress } from "../shared/redis-server/address";
-import { memberSubject, serverRules } from "../shared/redis-server/health";
+import { createMemberSubject, createRedisServerRules } from "../shared/redis-server/health";
 import { detectLag, detectLinkDown } from "../shared/redis-server/replica-health";
-import { evidenceOf, infoOf, isGone, isUndetermined, namesOf, replicationOf } from "../shared/redis-server/server";
+import { listServerEvidence, getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../shared/redis-server/server";
 import { listSuccessors } from "./candidates";
 import {
   findSoleMaster,
-  findSource,
+  findReplicationSource,
   getReplicaState,
   isDownstream,
   isFenced,
   listFollowers,
   listMasters,
   listReplicas,
-  matchAddress,
+  findMemberByAddress,
   measureLag,
-  nameSource,
+  getReplicationSourceName,
   type ReplicationSnapshot,
-  type Server,
+  type ReplicationServer,
 } from "./snapshot";
 import { createUnmonitoredRule } from "../shared/unmonitored";
 
 type Rule = HealthRule<ReplicationSnapshot>;
-type Detect = (server: Server, snapshot: ReplicationSnapshot) => Omit<Detection, "subject" | "evidence"> | null;
+type Detect = (server: ReplicationServer, snapshot: ReplicationSnapshot) => Omit<Detection, "subject" | "evidence"> | null;
 
 function checkEachServer(detect: Detect): (snapshot: ReplicationSnapshot) => readonly Detection[] {
   return (snapshot) =>
@@ -32,23 +32,23 @@ function checkEachServer(detect: Detect): (snapshot: ReplicationSnapshot) => rea
       const detected = detect(server, snapshot);
       return detected === null
         ? []
-        : [{ subject: memberSubject(server), evidence: [server.info.evidence.id], ...detected }];
+        : [{ subject: createMemberSubject(server), evidence: [server.info.evidence.id], ...detected }];
     });
 }
 
 /** Lists the master addresses that replicas use and that match no monitored server. */
 export function listUnmonitoredMasters(snapshot: ReplicationSnapshot): readonly string[] {
-  const orphans = listReplicas(snapshot).filter((one) => !isFenced(one) && findSource(snapshot, one) === null);
-  return [...new Set(orphans.map((replica) => nameSource(snapshot, replica)))];
+  const orphans = listReplicas(snapshot).filter((one) => !isFenced(one) && findReplicationSource(snapshot, one) === null);
+  return [...new Set(orphans.map((replica) => getReplicationSourceName(snapshot, replica)))];
 }
 
 /**
  * Behind NAT, a replica is listed under a different address. Unmatched entries are therefore reported only if there are
  * more of them than unmatched monitored replicas.
  */
-export function listUnmonitoredReplicas(snapshot: ReplicationSnapshot, source: Server): readonly string[] {
-  const listed = replicationOf(source)?.replicas ?? [];
-  const matched = listed.map((replica) => matchAddress(snapshot.servers, source.site, replica));
+export function listUnmonitoredReplicas(snapshot: ReplicationSnapshot, source: ReplicationServer): readonly string[] {
+  const listed = getReplicationInfo(source)?.replicas ?? [];
+  const matched = listed.map((replica) => findMemberByAddress(snapshot.servers, source.site, replica));
   const unmatched = listed.filter((_, index) => matched[index] === null);
   const unlisted = listFollowers(snapshot, source).filter((follower) => {
     const state = getReplicaState(follower);
@@ -57,39 +57,39 @@ export function listUnmonitoredReplicas(snapshot: ReplicationSnapshot, source: S
   return unmatched.length > unlisted.length ? unmatched.map(formatAddress) : [];
 }
 
-const noMaster: Rule = {
+const noMasterRule: Rule = {
   code: "redis-replication/NoMaster",
   level: "critical",
   explains: ["redis-replication/NodeStopped", "redis-replication/NodeHung", "redis-replication/ReplicaLinkDown"],
   find: (snapshot) => {
     const { servers } = snapshot;
     if (listMasters(snapshot).length > 0) return [];
-    const unread = [...servers.filter(isUndetermined).map(({ member }) => member), ...listUnmonitoredMasters(snapshot)];
+    const unreadable = [...servers.filter(isServerStateUnknown).map(({ member }) => member), ...listUnmonitoredMasters(snapshot)];
     return [
       {
         subject: { kind: "cluster" },
-        facts: { down: namesOf(servers.filter(isGone)) },
-        evidence: servers.flatMap(evidenceOf),
-        ...(unread.length > 0 && {
-          cannotTell: sentence("redis-replication/not-all-seen", { members: unread.join(", ") }),
+        facts: { down: joinMemberNames(servers.filter(isServerDown)) },
+        evidence: servers.flatMap(listServerEvidence),
+        ...(unreadable.length > 0 && {
+          cannotTell: createMessage("redis-replication/not-all-seen", { members: unreadable.join(", ") }),
         }),
       },
     ];
   },
 };
 
-const severalMasters: Rule = {
+const multipleMastersRule: Rule = {
   code: "redis-replication/SeveralMasters",
   level: "critical",
   find: (snapshot) => {
     const masters = listMasters(snapshot);
     if (masters.length < 2) return [];
     const evidence = masters.map(({ info }) => info.evidence.id);
-    return [{ subject: { kind: "cluster" }, facts: { members: namesOf(masters) }, evidence }];
+    return [{ subject: { kind: "cluster" }, facts: { members: joinMemberNames(masters) }, evidence }];
   },
 };
 
-const noCandidate: Rule = {
+const noCandidateRule: Rule = {
   code: "redis-replication/NoCandidate",
   level: "watch",
   find: (snapshot) => {
@@ -104,40 +104,40 @@ const noCandidate: Rule = {
   },
 };
 
-const memberNotMonitored = createUnmonitoredRule<ReplicationSnapshot>((snapshot) => {
+const memberNotMonitoredRule = createUnmonitoredRule<ReplicationSnapshot>((snapshot) => {
   const evidence = snapshot.servers.map(({ info }) => info.evidence.id);
   const replicas = snapshot.servers.flatMap((server) => listUnmonitoredReplicas(snapshot, server));
   const addresses = new Set([...listUnmonitoredMasters(snapshot), ...replicas]);
   return [...addresses].map((address) => ({ name: address, address, evidence }));
 });
 
-const detectAstray: Detect = (server, snapshot) => {
+const detectWrongMaster: Detect = (server, snapshot) => {
   const master = findSoleMaster(snapshot);
   const state = getReplicaState(server);
   if (master === null || state === null || isFenced(server) || isDownstream(snapshot, server, master)) return null;
-  const source = findSource(snapshot, server);
+  const source = findReplicationSource(snapshot, server);
   // A source that could not be read may be a healthy intermediate replica in a replication chain.
-  if (source !== null && isUndetermined(source) && state.isLinkUp) return null;
-  return { facts: { member: server.member, source: nameSource(snapshot, server), master: master.member } };
+  if (source !== null && isServerStateUnknown(source) && state.isLinkUp) return null;
+  return { facts: { member: server.member, source: getReplicationSourceName(snapshot, server), master: master.member } };
 };
 
 const detectUnsavedMaster: Detect = (server) => {
-  const replication = replicationOf(server);
+  const replication = getReplicationInfo(server);
   const isSnapshotOff = server.saving?.kind === "value" && server.saving.value.isOff;
-  const isAppendOnly = infoOf(server)?.persistence?.usesAppendOnlyFile === true;
+  const isAppendOnly = getServerInfo(server)?.persistence?.usesAppendOnlyFile === true;
   return replication?.role === "master" && replication.replicas.length > 0 && isSnapshotOff && !isAppendOnly
     ? { facts: { member: server.member } }
     : null;
 };
 
-export const replicationHealth: readonly Rule[] = [
-  noMaster,
-  severalMasters,
+export const replicationHealthRules: readonly Rule[] = [
+  noMasterRule,
+  multipleMastersRule,
   {
     code: "redis-replication/ReplicaAstray",
     level: "degraded",
     explains: ["redis-replication/ReplicaLinkDown"],
-    find: checkEachServer(detectAstray),
+    find: checkEachServer(detectWrongMaster),
   },
   {
     code: "redis-replication/ServerFenced",
@@ -148,14 +148,14 @@ export const replicationHealth: readonly Rule[] = [
     code: "redis-replication/ReplicaLinkDown",
     level: "degraded",
     find: checkEachServer((server, snapshot) =>
-      isFenced(server) ? null : detectLinkDown("redis-replication", server, nameSource(snapshot, server)),
+      isFenced(server) ? null : detectLinkDown("redis-replication", server, getReplicationSourceName(snapshot, server)),
     ),
   },
   {
     code: "redis-replication/ReplicaLagging",
     level: "watch",
     find: checkEachServer((server, snapshot) =>
-      detectLag("redis-replication", server, numberOf(measureLag(snapshot, server))),
+      detectLag("redis-replication", server, getMetricNumber(measureLag(snapshot, server))),
     ),
   },
   {
@@ -163,11 +163,11 @@ export const replicationHealth: readonly Rule[] = [
     level: "critical",
     find: checkEachServer((server) => {
       // FAILOVER normally takes milliseconds, so it is reported only if it was also in progress at the previous poll.
-      const states = [replicationOf(server), server.before?.info.replication];
+      const states = [getReplicationInfo(server), server.before?.info.replication];
       return states.every((state) => state?.isFailingOver === true) ? { facts: { member: server.member } } : null;
     }),
   },
-  memberNotMonitored,
+  memberNotMonitoredRule,
   {
     code: "redis-replication/ManagedBySentinel",
     level: "watch",
@@ -178,6 +178,6 @@ export const replicationHealth: readonly Rule[] = [
     ),
   },
   { code: "redis-replication/MasterWithoutPersistence", level: "watch", find: checkEachServer(detectUnsavedMaster) },
-  noCandidate,
-  ...serverRules<ReplicationSnapshot>("redis-replication", ({ servers }) => servers),
+  noCandidateRule,
+  ...createRedisServerRules<ReplicationSnapshot>("redis-replication", ({ servers }) => servers),
 ];

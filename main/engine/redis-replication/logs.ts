@@ -1,11 +1,11 @@
 import type { EngineLogs } from "../engine";
-import { serverLogSources, serverPatterns, timeOfServerLine } from "../shared/redis-server/logs";
+import { listRedisLogSources, createRedisLogPatterns, parseRedisLogTime } from "../shared/redis-server/logs";
 import type { replicationSettings } from "./settings";
 
 /** Valkey 8 and later write "PRIMARY" where Redis writes "MASTER". */
 export const replicationLogs: EngineLogs<typeof replicationSettings> = {
-  sources: serverLogSources,
-  timeOf: timeOfServerLine,
+  sources: listRedisLogSources,
+  timeOf: parseRedisLogTime,
   patterns: [
     { code: "redis-replication/log.promoted", level: "watch", pattern: /(?:MASTER|PRIMARY) MODE enabled/ },
     { code: "redis-replication/log.repointed", level: "watch", pattern: /REPLICAOF \S+ enabled/ },
@@ -20,6 +20,6 @@ export const replicationLogs: EngineLogs<typeof replicationSettings> = {
       pattern: /Unable to AUTH to (?:MASTER|PRIMARY)|reply to PSYNC from (?:master|primary): -NOAUTH/,
     },
     { code: "redis-replication/log.rewrite-failed", level: "degraded", pattern: /CONFIG REWRITE failed/ },
-    ...serverPatterns("redis-replication"),
+    ...createRedisLogPatterns("redis-replication"),
   ],
 };

@@ -1,11 +1,11 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { RedisReplication } from "../../probe/parse/redis-info";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
-import { infoOf } from "../shared/redis-server/server";
+import { getServerInfo } from "../shared/redis-server/server";
 import { rankCandidates } from "./candidates";
 import { findSoleMaster, getReplicaState, listFollowers, type ReplicationSnapshot } from "./snapshot";
 
-const start = "redis-replication/start-server";
+const startActionCode = "redis-replication/start-server";
 
 export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
   routine: ["redis-replication/switchover", "redis-replication/restart-server", "redis-replication/rolling-restart"],
@@ -17,9 +17,9 @@ export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
     const starts = now.servers
       .filter((server) => server !== master || now.servers.length === 1)
       .map(({ member }) => ({
-        scenario: sentence("discover/scenario.member-down"),
+        scenario: createMessage("discover/scenario.member-down"),
         snapshot: simulator.kill([member]),
-        recoveries: [{ action: start, targets: [member] }],
+        recoveries: [{ action: startActionCode, targets: [member] }],
       }));
     if (master === null || now.servers.length === 1) return starts;
     const { member } = master;
@@ -33,14 +33,14 @@ export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
     );
     const [successor] = rankCandidates(killed);
     const failover = {
-      scenario: sentence("discover/scenario.leader-down", { member }),
+      scenario: createMessage("discover/scenario.leader-down", { member }),
       snapshot: killed,
       recoveries: [{ action: "redis-replication/failover", ...(successor && { targets: [successor.member] }) }],
     };
     const state = successor === undefined ? null : getReplicaState(successor);
     if (successor === undefined || state === null) return [...starts, failover];
     const rejoin = {
-      scenario: sentence("discover/scenario.after-failover", { member, successor: successor.member }),
+      scenario: createMessage("discover/scenario.after-failover", { member, successor: successor.member }),
       snapshot: replaceReplication(killed, successor.member, { ...state, role: "master", goodReplicaCount: null }),
       recoveries: [{ action: "redis-replication/rejoin", targets: [member] }],
     };
@@ -54,7 +54,7 @@ function replaceReplication<S extends ReplicationSnapshot>(
   replication: RedisReplication,
 ): S {
   const servers = snapshot.servers.map((server) => {
-    const info = server.member === member ? infoOf(server) : null;
+    const info = server.member === member ? getServerInfo(server) : null;
     if (info === null) return server;
     const changed = { ...info, replication };
     return { ...server, standing: { kind: "serving", info: changed }, info: alterReading(server.info, () => changed) };

@@ -1,26 +1,26 @@
-import { parsePairs, type SlowCall } from "../../probe/parse/redis-lists";
-import { wordsOf } from "../../probe/parse/redis-reply";
+import { parseRedisMap, type SlowLogEntry } from "../../probe/parse/redis-lists";
+import { parseStringReply } from "../../probe/parse/redis-reply";
 import type { Probe, Reading } from "../../probe/probe";
 import { parseAddress } from "../shared/redis-server/address";
 import { buildConfigFileCommand, parseConfigFile, type ConfigFile } from "../shared/redis-server/config-file";
 import { countSentinelsCommand, parseSentinelCount } from "../shared/redis-server/sentinel-presence";
 import {
-  callProbe,
-  replicasNeededProbe,
-  savingProbe,
-  serverProbes,
-  slowCallsProbe,
-  type Saving,
+  createRedisCommandProbe,
+  createMinReplicasProbe,
+  createRdbSettingsProbe,
+  createCommonRedisProbes,
+  createSlowLogProbe,
+  type RdbSaveSettings,
   type ServerProbes,
 } from "../shared/redis-server/server";
-import type { ReplicationSite } from "./settings";
+import type { ReplicationMemberConfig } from "./settings";
 import { findContainer } from "../shared/control/container";
-import { controlOf } from "../shared/service-control";
+import { parseServiceControl } from "../shared/service-control";
 
 export interface ReplicationProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
-  readonly slowCalls: Probe<readonly SlowCall[]>;
+  readonly slowCalls: Probe<readonly SlowLogEntry[]>;
   readonly replicasNeeded: Probe<number>;
-  readonly saving: Probe<Saving>;
+  readonly saving: Probe<RdbSaveSettings>;
   readonly sentinelCount: Probe<number>;
   /** A PING to the announced address. It fails if `bind` or protected mode would keep replicas out. */
   readonly announcedPing: Probe<string>;
@@ -34,27 +34,27 @@ export interface ReplicationProbes extends ServerProbes, Readonly<Record<string,
 const readOnlySetting = "replica-read-only";
 
 function parseIsWritable(text: string): boolean {
-  return parsePairs(`CONFIG GET ${readOnlySetting}`, text).get(readOnlySetting) === "no";
+  return parseRedisMap(`CONFIG GET ${readOnlySetting}`, text).get(readOnlySetting) === "no";
 }
 
-export function buildProbes(site: ReplicationSite): ReplicationProbes {
+export function buildProbes(site: ReplicationMemberConfig): ReplicationProbes {
   const announced = { ...site, settings: { ...site.settings, ...parseAddress(site.settings.announced) } };
   return {
-    ...serverProbes(site),
-    slowCalls: slowCallsProbe(site),
-    replicasNeeded: replicasNeededProbe(site),
-    saving: savingProbe(site),
-    sentinelCount: callProbe(site, countSentinelsCommand, parseSentinelCount),
-    announcedPing: { ...callProbe(announced, ["PING"], (text) => wordsOf("PING", text)), asked: "for-recoveries" },
+    ...createCommonRedisProbes(site),
+    slowCalls: createSlowLogProbe(site),
+    replicasNeeded: createMinReplicasProbe(site),
+    saving: createRdbSettingsProbe(site),
+    sentinelCount: createRedisCommandProbe(site, countSentinelsCommand, parseSentinelCount),
+    announcedPing: { ...createRedisCommandProbe(announced, ["PING"], (text) => parseStringReply("PING", text)), asked: "for-recoveries" },
     isWritableAsReplica: {
-      ...callProbe(site, ["CONFIG", "GET", readOnlySetting], parseIsWritable),
+      ...createRedisCommandProbe(site, ["CONFIG", "GET", readOnlySetting], parseIsWritable),
       asked: "for-recoveries",
     },
     ...buildConfigProbes(site),
   };
 }
 
-function buildConfigProbes({ settings }: ReplicationSite): Pick<ReplicationProbes, "config" | "rootConfig"> {
+function buildConfigProbes({ settings }: ReplicationMemberConfig): Pick<ReplicationProbes, "config" | "rootConfig"> {
   const { configFile, dataDirectory, account } = settings;
   if (configFile === "") return {};
   const readAs = (runAs: string): Probe<ConfigFile> => ({
@@ -67,7 +67,7 @@ function buildConfigProbes({ settings }: ReplicationSite): Pick<ReplicationProbe
   });
   // Containers need root, because the container's user may map to a different user on the host, and only root can enter
   // the volume directories.
-  if (account === "root" || findContainer(controlOf(settings.control)) !== null) return { config: readAs("root") };
+  if (account === "root" || findContainer(parseServiceControl(settings.control)) !== null) return { config: readAs("root") };
   return {
     config: readAs(account),
     rootConfig: { ...readAs("root"), isNeeded: ({ config }) => !isWritable(config as Reading<ConfigFile>, configFile) },

@@ -1,4 +1,4 @@
-import type { SettingFields, Site } from "../engine";
+import type { SettingFields, MemberConfig } from "../engine";
 import { redisServerSettings } from "../shared/redis-server/settings";
 
 export const replicationSettings = {
@@ -16,4 +16,4 @@ export const replicationSettings = {
   resolvedMaster: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
-export type ReplicationSite = Site<typeof replicationSettings>;
+export type ReplicationMemberConfig = MemberConfig<typeof replicationSettings>;

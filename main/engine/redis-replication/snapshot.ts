@@ -1,25 +1,25 @@
-import type { Figure } from "../../../contract/model/figure";
-import type { RedisReplication, ToldReplica } from "../../probe/parse/redis-info";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import type { RedisReplication, ConnectedReplica } from "../../probe/parse/redis-info";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import { isLoopback } from "../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
 import type { ConfigFile } from "../shared/redis-server/config-file";
-import { lagBehind } from "../shared/redis-server/figures";
+import { getLagBytesMetric } from "../shared/redis-server/figures";
 import {
-  hasHeardMasterSince,
-  lookBefore,
-  replicationOf,
-  serverOf,
+  hasMasterContactSince,
+  getPreviousPollTime,
+  getReplicationInfo,
+  buildRedisServer,
   type RedisServer,
 } from "../shared/redis-server/server";
 import type { ReplicationProbes } from "./probes";
-import type { replicationSettings, ReplicationSite } from "./settings";
+import type { replicationSettings, ReplicationMemberConfig } from "./settings";
 import { findContainer } from "../shared/control/container";
-import { controlOfServer, findOwnPort, repairControl } from "../shared/redis-server/settings";
+import { getRedisServiceControl, findInternalPort, migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
-export interface Server extends RedisServer {
-  readonly site: ReplicationSite;
+export interface ReplicationServer extends RedisServer {
+  readonly site: ReplicationMemberConfig;
   readonly sentinelCount: Reading<number>;
   readonly announcedPing: Reading<string>;
   readonly isWritableAsReplica: Reading<boolean>;
@@ -30,7 +30,7 @@ export interface Server extends RedisServer {
 }
 
 export interface ReplicationSnapshot {
-  readonly servers: readonly Server[];
+  readonly servers: readonly ReplicationServer[];
 }
 
 export type ReplicaState = Extract<RedisReplication, { readonly role: "replica" }>;
@@ -45,8 +45,8 @@ export function buildSnapshot(members: readonly ServerReadings[]): ReplicationSn
       const { slowCalls, replicasNeeded, saving, sentinelCount, announcedPing, config, rootConfig } = member.readings;
       const isRootConfig = rootConfig?.kind === "value";
       return {
-        ...serverOf("redis-replication", member, listReceivers(member, members)),
-        site: repairControl(member.site),
+        ...buildRedisServer("redis-replication", member, listReceivers(member, members)),
+        site: migrateLegacyStartCommand(member.site),
         slowCalls,
         replicasNeeded,
         saving,
@@ -65,16 +65,16 @@ function listReceivers(member: ServerReadings, members: readonly ServerReadings[
   return members
     .filter(({ site, readings: { info } }) => {
       const replication = info.kind === "value" ? info.value.replication : null;
-      if (replication?.role !== "replica" || !hasHeardMasterSince(info, lookBefore(member))) return false;
-      return matchAddress(members, site, getMasterAddress(replication)) === member;
+      if (replication?.role !== "replica" || !hasMasterContactSince(info, getPreviousPollTime(member))) return false;
+      return findMemberByAddress(members, site, getMasterAddress(replication)) === member;
     })
     .map(({ site }) => site.member);
 }
 
 /** Finds the member at an address that the server `from` reports. */
-export function matchAddress<M extends { readonly site: ReplicationSite }>(
+export function findMemberByAddress<M extends { readonly site: ReplicationMemberConfig }>(
   members: readonly M[],
-  from: ReplicationSite,
+  from: ReplicationMemberConfig,
   reported: Address,
 ): M | null {
   const prefix = `${formatAddress(reported)}=`;
@@ -82,7 +82,7 @@ export function matchAddress<M extends { readonly site: ReplicationSite }>(
   const { host, port } = resolved === undefined ? reported : parseAddress(resolved.slice(prefix.length));
   const matches = members.filter(({ site }) => {
     const { node, settings } = site;
-    if (host === findContainer(controlOfServer(site))?.address) return node === from.node && port === findOwnPort(site);
+    if (host === findContainer(getRedisServiceControl(site))?.address) return node === from.node && port === findInternalPort(site);
     const announced = parseAddress(settings.announced);
     if (port !== announced.port && port !== settings.port) return false;
     if (isLoopback(host)) return node === from.node;
@@ -97,57 +97,57 @@ export function getMasterAddress({ masterHost, masterPort }: ReplicaState): Addr
   return { host: masterHost, port: masterPort };
 }
 
-export function findServer({ servers }: ReplicationSnapshot, member: string): Server | null {
+export function findServer({ servers }: ReplicationSnapshot, member: string): ReplicationServer | null {
   return servers.find((server) => server.member === member) ?? null;
 }
 
-export function getReplicaState(server: Server): ReplicaState | null {
-  const replication = replicationOf(server);
+export function getReplicaState(server: ReplicationServer): ReplicaState | null {
+  const replication = getReplicationInfo(server);
   return replication?.role === "replica" ? replication : null;
 }
 
-export function listMasters({ servers }: ReplicationSnapshot): readonly Server[] {
-  return servers.filter((server) => replicationOf(server)?.role === "master");
+export function listMasters({ servers }: ReplicationSnapshot): readonly ReplicationServer[] {
+  return servers.filter((server) => getReplicationInfo(server)?.role === "master");
 }
 
-export function findSoleMaster(snapshot: ReplicationSnapshot): Server | null {
+export function findSoleMaster(snapshot: ReplicationSnapshot): ReplicationServer | null {
   const [master, ...others] = listMasters(snapshot);
   return master === undefined || others.length > 0 ? null : master;
 }
 
-export function listReplicas({ servers }: ReplicationSnapshot): readonly Server[] {
+export function listReplicas({ servers }: ReplicationSnapshot): readonly ReplicationServer[] {
   return servers.filter((server) => getReplicaState(server) !== null);
 }
 
-export function isFenced(server: Server): boolean {
+export function isFenced(server: ReplicationServer): boolean {
   return getReplicaState(server)?.masterPort === fenceAddress.port;
 }
 
 /** Returns the monitored server that a replica is configured to follow. */
-export function findSource(snapshot: ReplicationSnapshot, replica: Server): Server | null {
+export function findReplicationSource(snapshot: ReplicationSnapshot, replica: ReplicationServer): ReplicationServer | null {
   const state = getReplicaState(replica);
   if (state === null || isFenced(replica)) return null;
-  const matched = matchAddress(snapshot.servers, replica.site, getMasterAddress(state));
+  const matched = findMemberByAddress(snapshot.servers, replica.site, getMasterAddress(state));
   if (matched !== null || !state.isLinkUp) return matched;
   // The address may be a proxy or a new host name, so identify the master by its replication ID.
-  return listMasters(snapshot).find((master) => replicationOf(master)?.replicationId === state.replicationId) ?? null;
+  return listMasters(snapshot).find((master) => getReplicationInfo(master)?.replicationId === state.replicationId) ?? null;
 }
 
 /** The member name of a replica's master, or its address if it is not monitored. */
-export function nameSource(snapshot: ReplicationSnapshot, replica: Server): string {
+export function getReplicationSourceName(snapshot: ReplicationSnapshot, replica: ReplicationServer): string {
   const state = getReplicaState(replica);
-  return findSource(snapshot, replica)?.member ?? (state === null ? "" : formatAddress(getMasterAddress(state)));
+  return findReplicationSource(snapshot, replica)?.member ?? (state === null ? "" : formatAddress(getMasterAddress(state)));
 }
 
-export function listFollowers(snapshot: ReplicationSnapshot, source: Server): readonly Server[] {
-  return snapshot.servers.filter((server) => findSource(snapshot, server) === source);
+export function listFollowers(snapshot: ReplicationSnapshot, source: ReplicationServer): readonly ReplicationServer[] {
+  return snapshot.servers.filter((server) => findReplicationSource(snapshot, server) === source);
 }
 
 /** Whether the master's writes reach a replica, directly or through a cascade. */
-export function isDownstream(snapshot: ReplicationSnapshot, replica: Server, master: Server): boolean {
-  let server: Server | null = replica;
+export function isDownstream(snapshot: ReplicationSnapshot, replica: ReplicationServer, master: ReplicationServer): boolean {
+  let server: ReplicationServer | null = replica;
   for (let hops = 0; server !== null && hops < snapshot.servers.length; hops += 1) {
-    server = findSource(snapshot, server);
+    server = findReplicationSource(snapshot, server);
     if (server === master) return true;
   }
   return false;
@@ -157,12 +157,12 @@ export function isDownstream(snapshot: ReplicationSnapshot, replica: Server, mas
  * Returns the replica's entry in its master's INFO output. Returns null if there is none, or if several match because
  * of NAT.
  */
-export function findListing(snapshot: ReplicationSnapshot, source: Server, replica: Server): ToldReplica | null {
-  const listed = replicationOf(source)?.replicas ?? [];
-  const matches = listed.filter((one) => matchAddress(snapshot.servers, source.site, one) === replica);
+export function findReplicaInfoEntry(snapshot: ReplicationSnapshot, source: ReplicationServer, replica: ReplicationServer): ConnectedReplica | null {
+  const listed = getReplicationInfo(source)?.replicas ?? [];
+  const matches = listed.filter((one) => findMemberByAddress(snapshot.servers, source.site, one) === replica);
   return matches.length === 1 ? (matches[0] ?? null) : null;
 }
 
-export function measureLag(snapshot: ReplicationSnapshot, replica: Server): Figure {
-  return lagBehind("redis-replication", replica, findSource(snapshot, replica));
+export function measureLag(snapshot: ReplicationSnapshot, replica: ReplicationServer): ObservedMetric {
+  return getLagBytesMetric("redis-replication", replica, findReplicationSource(snapshot, replica));
 }

@@ -1,31 +1,31 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
-import { parsePairLists, parseClients } from "../../probe/parse/redis-lists";
-import type { Discovery, DiscoveryAsk, Discovered } from "../engine";
-import { foundTogether } from "../shared/found-together";
+import { parseRedisMapList, parseClientList } from "../../probe/parse/redis-lists";
+import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../engine";
+import { mergeDiscoveryResults } from "../shared/found-together";
 import { isLoopback } from "../shared/loopback";
 import {
-  askOptionally,
-  callOf,
-  foundServers,
+  tryOptionalQuery,
+  buildDiscoveryCall,
+  findRedisServers,
   listLocalAddresses,
-  lookAtServer,
+  inspectRedisServer,
   redisProcessNames,
-  reportUnaddressed,
+  reportServersWithoutAddress,
   sentinelProcessNames,
-  spokenTo,
-  type FoundServer,
-  type RedisPlace,
+  detectConnectionOptions,
+  type RedisServerProcess,
+  type RedisEndpoint,
 } from "../shared/redis-server/discovery";
 import { parseAddress } from "../shared/redis-server/address";
-import { findSentinelManaged, type ChainLink } from "../shared/redis-server/upstream";
-import { findContainer, hostPath } from "../shared/control/container";
+import { findSentinelManagedServer, type ReplicationChainLink } from "../shared/redis-server/upstream";
+import { findContainer, mapPathToHost } from "../shared/control/container";
 
-const nothing: Discovered = { members: [], peers: [], problems: [] };
-const sentinelPort = 26_379;
+const emptyDiscovery: HostDiscoveryResult = { members: [], peers: [], problems: [] };
+const defaultSentinelPort = 26_379;
 
 /** What one sentinel reports about one of the masters that it monitors. */
-interface View {
+interface SentinelView {
   readonly name: string;
   readonly data: readonly { readonly runId: string; readonly address: string }[];
   readonly sentinels: readonly { readonly id: string; readonly address: string }[];
@@ -35,73 +35,73 @@ interface View {
  * Discovers sentinels and the data servers that they monitor. If a data server has no sentinel on its host, a sentinel
  * that is connected to it is queried.
  */
-export const redisSentinelDiscovery: Discovery = {
+export const redisSentinelDiscovery: EngineDiscovery = {
   processNames: sentinelProcessNames,
   look: async (access, ask) => {
-    const found = foundServers(await ask.processes(), sentinelProcessNames);
-    const isSentinel = ({ process }: FoundServer): boolean =>
+    const found = findRedisServers(await ask.processes(), sentinelProcessNames);
+    const isSentinel = ({ process }: RedisServerProcess): boolean =>
       !redisProcessNames.includes(process.name) || process.argv.join(" ").includes("[sentinel]");
-    const own = await Promise.all(found.filter(isSentinel).map((one) => lookAtSentinel(access, ask, one)));
+    const own = await Promise.all(found.filter(isSentinel).map((one) => inspectSentinel(access, ask, one)));
     const views = own.flatMap((one) => one.views);
     const data = await Promise.all(
-      found.filter((one) => !isSentinel(one)).map((one) => lookAtData(access, ask, one, views)),
+      found.filter((one) => !isSentinel(one)).map((one) => inspectDataServer(access, ask, one, views)),
     );
     // Sentinels come first, so a sentinel is named after its host and a data server on the same host gets the host name
     // plus its port.
-    const parts = [foundTogether(own.map(({ sighted }) => sighted)), foundTogether(data)];
+    const results = [mergeDiscoveryResults(own.map(({ sighted }) => sighted)), mergeDiscoveryResults(data)];
     const local = await listLocalAddresses(ask);
     return {
-      members: parts.flatMap(({ members }) => members),
-      peers: parts.flatMap(({ peers }) => peers).filter(({ names }) => !names.some((name) => local.includes(name))),
+      members: results.flatMap(({ members }) => members),
+      peers: results.flatMap(({ peers }) => peers).filter(({ names }) => !names.some((name) => local.includes(name))),
       problems: [
-        ...parts.flatMap(({ problems }) => problems),
-        ...reportUnaddressed(access.node, await ask.processes()),
+        ...results.flatMap(({ problems }) => problems),
+        ...reportServersWithoutAddress(access.node, await ask.processes()),
       ],
     };
   },
 };
 
-async function lookAtSentinel(
+async function inspectSentinel(
   access: NodeAccess,
-  ask: DiscoveryAsk,
-  server: FoundServer,
-): Promise<{ readonly views: readonly View[]; readonly sighted: Discovered }> {
+  ask: DiscoveryContext,
+  server: RedisServerProcess,
+): Promise<{ readonly views: readonly SentinelView[]; readonly sighted: HostDiscoveryResult }> {
   try {
-    const found = await spokenTo(access, ask, server, true);
-    const { info, settings, configFile, problems } = await lookAtServer(access, ask, found, true);
-    if (info.mode !== "sentinel") return { views: [], sighted: nothing };
-    const views = await viewsOf(ask, found);
-    const files = await configuredFiles(access, configFile);
+    const found = await detectConnectionOptions(access, ask, server, true);
+    const { info, settings, configFile, problems } = await inspectRedisServer(access, ask, found, true);
+    if (info.mode !== "sentinel") return { views: [], sighted: emptyDiscovery };
+    const views = await readSentinelViews(ask, found);
+    const files = await readConfiguredFilePaths(access, configFile);
     const sighted = views.map((view) =>
-      sightedBy(view, access.node, {
+      buildDiscoveredMember(view, access.node, {
         ...settings,
-        logFile: (files.logfile && hostPath(server.process.service, files.logfile)) ?? settings.logFile,
+        logFile: (files.logfile && mapPathToHost(server.process.service, files.logfile)) ?? settings.logFile,
         pidFile: (findContainer(server.process.service) === null ? files.pidfile : "") ?? settings.pidFile,
         kind: "sentinel",
         masterName: view.name,
         announced: `${ask.address}:${found.port}`,
       }),
     );
-    const idle = views.length > 0 ? [] : [sentence("redis-sentinel/monitors-nothing", { node: access.node })];
-    return { views, sighted: foundTogether([...sighted, { ...nothing, problems: [...problems, ...idle] }]) };
+    const idle = views.length > 0 ? [] : [createMessage("redis-sentinel/monitors-nothing", { node: access.node })];
+    return { views, sighted: mergeDiscoveryResults([...sighted, { ...emptyDiscovery, problems: [...problems, ...idle] }]) };
   } catch (error) {
-    return { views: [], sighted: { ...nothing, problems: [ask.reasonOf(error)] } };
+    return { views: [], sighted: { ...emptyDiscovery, problems: [ask.reasonOf(error)] } };
   }
 }
 
-async function lookAtData(
+async function inspectDataServer(
   access: NodeAccess,
-  ask: DiscoveryAsk,
-  server: FoundServer,
-  own: readonly View[],
-): Promise<Discovered> {
+  ask: DiscoveryContext,
+  server: RedisServerProcess,
+  own: readonly SentinelView[],
+): Promise<HostDiscoveryResult> {
   try {
-    const found = await spokenTo(access, ask, server, false);
-    const { info, settings, problems } = await lookAtServer(access, ask, found, false);
-    if (info.mode !== "standalone") return nothing;
-    const local = findView(own, info.runId) ?? atAddress(own, ask, found);
-    const managed = local === undefined ? await findSentinelManaged(ask, { place: found, info }) : null;
-    if (local === undefined && managed === null) return nothing;
+    const found = await detectConnectionOptions(access, ask, server, false);
+    const { info, settings, problems } = await inspectRedisServer(access, ask, found, false);
+    if (info.mode !== "standalone") return emptyDiscovery;
+    const local = findView(own, info.runId) ?? findViewByAddress(own, ask, found);
+    const managed = local === undefined ? await findSentinelManagedServer(ask, { place: found, info }) : null;
+    if (local === undefined && managed === null) return emptyDiscovery;
     const { view, sentinelHosts } =
       managed === null ? { view: local, sentinelHosts: [] } : await findRemoteView(ask, own, managed);
     const announced = view?.data.find(({ runId }) => runId === info.runId)?.address ?? `${ask.address}:${found.port}`;
@@ -109,26 +109,26 @@ async function lookAtData(
     // Without a view, the run ID joins this server to its sentinels once their hosts are visited.
     const data = [{ runId: managed?.info.runId ?? "", address: announced }];
     const replicaHosts = info.replication?.replicas.map(({ host }) => host) ?? [];
-    return foundTogether([
-      sightedBy(view ?? { name: "redis-sentinel", data, sentinels: [] }, access.node, member),
+    return mergeDiscoveryResults([
+      buildDiscoveredMember(view ?? { name: "redis-sentinel", data, sentinels: [] }, access.node, member),
       { members: [], peers: listPeers([...sentinelHosts, ...replicaHosts], ask.addresses), problems },
     ]);
   } catch (error) {
     // It is unknown which deployment the server belongs to. A Redis Cluster node is marked in its process title, and
     // that engine reports the error.
     const isOfCluster = server.process.argv.join(" ").includes("[cluster]");
-    return isOfCluster ? nothing : { ...nothing, problems: [ask.reasonOf(error)] };
+    return isOfCluster ? emptyDiscovery : { ...emptyDiscovery, problems: [ask.reasonOf(error)] };
   }
 }
 
 /** Matches by address, because a restarted server has a new run ID that its sentinels may not know yet. */
-function atAddress(views: readonly View[], { address }: DiscoveryAsk, { port }: FoundServer): View | undefined {
+function findViewByAddress(views: readonly SentinelView[], { address }: DiscoveryContext, { port }: RedisServerProcess): SentinelView | undefined {
   return views.find(({ data }) => data.some((one) => one.address === `${address}:${port}`));
 }
 
-async function viewsOf(ask: DiscoveryAsk, place: RedisPlace): Promise<readonly View[]> {
+async function readSentinelViews(ask: DiscoveryContext, place: RedisEndpoint): Promise<readonly SentinelView[]> {
   const list = async (...words: readonly string[]): Promise<readonly ReadonlyMap<string, string>[]> =>
-    parsePairLists(`SENTINEL ${words[0] ?? ""}`, await ask.call(callOf(place, ["SENTINEL", ...words], true)));
+    parseRedisMapList(`SENTINEL ${words[0] ?? ""}`, await ask.call(buildDiscoveryCall(place, ["SENTINEL", ...words], true)));
   const address = (pairs: ReadonlyMap<string, string>): string => `${pairs.get("ip") ?? ""}:${pairs.get("port") ?? ""}`;
   const masters = await list("MASTERS");
   return Promise.all(
@@ -144,45 +144,45 @@ async function viewsOf(ask: DiscoveryAsk, place: RedisPlace): Promise<readonly V
   );
 }
 
-function findView(views: readonly View[], runId: string): View | undefined {
+function findView(views: readonly SentinelView[], runId: string): SentinelView | undefined {
   return views.find(({ data }) => data.some((server) => server.runId === runId));
 }
 
 /** Sentinels name their connections `sentinel-<id>-cmd`. Nothing reveals their listening port, so the default one is tried. */
 async function findRemoteView(
-  ask: DiscoveryAsk,
-  own: readonly View[],
-  { place, info }: ChainLink,
-): Promise<{ readonly view: View | undefined; readonly sentinelHosts: readonly string[] }> {
-  const clients = await askOptionally(async () => parseClients(await ask.call(callOf(place, ["CLIENT", "LIST"]))));
+  ask: DiscoveryContext,
+  own: readonly SentinelView[],
+  { place, info }: ReplicationChainLink,
+): Promise<{ readonly view: SentinelView | undefined; readonly sentinelHosts: readonly string[] }> {
+  const clients = await tryOptionalQuery(async () => parseClientList(await ask.call(buildDiscoveryCall(place, ["CLIENT", "LIST"]))));
   const sentinelHosts = (clients ?? [])
     .filter(({ name }) => /^sentinel-[0-9a-f]+-cmd$/.test(name))
     .map(({ address }) => parseAddress(address).host);
   let view = findView(own, info.runId);
   for (const host of new Set(sentinelHosts))
     view ??= findView(
-      (await askOptionally(() => viewsOf(ask, { ...place, host, port: sentinelPort }))) ?? [],
+      (await tryOptionalQuery(() => readSentinelViews(ask, { ...place, host, port: defaultSentinelPort }))) ?? [],
       info.runId,
     );
   return { view, sentinelHosts };
 }
 
-function listPeers(hosts: readonly string[], own: readonly string[]): Discovered["peers"] {
+function listPeers(hosts: readonly string[], own: readonly string[]): HostDiscoveryResult["peers"] {
   return [...new Set(hosts)]
     .filter((host) => !own.includes(host) && !isLoopback(host))
     .map((host) => ({ names: [host] }));
 }
 
-function sightedBy(
-  view: View,
+function buildDiscoveredMember(
+  view: SentinelView,
   node: string,
-  settings: Discovered["members"][number]["member"]["settings"],
-): Discovered {
+  settings: HostDiscoveryResult["members"][number]["member"]["settings"],
+): HostDiscoveryResult {
   const own = String(settings.announced);
-  const hosts = [...view.data, ...view.sentinels].map(({ address }) => hostOf(address));
+  const hosts = [...view.data, ...view.sentinels].map(({ address }) => getAddressHost(address));
   return {
-    members: [{ clusterKeys: keysOf(view, node), clusterName: view.name, member: { node, settings } }],
-    peers: listPeers(hosts, [hostOf(own)]),
+    members: [{ clusterKeys: buildClusterKeys(view, node), clusterName: view.name, member: { node, settings } }],
+    peers: listPeers(hosts, [getAddressHost(own)]),
     problems: [],
   };
 }
@@ -193,15 +193,15 @@ function sightedBy(
  * server's run ID yet, and sentinels may use a host name or an IP address for the same server. Peer sentinels are not
  * used, because a sentinel that moved to another deployment is still listed by its old peers.
  */
-function keysOf({ name, data }: View, node: string): readonly string[] {
+function buildClusterKeys({ name, data }: SentinelView, node: string): readonly string[] {
   const keys = data.flatMap(({ runId, address }) => [
     ...(runId === "" ? [] : [runId]),
-    isLoopback(hostOf(address)) ? `${name} ${node} ${address}` : `${name} ${address}`,
+    isLoopback(getAddressHost(address)) ? `${name} ${node} ${address}` : `${name} ${address}`,
   ]);
   return [...new Set(keys)];
 }
 
-function hostOf(address: string): string {
+function getAddressHost(address: string): string {
   return address.slice(0, address.lastIndexOf(":"));
 }
 
@@ -209,7 +209,7 @@ function hostOf(address: string): string {
  * Sentinel does not support CONFIG, so read the log and PID file paths from its configuration file if the SSH user has
  * access.
  */
-async function configuredFiles(
+async function readConfiguredFilePaths(
   access: NodeAccess,
   configFile: string,
 ): Promise<Readonly<Record<string, string | undefined>>> {

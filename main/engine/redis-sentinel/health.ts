@@ -1,38 +1,38 @@
-import { serverRules } from "../shared/redis-server/health";
+import { createRedisServerRules } from "../shared/redis-server/health";
 import type { SentinelSnapshot } from "./snapshot";
-import { type Rule, splitView, noMaster, masterOnLoopback, masterNotAsTold, masterUntold } from "./health/master";
-import { replicaAstray, replicaLinkDown, replicaLagging, noGoodReplica } from "./health/replicas";
+import { type SentinelRule, splitBrainRule, noMasterRule, masterOnLoopbackRule, advertisedMasterIsReplicaRule, unadvertisedMasterRule } from "./health/master";
+import { wrongMasterRule, replicaLinkDownRule, replicaLaggingRule, noPromotableReplicaRule } from "./health/replicas";
 import {
-  sentinelsDisagree,
-  sentinelsUnknown,
-  flagged,
-  noQuorum,
-  tilt,
-  ghostCounted,
-  nodePartlyRead,
-  nobodyWatches,
+  sentinelsDisagreeRule,
+  missingSentinelPeersRule,
+  createMasterDownRule,
+  noQuorumRule,
+  tiltModeRule,
+  staleEntryRule,
+  nodePartlyReadRule,
+  noActiveSentinelRule,
 } from "./health/sentinels";
-import { memberNotMonitored } from "./health/unmonitored";
+import { memberNotMonitoredRule } from "./health/unmonitored";
 
-export const redisSentinelHealth: readonly Rule[] = [
-  splitView,
-  noMaster,
-  sentinelsDisagree,
-  sentinelsUnknown,
-  masterOnLoopback,
-  masterNotAsTold,
-  masterUntold,
-  noQuorum,
-  nobodyWatches,
-  flagged("ObjectivelyDown", "critical", (flags) => flags.includes("o_down")),
-  flagged("SubjectivelyDown", "watch", (flags) => flags.includes("s_down") && !flags.includes("o_down")),
-  tilt,
-  ghostCounted,
-  memberNotMonitored,
-  replicaAstray,
-  replicaLinkDown,
-  replicaLagging,
-  noGoodReplica,
-  nodePartlyRead,
-  ...serverRules<SentinelSnapshot>("redis-sentinel", ({ members }) => members),
+export const sentinelHealthRules: readonly SentinelRule[] = [
+  splitBrainRule,
+  noMasterRule,
+  sentinelsDisagreeRule,
+  missingSentinelPeersRule,
+  masterOnLoopbackRule,
+  advertisedMasterIsReplicaRule,
+  unadvertisedMasterRule,
+  noQuorumRule,
+  noActiveSentinelRule,
+  createMasterDownRule("ObjectivelyDown", "critical", (flags) => flags.includes("o_down")),
+  createMasterDownRule("SubjectivelyDown", "watch", (flags) => flags.includes("s_down") && !flags.includes("o_down")),
+  tiltModeRule,
+  staleEntryRule,
+  memberNotMonitoredRule,
+  wrongMasterRule,
+  replicaLinkDownRule,
+  replicaLaggingRule,
+  noPromotableReplicaRule,
+  nodePartlyReadRule,
+  ...createRedisServerRules<SentinelSnapshot>("redis-sentinel", ({ members }) => members),
 ];

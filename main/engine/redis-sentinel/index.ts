@@ -1,10 +1,10 @@
-import { defineEngine, checkBy } from "../engine";
-import { redisSentinelBalance } from "./balance";
-import { redisSentinelConsistency } from "./consistency";
+import { defineEngine, createConditionEvaluator } from "../engine";
+import { assessSentinelBalance } from "./balance";
+import { assessSentinelConsistency } from "./consistency";
 import { redisSentinelDiscovery } from "./discovery";
-import { redisSentinelHealth } from "./health";
+import { sentinelHealthRules } from "./health";
 import { redisSentinelLogs } from "./logs";
-import { redisSentinelMembers } from "./members";
+import { listSentinelMembers } from "./members";
 import { withClientRouting } from "../shared/client-routing/with-client-routing";
 import { redisSentinelRouting } from "./client-routing";
 import { withSharedMessages } from "../shared/messages";
@@ -12,38 +12,38 @@ import { redisServerMessages } from "../shared/redis-server/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { redisSentinelPreflight } from "./preflight";
-import { redisSentinelProbes } from "./probes";
-import { failover, failoverAfterLoss } from "./recovery/failover";
-import { forgetGhosts } from "./recovery/forget";
-import { redisSentinelJudges } from "./recovery/judges";
-import { repointReplica } from "./recovery/replica";
-import { restartMember, startMember } from "./recovery/restart";
-import { rollingRestart } from "./recovery/rolling-restart";
+import { createSentinelProbes } from "./probes";
+import { sentinelFailoverAction, emergencyFailoverAction } from "./recovery/failover";
+import { forgetStaleEntriesAction } from "./recovery/forget";
+import { redisSentinelEvaluators } from "./recovery/judges";
+import { repointReplicaAction } from "./recovery/replica";
+import { restartMemberAction, startMemberAction } from "./recovery/restart";
+import { sentinelRollingRestartAction } from "./recovery/rolling-restart";
 import { redisSentinelSettings } from "./settings";
-import { snapshotSentinels, type SentinelSnapshot } from "./snapshot";
-import { redisSentinelIfGone } from "./if-gone";
-import { redisSentinelTolerance } from "./tolerance";
-import { declareVersions } from "../shared/redis-server/version";
+import { buildSentinelSnapshot, type SentinelSnapshot } from "./snapshot";
+import { assessSentinelFailureImpact } from "./if-gone";
+import { assessSentinelTolerance } from "./tolerance";
+import { createRedisVersionSupport } from "../shared/redis-server/version";
 
 /** The engine for Redis replication managed by Sentinel. */
-export const redisSentinel = defineEngine(
+export const redisSentinelEngine = defineEngine(
   withClientRouting(redisSentinelRouting, {
     id: "redis-sentinel",
     settings: redisSentinelSettings,
     messages: withSharedMessages("redis-sentinel", { en, "zh-CN": zhCN }, redisServerMessages),
-    versions: declareVersions<SentinelSnapshot>(({ members }) => members, "redis-sentinel/start-member"),
+    versions: createRedisVersionSupport<SentinelSnapshot>(({ members }) => members, "redis-sentinel/start-member"),
     discovery: redisSentinelDiscovery,
-    probes: redisSentinelProbes,
-    snapshot: snapshotSentinels,
-    members: redisSentinelMembers,
-    health: redisSentinelHealth,
-    balance: redisSentinelBalance,
-    consistency: redisSentinelConsistency,
-    tolerance: redisSentinelTolerance,
-    ifGone: redisSentinelIfGone,
+    probes: createSentinelProbes,
+    snapshot: buildSentinelSnapshot,
+    members: listSentinelMembers,
+    health: sentinelHealthRules,
+    balance: assessSentinelBalance,
+    consistency: assessSentinelConsistency,
+    tolerance: assessSentinelTolerance,
+    ifGone: assessSentinelFailureImpact,
     logs: redisSentinelLogs,
     preflight: redisSentinelPreflight,
-    judge: checkBy(redisSentinelJudges),
-    recoveries: [failover, failoverAfterLoss, forgetGhosts, repointReplica, startMember, restartMember, rollingRestart],
+    judge: createConditionEvaluator(redisSentinelEvaluators),
+    recoveries: [sentinelFailoverAction, emergencyFailoverAction, forgetStaleEntriesAction, repointReplicaAction, startMemberAction, restartMemberAction, sentinelRollingRestartAction],
   }),
 );

@@ -1,84 +1,84 @@
-import type { Figure } from "../../../contract/model/figure";
-import type { NamedFigure } from "../../../contract/model/health";
-import { sentence } from "../../../contract/i18n/message";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import type { NamedMetric } from "../../../contract/model/health";
+import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { figureOf, known, nothing } from "../shared/figure-of";
-import { notableRise } from "../shared/notable-rise";
-import { lagBehind, lagTime, roleOf, told, workFigures } from "../shared/redis-server/figures";
-import { dataAt, nameAt, sourceOf, type DataServer, type Sentinel, type SentinelSnapshot } from "./snapshot";
+import { extractMetric, createKnownMetric, markNotApplicable } from "../shared/figure-of";
+import { anomalyThresholds } from "../shared/notable-rise";
+import { getLagBytesMetric, getLagTimeMetric, getRedisRoleMetric, buildInfoMetric, buildWorkloadMetrics } from "../shared/redis-server/figures";
+import { findDataServerByAddress, getServerNameByAddress, getReplicationSource, type DataServer, type Sentinel, type SentinelSnapshot } from "./snapshot";
 
 /** Returns one entry per process. Data servers and sentinels have different metrics. */
-export function redisSentinelMembers(snapshot: SentinelSnapshot): readonly EngineMember[] {
+export function listSentinelMembers(snapshot: SentinelSnapshot): readonly EngineMember[] {
   return snapshot.members.map((one) => ({
     member: one.member,
     node: one.node,
-    role: roleOf("redis-sentinel", one),
-    figures: one.kind === "sentinel" ? sentinelFigures(snapshot, one) : dataFigures(snapshot, one),
+    role: getRedisRoleMetric("redis-sentinel", one),
+    figures: one.kind === "sentinel" ? buildSentinelMetrics(snapshot, one) : buildDataServerMetrics(snapshot, one),
   }));
 }
 
-function dataFigures(snapshot: SentinelSnapshot, one: DataServer): readonly NamedFigure[] {
-  const source = sourceOf(one);
+function buildDataServerMetrics(snapshot: SentinelSnapshot, one: DataServer): readonly NamedMetric[] {
+  const source = getReplicationSource(one);
   const id = one.info.evidence.id;
   return [
     {
       name: "redis-sentinel/figure.master",
-      figure: figureOf(one.info, "text", ({ replication }) => {
-        if (replication === null) return sentence("probe/not-told");
-        return source === null ? nothing(sentence("redis-sentinel/is-a-master")) : nameAt(snapshot, source);
+      figure: extractMetric(one.info, "text", ({ replication }) => {
+        if (replication === null) return createMessage("probe/not-told");
+        return source === null ? markNotApplicable(createMessage("redis-sentinel/is-a-master")) : getServerNameByAddress(snapshot, source);
       }),
     },
-    { name: "redis-sentinel/figure.lagBytes", notableRise: notableRise.lagBytes, figure: lagBytes(snapshot, one) },
-    { name: "redis-sentinel/figure.lagTime", notableRise: notableRise.lagMs, figure: lagTime("redis-sentinel", one) },
+    { name: "redis-sentinel/figure.lagBytes", notableRise: anomalyThresholds.lagBytes, figure: getReplicaLagMetric(snapshot, one) },
+    { name: "redis-sentinel/figure.lagTime", notableRise: anomalyThresholds.lagMs, figure: getLagTimeMetric("redis-sentinel", one) },
     {
       name: "redis-sentinel/figure.goodReplicas",
-      figure: figureOf(one.info, "count", ({ replication }) => {
-        if (replication === null) return sentence("probe/not-told");
-        if (replication.role === "replica") return nothing(sentence("redis-sentinel/is-a-replica"));
-        return replication.goodReplicaCount ?? nothing(sentence("redis-sentinel/no-gate"));
+      figure: extractMetric(one.info, "count", ({ replication }) => {
+        if (replication === null) return createMessage("probe/not-told");
+        if (replication.role === "replica") return markNotApplicable(createMessage("redis-sentinel/is-a-replica"));
+        return replication.goodReplicaCount ?? markNotApplicable(createMessage("redis-sentinel/no-gate"));
       }),
     },
-    ...workFigures("redis-sentinel", one),
-    { name: "redis-sentinel/figure.address", figure: known(one.site.settings.announced, "text", id) },
+    ...buildWorkloadMetrics("redis-sentinel", one),
+    { name: "redis-sentinel/figure.address", figure: createKnownMetric(one.site.settings.announced, "text", id) },
   ];
 }
 
-function sentinelFigures(snapshot: SentinelSnapshot, one: Sentinel): readonly NamedFigure[] {
+function buildSentinelMetrics(snapshot: SentinelSnapshot, one: Sentinel): readonly NamedMetric[] {
   return [
     {
       name: "redis-sentinel/figure.master",
-      figure: figureOf(one.master, "text", ({ address }) => nameAt(snapshot, address)),
+      figure: extractMetric(one.master, "text", ({ address }) => getServerNameByAddress(snapshot, address)),
     },
     {
       name: "redis-sentinel/figure.configEpoch",
-      figure: figureOf(one.master, "count", ({ configEpoch }) => configEpoch),
+      figure: extractMetric(one.master, "count", ({ configEpoch }) => configEpoch),
     },
-    { name: "redis-sentinel/figure.quorum", figure: figureOf(one.master, "count", ({ quorum }) => quorum) },
-    { name: "redis-sentinel/figure.usable", figure: figureOf(one.quorum, "count", ({ usableCount }) => usableCount) },
+    { name: "redis-sentinel/figure.quorum", figure: extractMetric(one.master, "count", ({ quorum }) => quorum) },
+    { name: "redis-sentinel/figure.usable", figure: extractMetric(one.quorum, "count", ({ usableCount }) => usableCount) },
     {
       name: "redis-sentinel/figure.downAfter",
-      figure: figureOf(one.master, "duration", ({ downAfterMs }) => downAfterMs),
+      figure: extractMetric(one.master, "duration", ({ downAfterMs }) => downAfterMs),
     },
     {
       name: "redis-sentinel/figure.failoverTimeout",
-      figure: figureOf(one.master, "duration", ({ failoverTimeoutMs }) => failoverTimeoutMs),
+      figure: extractMetric(one.master, "duration", ({ failoverTimeoutMs }) => failoverTimeoutMs),
     },
     {
       name: "redis-sentinel/figure.tilt",
-      figure: told(one, "flag", sentence("probe/not-told"), ({ sentinel }) => sentinel?.isTilted ?? null),
+      figure: buildInfoMetric(one, "flag", createMessage("probe/not-told"), ({ sentinel }) => sentinel?.isTilted ?? null),
     },
     {
       name: "redis-sentinel/figure.version",
-      figure: told(one, "text", sentence("probe/not-told"), ({ version }) => version),
+      figure: buildInfoMetric(one, "text", createMessage("probe/not-told"), ({ version }) => version),
     },
     {
       name: "redis-sentinel/figure.uptime",
-      figure: told(one, "duration", sentence("probe/not-told"), ({ uptimeSeconds }) => uptimeSeconds * 1000),
+      figure: buildInfoMetric(one, "duration", createMessage("probe/not-told"), ({ uptimeSeconds }) => uptimeSeconds * 1000),
     },
   ];
 }
 
 /** Returns how many bytes the replica is behind the last polled offset of its master. */
-export function lagBytes(snapshot: SentinelSnapshot, one: DataServer): Figure {
-  return lagBehind("redis-sentinel", one, dataAt(snapshot, sourceOf(one) ?? ""));
+export function getReplicaLagMetric(snapshot: SentinelSnapshot, one: DataServer): ObservedMetric {
+  return getLagBytesMetric("redis-sentinel", one, findDataServerByAddress(snapshot, getReplicationSource(one) ?? ""));
 }

@@ -1,13 +1,13 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
-import { dataAt, type Sentinel, type SentinelSnapshot } from "./snapshot";
+import { findDataServerByAddress, type Sentinel, type SentinelSnapshot } from "./snapshot";
 
 export const redisSentinelPreflight: PreflightSupport<SentinelSnapshot> = {
   routine: ["redis-sentinel/failover", "redis-sentinel/restart-member", "redis-sentinel/rolling-restart"],
   roleObjections: ["redis-sentinel/fail-over-first"],
   outages: (simulator) => {
     const { now } = simulator;
-    const master = now.told === null ? null : dataAt(now, now.told.address);
+    const master = now.told === null ? null : findDataServerByAddress(now, now.told.address);
     if (master === null) return [];
     const killed = simulator.kill([master.member]);
     // Simulate a lost quorum, because with a quorum the sentinels fail over without Evenkeel.
@@ -20,7 +20,7 @@ export const redisSentinelPreflight: PreflightSupport<SentinelSnapshot> = {
     const members = killed.members.map((one) => sentinels.find(({ member }) => member === one.member) ?? one);
     return [
       {
-        scenario: sentence("discover/scenario.no-quorum", { member: master.member }),
+        scenario: createMessage("discover/scenario.no-quorum", { member: master.member }),
         snapshot: { ...killed, sentinels, members },
         recoveries: [{ action: "redis-sentinel/failover-after-loss" }],
       },

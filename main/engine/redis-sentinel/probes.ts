@@ -1,52 +1,52 @@
-import type { SlowCall } from "../../probe/parse/redis-lists";
+import type { SlowLogEntry } from "../../probe/parse/redis-lists";
 import type { Probe } from "../../probe/probe";
 import {
-  callProbe,
-  replicasNeededProbe,
-  savingProbe,
-  serverProbes,
-  slowCallsProbe,
-  type Saving,
+  createRedisCommandProbe,
+  createMinReplicasProbe,
+  createRdbSettingsProbe,
+  createCommonRedisProbes,
+  createSlowLogProbe,
+  type RdbSaveSettings,
   type ServerProbes,
 } from "../shared/redis-server/server";
-import type { RedisSentinelSite } from "./settings";
+import type { SentinelMemberConfig } from "./settings";
 import {
   parseQuorumCheck,
-  parseWatchedMaster,
-  parseWatchedReplicas,
-  parseWatchedSentinels,
+  parseSentinelMaster,
+  parseSentinelReplicas,
+  parseSentinelPeers,
   type QuorumCheck,
-  type WatchedMaster,
-  type WatchedReplica,
-  type WatchedSentinel,
+  type SentinelMasterEntry,
+  type SentinelReplicaEntry,
+  type SentinelPeerEntry,
 } from "./watched";
 
 /** Data servers and sentinels have different probes. A probe that does not apply to a member is absent. */
 export interface RedisSentinelProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
-  readonly slowCalls?: Probe<readonly SlowCall[]>;
+  readonly slowCalls?: Probe<readonly SlowLogEntry[]>;
   readonly replicasNeeded?: Probe<number>;
-  readonly saving?: Probe<Saving>;
-  readonly master?: Probe<WatchedMaster>;
-  readonly replicas?: Probe<readonly WatchedReplica[]>;
-  readonly sentinels?: Probe<readonly WatchedSentinel[]>;
+  readonly saving?: Probe<RdbSaveSettings>;
+  readonly master?: Probe<SentinelMasterEntry>;
+  readonly replicas?: Probe<readonly SentinelReplicaEntry[]>;
+  readonly sentinels?: Probe<readonly SentinelPeerEntry[]>;
   readonly quorum?: Probe<QuorumCheck>;
 }
 
-export function redisSentinelProbes(site: RedisSentinelSite): RedisSentinelProbes {
-  const both = serverProbes(site);
+export function createSentinelProbes(site: SentinelMemberConfig): RedisSentinelProbes {
+  const both = createCommonRedisProbes(site);
   const { kind, masterName } = site.settings;
   if (kind !== "sentinel")
     return {
       ...both,
-      slowCalls: slowCallsProbe(site),
-      replicasNeeded: replicasNeededProbe(site),
-      saving: savingProbe(site),
+      slowCalls: createSlowLogProbe(site),
+      replicasNeeded: createMinReplicasProbe(site),
+      saving: createRdbSettingsProbe(site),
     };
   return {
     ...both,
-    master: callProbe(site, ["SENTINEL", "MASTER", masterName], parseWatchedMaster),
-    replicas: callProbe(site, ["SENTINEL", "REPLICAS", masterName], parseWatchedReplicas),
-    sentinels: callProbe(site, ["SENTINEL", "SENTINELS", masterName], parseWatchedSentinels),
-    quorum: callProbe(site, ["SENTINEL", "CKQUORUM", masterName], parseQuorumCheck),
+    master: createRedisCommandProbe(site, ["SENTINEL", "MASTER", masterName], parseSentinelMaster),
+    replicas: createRedisCommandProbe(site, ["SENTINEL", "REPLICAS", masterName], parseSentinelReplicas),
+    sentinels: createRedisCommandProbe(site, ["SENTINEL", "SENTINELS", masterName], parseSentinelPeers),
+    quorum: createRedisCommandProbe(site, ["SENTINEL", "CKQUORUM", masterName], parseQuorumCheck),
   };
 }

@@ -1,4 +1,4 @@
-import type { SettingFields, Site } from "../engine";
+import type { SettingFields, MemberConfig } from "../engine";
 import { redisServerSettings } from "../shared/redis-server/settings";
 
 /** The settings of one data server or sentinel, filled in by discovery. */
@@ -12,4 +12,4 @@ export const redisSentinelSettings = {
   announced: { kind: "text", default: null },
 } as const satisfies SettingFields;
 
-export type RedisSentinelSite = Site<typeof redisSentinelSettings>;
+export type SentinelMemberConfig = MemberConfig<typeof redisSentinelSettings>;

@@ -2,21 +2,21 @@ import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import type { RedisInfo } from "../../probe/parse/redis-info";
 import {
-  hasHeardMasterSince,
-  infoOf,
-  isUndetermined,
-  lookBefore,
-  replicationOf,
-  serverOf,
+  hasMasterContactSince,
+  getServerInfo,
+  isServerStateUnknown,
+  getPreviousPollTime,
+  getReplicationInfo,
+  buildRedisServer,
   type RedisServer,
 } from "../shared/redis-server/server";
 import type { RedisSentinelProbes } from "./probes";
-import type { RedisSentinelSite, redisSentinelSettings } from "./settings";
-import type { QuorumCheck, WatchedMaster, WatchedReplica, WatchedSentinel } from "./watched";
-import { repairControl } from "../shared/redis-server/settings";
+import type { SentinelMemberConfig, redisSentinelSettings } from "./settings";
+import type { QuorumCheck, SentinelMasterEntry, SentinelReplicaEntry, SentinelPeerEntry } from "./watched";
+import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
 interface Member extends RedisServer {
-  readonly site: RedisSentinelSite;
+  readonly site: SentinelMemberConfig;
 }
 
 export interface DataServer extends Member {
@@ -25,9 +25,9 @@ export interface DataServer extends Member {
 
 export interface Sentinel extends Member {
   readonly kind: "sentinel";
-  readonly master: Reading<WatchedMaster>;
-  readonly replicas: Reading<readonly WatchedReplica[]>;
-  readonly sentinels: Reading<readonly WatchedSentinel[]>;
+  readonly master: Reading<SentinelMasterEntry>;
+  readonly replicas: Reading<readonly SentinelReplicaEntry[]>;
+  readonly sentinels: Reading<readonly SentinelPeerEntry[]>;
   readonly quorum: Reading<QuorumCheck>;
 }
 
@@ -36,24 +36,24 @@ export interface SentinelSnapshot {
   readonly members: readonly (DataServer | Sentinel)[];
   readonly data: readonly DataServer[];
   readonly sentinels: readonly Sentinel[];
-  /** Maps each reported address to a member name; see `placesOf`. */
+  /** Maps each reported address to a member name; see `mapAddressesToMembers`. */
   readonly places: ReadonlyMap<string, string>;
-  /** The master that the sentinels advertise to clients; see `toldMaster`. Null if no sentinel reports one. */
+  /** The master that the sentinels advertise to clients; see `chooseAdvertisedMaster`. Null if no sentinel reports one. */
   readonly told: { readonly address: string; readonly configEpoch: number; readonly by: Sentinel } | null;
 }
 
 type Readings = MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>;
 
-export function snapshotSentinels(readings: readonly Readings[]): SentinelSnapshot {
-  const members = readings.map((one) => memberOf(one, readings));
+export function buildSentinelSnapshot(readings: readonly Readings[]): SentinelSnapshot {
+  const members = readings.map((one) => buildMember(one, readings));
   const sentinels = members.filter((one): one is Sentinel => one.kind === "sentinel");
   const data = members.filter((one): one is DataServer => one.kind === "data");
-  const places = placesOf(data, sentinels);
-  return { members, sentinels, data, places, told: toldMaster(data, sentinels, places) };
+  const places = mapAddressesToMembers(data, sentinels);
+  return { members, sentinels, data, places, told: chooseAdvertisedMaster(data, sentinels, places) };
 }
 
-function memberOf(read: Readings, all: readonly Readings[]): DataServer | Sentinel {
-  const shared = { ...serverOf("redis-sentinel", read, hearersOf(read, all)), site: repairControl(read.site) };
+function buildMember(read: Readings, all: readonly Readings[]): DataServer | Sentinel {
+  const shared = { ...buildRedisServer("redis-sentinel", read, listPeersInContact(read, all)), site: migrateLegacyStartCommand(read.site) };
   const { master, replicas, sentinels, quorum, slowCalls = null, replicasNeeded = null, saving = null } = read.readings;
   if (master === undefined || replicas === undefined || sentinels === undefined || quorum === undefined)
     return { ...shared, kind: "data", slowCalls, replicasNeeded, saving };
@@ -64,37 +64,37 @@ function memberOf(read: Readings, all: readonly Readings[]): DataServer | Sentin
  * Lists the members that have been in contact with this one since the previous poll: sentinels that received a ping
  * reply, and replicas that received its data.
  */
-function hearersOf(read: Readings, all: readonly Readings[]): readonly string[] {
-  const sinceMs = lookBefore(read);
+function listPeersInContact(read: Readings, all: readonly Readings[]): readonly string[] {
+  const sinceMs = getPreviousPollTime(read);
   if (sinceMs === null) return [];
   const { announced } = read.site.settings;
-  const runId = runIdOf(read.readings.info) ?? runIdOf(read.previous?.info);
-  const isIt = (one: { readonly address: string; readonly runId?: string }): boolean =>
+  const runId = getRunId(read.readings.info) ?? getRunId(read.previous?.info);
+  const isThisMember = (one: { readonly address: string; readonly runId?: string }): boolean =>
     one.address === announced || (runId !== null && one.runId === runId);
-  const wasHeard = (seen: Reading<unknown> | undefined, one: Heard): boolean =>
-    isIt(one) && (seen?.evidence.takenAt ?? 0) - one.heardAgoMs > sinceMs;
+  const hadRecentContact = (seen: Reading<unknown> | undefined, one: PeerContact): boolean =>
+    isThisMember(one) && (seen?.evidence.takenAt ?? 0) - one.heardAgoMs > sinceMs;
   return all
     .filter(({ readings: { info, master, replicas, sentinels } }) => {
       const replication = info.kind === "value" ? info.value.replication : null;
       const isCopying =
-        replication?.role === "replica" && isIt({ address: `${replication.masterHost}:${replication.masterPort}` });
+        replication?.role === "replica" && isThisMember({ address: `${replication.masterHost}:${replication.masterPort}` });
       return (
-        (isCopying && hasHeardMasterSince(info, sinceMs)) ||
-        (master?.kind === "value" && wasHeard(master, master.value)) ||
-        (replicas?.kind === "value" && replicas.value.some((one) => wasHeard(replicas, one))) ||
-        (sentinels?.kind === "value" && sentinels.value.some((one) => wasHeard(sentinels, one)))
+        (isCopying && hasMasterContactSince(info, sinceMs)) ||
+        (master?.kind === "value" && hadRecentContact(master, master.value)) ||
+        (replicas?.kind === "value" && replicas.value.some((one) => hadRecentContact(replicas, one))) ||
+        (sentinels?.kind === "value" && sentinels.value.some((one) => hadRecentContact(sentinels, one)))
       );
     })
     .map(({ site }) => site.member);
 }
 
-interface Heard {
+interface PeerContact {
   readonly address: string;
   readonly runId?: string;
   readonly heardAgoMs: number;
 }
 
-function runIdOf(info: Reading<RedisInfo> | undefined): string | null {
+function getRunId(info: Reading<RedisInfo> | undefined): string | null {
   return info?.kind === "value" ? info.value.runId : null;
 }
 
@@ -103,11 +103,11 @@ function runIdOf(info: Reading<RedisInfo> | undefined): string | null {
  * names or a server may announce another address. The address saved at discovery covers servers that no sentinel has
  * contacted since they started. Any other master address that a replica uses is resolved by replication ID.
  */
-function placesOf(data: readonly DataServer[], sentinels: readonly Sentinel[]): ReadonlyMap<string, string> {
+function mapAddressesToMembers(data: readonly DataServer[], sentinels: readonly Sentinel[]): ReadonlyMap<string, string> {
   const places = new Map(data.map(({ site, member }) => [site.settings.announced, member]));
   const byRunId = new Map(
     data.flatMap((one) => {
-      const runId = infoOf(one)?.runId ?? one.before?.info.runId;
+      const runId = getServerInfo(one)?.runId ?? one.before?.info.runId;
       return runId === undefined ? [] : [[runId, one.member] as const];
     }),
   );
@@ -122,14 +122,14 @@ function placesOf(data: readonly DataServer[], sentinels: readonly Sentinel[]): 
     }
   }
   for (const one of data) {
-    const replication = replicationOf(one);
-    const source = sourceOf(one);
+    const replication = getReplicationInfo(one);
+    const source = getReplicationSource(one);
     if (replication?.role !== "replica" || !replication.isLinkUp || source === null || places.has(source)) continue;
-    const written = data.filter((other) => {
-      const own = replicationOf(other);
+    const matchingMasters = data.filter((other) => {
+      const own = getReplicationInfo(other);
       return own?.role === "master" && own.replicationId === replication.replicationId;
     });
-    if (written.length === 1 && written[0] !== undefined) places.set(source, written[0].member);
+    if (matchingMasters.length === 1 && matchingMasters[0] !== undefined) places.set(source, matchingMasters[0].member);
   }
   return places;
 }
@@ -138,7 +138,7 @@ function placesOf(data: readonly DataServer[], sentinels: readonly Sentinel[]): 
  * Chooses the advertised master. Addresses of servers that report themselves as replicas rank last. Otherwise the
  * highest epoch wins, as it does among the sentinels, and ties go to the address that most sentinels report.
  */
-function toldMaster(
+function chooseAdvertisedMaster(
   data: readonly DataServer[],
   sentinels: readonly Sentinel[],
   places: ReadonlyMap<string, string>,
@@ -148,49 +148,49 @@ function toldMaster(
       ? [{ address: by.master.value.address, configEpoch: by.master.value.configEpoch, by }]
       : [],
   );
-  const replicas = new Set(data.filter((one) => replicationOf(one)?.role === "replica").map(({ member }) => member));
-  const isOdd = ({ address }: { readonly address: string }): boolean => replicas.has(places.get(address) ?? "");
-  const backers = (address: string): number => told.filter((one) => one.address === address).length;
+  const replicas = new Set(data.filter((one) => getReplicationInfo(one)?.role === "replica").map(({ member }) => member));
+  const pointsAtReplica = ({ address }: { readonly address: string }): boolean => replicas.has(places.get(address) ?? "");
+  const countSupporters = (address: string): number => told.filter((one) => one.address === address).length;
   const [leading] = [...told].sort(
     (one, other) =>
-      Number(isOdd(one)) - Number(isOdd(other)) ||
+      Number(pointsAtReplica(one)) - Number(pointsAtReplica(other)) ||
       other.configEpoch - one.configEpoch ||
-      backers(other.address) - backers(one.address),
+      countSupporters(other.address) - countSupporters(one.address),
   );
   return leading ?? null;
 }
 
-export function memberIn({ members }: SentinelSnapshot, member: string): DataServer | Sentinel | null {
+export function findSentinelMember({ members }: SentinelSnapshot, member: string): DataServer | Sentinel | null {
   return members.find((one) => one.member === member) ?? null;
 }
 
 /** Returns the data server at an address that a sentinel or replica reports, or null if it is not in the inventory. */
-export function dataAt({ data, places }: SentinelSnapshot, address: string): DataServer | null {
+export function findDataServerByAddress({ data, places }: SentinelSnapshot, address: string): DataServer | null {
   const member = places.get(address);
   return data.find((one) => one.member === member) ?? null;
 }
 
-export function nameAt(snapshot: SentinelSnapshot, address: string): string {
-  return dataAt(snapshot, address)?.member ?? address;
+export function getServerNameByAddress(snapshot: SentinelSnapshot, address: string): string {
+  return findDataServerByAddress(snapshot, address)?.member ?? address;
 }
 
 /** Lists the data servers that report the master role. */
-export function mastersOf({ data }: SentinelSnapshot): readonly DataServer[] {
-  return data.filter((one) => replicationOf(one)?.role === "master");
+export function listMasters({ data }: SentinelSnapshot): readonly DataServer[] {
+  return data.filter((one) => getReplicationInfo(one)?.role === "master");
 }
 
-export function soleMaster(snapshot: SentinelSnapshot): DataServer | null {
-  const masters = mastersOf(snapshot);
+export function findSoleMaster(snapshot: SentinelSnapshot): DataServer | null {
+  const masters = listMasters(snapshot);
   return masters.length === 1 ? (masters[0] ?? null) : null;
 }
 
-export function replicasOf({ data }: SentinelSnapshot): readonly DataServer[] {
-  return data.filter((one) => replicationOf(one)?.role === "replica");
+export function listReplicas({ data }: SentinelSnapshot): readonly DataServer[] {
+  return data.filter((one) => getReplicationInfo(one)?.role === "replica");
 }
 
 /** Returns the `address:port` that a replica replicates from. */
-export function sourceOf(server: DataServer): string | null {
-  const replication = replicationOf(server);
+export function getReplicationSource(server: DataServer): string | null {
+  const replication = getReplicationInfo(server);
   return replication?.role === "replica" ? `${replication.masterHost}:${replication.masterPort}` : null;
 }
 
@@ -198,7 +198,7 @@ export function sourceOf(server: DataServer): string | null {
  * Returns whether any sentinel lists this server as a replica, or null if no sentinel could be queried. Sentinels learn
  * of replicas only from the master's INFO, so they never list a chained replica.
  */
-function isListed({ sentinels, places }: SentinelSnapshot, { member }: DataServer): boolean | null {
+function isKnownToSentinels({ sentinels, places }: SentinelSnapshot, { member }: DataServer): boolean | null {
   const told = sentinels.flatMap(({ replicas }) => (replicas.kind === "value" ? [replicas.value] : []));
   return told.length === 0 ? null : told.flat().some(({ address }) => places.get(address) === member);
 }
@@ -207,17 +207,17 @@ function isListed({ sentinels, places }: SentinelSnapshot, { member }: DataServe
  * Returns true if the server receives the master's writes through another replica. Sentinels do not reconfigure such a
  * replica, and the chain is assumed to be intentional.
  */
-export function isChained(snapshot: SentinelSnapshot, server: DataServer): boolean {
+export function isChainedReplica(snapshot: SentinelSnapshot, server: DataServer): boolean {
   const { told } = snapshot;
-  if (told === null || isListed(snapshot, server) !== false) return false;
-  const master = nameAt(snapshot, told.address);
+  if (told === null || isKnownToSentinels(snapshot, server) !== false) return false;
+  const master = getServerNameByAddress(snapshot, told.address);
   const passed = new Set<DataServer>();
   let at: DataServer | null = server;
   while (at !== null && !passed.has(at)) {
     passed.add(at);
-    const source: string = sourceOf(at) ?? "";
-    if (nameAt(snapshot, source) === master) return at !== server;
-    at = dataAt(snapshot, source);
+    const source: string = getReplicationSource(at) ?? "";
+    if (getServerNameByAddress(snapshot, source) === master) return at !== server;
+    at = findDataServerByAddress(snapshot, source);
   }
   return false;
 }
@@ -227,23 +227,23 @@ export function isChained(snapshot: SentinelSnapshot, server: DataServer): boole
  * up or went down recently enough. While the master is serving, a replica whose link is down does not count, although
  * Sentinel might accept it.
  */
-export function isEligible(snapshot: SentinelSnapshot, server: DataServer): boolean {
-  const replication = replicationOf(server);
-  if (replication?.role !== "replica" || replication.priority === 0 || isListed(snapshot, server) === false)
+export function isPromotableReplica(snapshot: SentinelSnapshot, server: DataServer): boolean {
+  const replication = getReplicationInfo(server);
+  if (replication?.role !== "replica" || replication.priority === 0 || isKnownToSentinels(snapshot, server) === false)
     return false;
-  if (infoOf(server)?.persistence?.isLoading === true) return false;
+  if (getServerInfo(server)?.persistence?.isLoading === true) return false;
   return (
     replication.isLinkUp ||
-    (!isMasterSeen(snapshot, server) && watchingSentinels(snapshot).some((one) => letsPass(one, server)))
+    (!isMasterServing(snapshot, server) && listActiveSentinels(snapshot).some((one) => passesSentinelSelection(one, server)))
   );
 }
 
 /**
  * Returns true if the replica's source is serving. If the source address matches no member, any serving master counts.
  */
-function isMasterSeen(snapshot: SentinelSnapshot, server: DataServer): boolean {
-  const source = dataAt(snapshot, sourceOf(server) ?? "");
-  return source === null ? mastersOf(snapshot).length > 0 : infoOf(source) !== null;
+function isMasterServing(snapshot: SentinelSnapshot, server: DataServer): boolean {
+  const source = findDataServerByAddress(snapshot, getReplicationSource(server) ?? "");
+  return source === null ? listMasters(snapshot).length > 0 : getServerInfo(source) !== null;
 }
 
 /**
@@ -251,13 +251,13 @@ function isMasterSeen(snapshot: SentinelSnapshot, server: DataServer): boolean {
  * or every second if its link is down, but ignores INFO older than five seconds. It may therefore refuse immediately
  * after a hung master is killed.
  */
-export function wouldPromote({ data }: SentinelSnapshot, sentinel: Sentinel): boolean {
-  return data.some((one) => letsPass(sentinel, one));
+export function hasPromotableReplica({ data }: SentinelSnapshot, sentinel: Sentinel): boolean {
+  return data.some((one) => passesSentinelSelection(sentinel, one));
 }
 
-const longestUnheardMs = 5_000;
-const longestUntoldMs = { masterUp: 30_000, masterDown: 5_000 };
-const downAfterTimes = 10;
+const maxPingAgeMs = 5_000;
+const maxInfoAgeMs = { masterUp: 30_000, masterDown: 5_000 };
+const downAfterMultiplier = 10;
 
 /**
  * Applies Sentinel's rule for a replica whose link is down (sentinelSelectSlave). The replica must have answered PING
@@ -265,11 +265,11 @@ const downAfterTimes = 10;
  * down-after-milliseconds. Unlike Sentinel, this rejects a replica that reports no link downtime, because it has not
  * synced since it started.
  */
-function letsPass({ master, replicas }: Sentinel, server: DataServer): boolean {
-  const replication = replicationOf(server);
+function passesSentinelSelection({ master, replicas }: Sentinel, server: DataServer): boolean {
+  const replication = getReplicationInfo(server);
   if (master.kind !== "value" || replicas.kind !== "value" || replication?.role !== "replica") return false;
   const { announced } = server.site.settings;
-  const runId = infoOf(server)?.runId;
+  const runId = getServerInfo(server)?.runId;
   const seen =
     replicas.value.find((one) => one.runId === runId) ?? replicas.value.find(({ address }) => address === announced);
   if (seen === undefined || seen.toldAgoMs === null || replication.linkDownSeconds === null) return false;
@@ -277,9 +277,9 @@ function letsPass({ master, replicas }: Sentinel, server: DataServer): boolean {
   return (
     !["s_down", "o_down", "disconnected"].some((flag) => seen.flags.includes(flag)) &&
     seen.priority !== 0 &&
-    seen.heardAgoMs <= longestUnheardMs &&
-    seen.toldAgoMs <= (isMasterDown ? longestUntoldMs.masterDown : longestUntoldMs.masterUp) &&
-    replication.linkDownSeconds * 1000 <= master.value.downAfterMs * downAfterTimes + master.value.downForMs
+    seen.heardAgoMs <= maxPingAgeMs &&
+    seen.toldAgoMs <= (isMasterDown ? maxInfoAgeMs.masterDown : maxInfoAgeMs.masterUp) &&
+    replication.linkDownSeconds * 1000 <= master.value.downAfterMs * downAfterMultiplier + master.value.downForMs
   );
 }
 
@@ -287,19 +287,19 @@ function letsPass({ master, replicas }: Sentinel, server: DataServer): boolean {
  * Returns the number of sentinels that the deployment knows. Dead sentinels count until they are removed with SENTINEL
  * RESET.
  */
-export function sentinelCount({ sentinels }: SentinelSnapshot): number | null {
+export function countKnownSentinels({ sentinels }: SentinelSnapshot): number | null {
   const known = sentinels.flatMap(({ master }) =>
     master.kind === "value" ? [master.value.otherSentinelCount + 1] : [],
   );
   return known.length === 0 ? null : Math.max(...known);
 }
 
-export function watchingSentinels({ sentinels }: SentinelSnapshot): readonly Sentinel[] {
+export function listActiveSentinels({ sentinels }: SentinelSnapshot): readonly Sentinel[] {
   return sentinels.filter((one) => one.standing.kind === "serving" && one.master.kind === "value");
 }
 
 /** Returns true if the sentinel reports that it can reach both the quorum and a majority. */
-export function hasVotes({ quorum }: Sentinel): boolean {
+export function hasFailoverQuorum({ quorum }: Sentinel): boolean {
   return quorum.kind === "value" && !quorum.value.lacksQuorum && !quorum.value.lacksMajority;
 }
 
@@ -307,6 +307,6 @@ export function hasVotes({ quorum }: Sentinel): boolean {
  * Returns true if no reachable sentinel has enough votes and some sentinels could not be read. Those may have a quorum
  * on their side of a partition.
  */
-export function isBlind(snapshot: SentinelSnapshot): boolean {
-  return !watchingSentinels(snapshot).some(hasVotes) && snapshot.sentinels.some(isUndetermined);
+export function isQuorumUnknown(snapshot: SentinelSnapshot): boolean {
+  return !listActiveSentinels(snapshot).some(hasFailoverQuorum) && snapshot.sentinels.some(isServerStateUnknown);
 }

@@ -1,10 +1,10 @@
-import { sentence } from "../../../contract/i18n/message";
-import { parsePairLists, parsePairs } from "../../probe/parse/redis-lists";
-import { errorOf, parseRedisReply } from "../../probe/parse/redis-reply";
-import { NotThere, ParseError } from "../../probe/probe";
+import { createMessage } from "../../../contract/i18n/message";
+import { parseRedisMapList, parseRedisMap } from "../../probe/parse/redis-lists";
+import { getRedisError, parseRedisReply } from "../../probe/parse/redis-reply";
+import { ValueUnavailableError, ParseError } from "../../probe/probe";
 
 /** The master as reported by SENTINEL MASTER on one sentinel. */
-export interface WatchedMaster {
+export interface SentinelMasterEntry {
   readonly address: string;
   /** Empty until the sentinel has received the master's first INFO reply. */
   readonly runId: string;
@@ -22,8 +22,8 @@ export interface WatchedMaster {
 }
 
 /** Parses a reply such as `["name","mymaster","ip","10.77.0.21","port","6379","runid","c6f2…","flags","master",…]`. */
-export function parseWatchedMaster(text: string): WatchedMaster {
-  const pairs = fieldsOf("SENTINEL MASTER", parsePairs("SENTINEL MASTER", text));
+export function parseSentinelMaster(text: string): SentinelMasterEntry {
+  const pairs = createFieldReader("SENTINEL MASTER", parseRedisMap("SENTINEL MASTER", text));
   return {
     address: `${pairs.text("ip")}:${pairs.text("port")}`,
     runId: pairs.text("runid"),
@@ -40,7 +40,7 @@ export function parseWatchedMaster(text: string): WatchedMaster {
 }
 
 /** A replica as reported by SENTINEL REPLICAS. Sentinel keeps listing replicas long after they go down. */
-export interface WatchedReplica {
+export interface SentinelReplicaEntry {
   readonly address: string;
   readonly runId: string;
   readonly flags: readonly string[];
@@ -55,9 +55,9 @@ export interface WatchedReplica {
   readonly knownForMs: number;
 }
 
-export function parseWatchedReplicas(text: string): readonly WatchedReplica[] {
-  return parsePairLists("SENTINEL REPLICAS", text).map((one) => {
-    const pairs = fieldsOf("SENTINEL REPLICAS", one);
+export function parseSentinelReplicas(text: string): readonly SentinelReplicaEntry[] {
+  return parseRedisMapList("SENTINEL REPLICAS", text).map((one) => {
+    const pairs = createFieldReader("SENTINEL REPLICAS", one);
     return {
       address: `${pairs.text("ip")}:${pairs.text("port")}`,
       runId: pairs.text("runid"),
@@ -73,16 +73,16 @@ export function parseWatchedReplicas(text: string): readonly WatchedReplica[] {
 }
 
 /** A peer as reported by SENTINEL SENTINELS. Sentinel keeps listing peers long after they go down. */
-export interface WatchedSentinel {
+export interface SentinelPeerEntry {
   readonly id: string;
   readonly address: string;
   readonly flags: readonly string[];
   readonly heardAgoMs: number;
 }
 
-export function parseWatchedSentinels(text: string): readonly WatchedSentinel[] {
-  return parsePairLists("SENTINEL SENTINELS", text).map((one) => {
-    const pairs = fieldsOf("SENTINEL SENTINELS", one);
+export function parseSentinelPeers(text: string): readonly SentinelPeerEntry[] {
+  return parseRedisMapList("SENTINEL SENTINELS", text).map((one) => {
+    const pairs = createFieldReader("SENTINEL SENTINELS", one);
     return {
       id: pairs.text("runid"),
       address: `${pairs.text("ip")}:${pairs.text("port")}`,
@@ -109,20 +109,20 @@ export interface QuorumCheck {
  */
 export function parseQuorumCheck(text: string): QuorumCheck {
   const reply = parseRedisReply("SENTINEL CKQUORUM", text);
-  const problem = errorOf(reply);
+  const problem = getRedisError(reply);
   if (problem !== null && !problem.startsWith("NOQUORUM"))
-    throw new NotThere(sentence("probe/service-refuses", { problem }));
-  const says = problem ?? reply;
-  const count = typeof says === "string" ? /^(?:OK|NOQUORUM) (\d+) usable Sentinels/.exec(says)?.[1] : undefined;
-  if (typeof says !== "string" || count === undefined) throw new ParseError("SENTINEL CKQUORUM", text);
+    throw new ValueUnavailableError(createMessage("probe/service-refuses", { problem }));
+  const replyText = problem ?? reply;
+  const count = typeof replyText === "string" ? /^(?:OK|NOQUORUM) (\d+) usable Sentinels/.exec(replyText)?.[1] : undefined;
+  if (typeof replyText !== "string" || count === undefined) throw new ParseError("SENTINEL CKQUORUM", text);
   return {
     usableCount: Number(count),
-    lacksQuorum: says.includes("reach the specified quorum"),
-    lacksMajority: says.includes("reach the majority"),
+    lacksQuorum: replyText.includes("reach the specified quorum"),
+    lacksMajority: replyText.includes("reach the majority"),
   };
 }
 
-function fieldsOf(
+function createFieldReader(
   what: string,
   pairs: ReadonlyMap<string, string>,
 ): { text(name: string): string; number(name: string): number; numberOr(name: string, absent: number): number } {

@@ -1,13 +1,13 @@
-import { sentence, type Code, type Fact, type Sentence } from "../../../contract/i18n/message";
-import type { Check, Condition } from "../engine";
+import { createMessage, type MessageCode, type MessageParam, type Message } from "../../../contract/i18n/message";
+import type { ConditionCheck, Condition } from "../engine";
 import type { MemberEngine } from "./messages";
 
 /** The parameters of a condition about one member. */
-export interface OfMember {
+export interface MemberParams {
   readonly member: string;
 }
 /** The parameters of a condition about one process of a member. */
-export interface OfProcess extends OfMember {
+export interface ProcessParams extends MemberParams {
   readonly pid: number;
 }
 
@@ -15,37 +15,37 @@ export interface OfProcess extends OfMember {
  * Returns null if the condition holds, or otherwise a message that describes the actual state. `never` lets each check
  * declare its own parameter type.
  */
-type OwnCheck<S> = (now: S, facts: never) => Sentence | null;
-type Checks<S> = Readonly<Record<string, OwnCheck<S>>>;
-type Facts<C> = C extends (now: never, ...facts: infer F) => Sentence | null ? F : never;
+type TypedCheck<S> = (now: S, facts: never) => Message | null;
+type TypedChecks<S> = Readonly<Record<string, TypedCheck<S>>>;
+type CheckParams<C> = C extends (now: never, ...facts: infer F) => Message | null ? F : never;
 
 /** A condition whose only parameter is the member takes the member's name directly. */
-type Stated<F> = F extends readonly [infer One] ? (OfMember extends One ? [member: string] : [facts: One]) : [];
+type ConditionArgs<F> = F extends readonly [infer One] ? (MemberParams extends One ? [member: string] : [facts: One]) : [];
 /** Functions that create conditions. A plan stores the conditions as plain data. */
-export type Holds<C> = { readonly [N in keyof C]: (...facts: Stated<Facts<C[N]>>) => Condition };
+export type ConditionBuilders<C> = { readonly [N in keyof C]: (...facts: ConditionArgs<CheckParams<C[N]>>) => Condition };
 
-interface Conditions<S, C> {
+interface ConditionSet<S, C> {
   readonly checks: C;
-  readonly holds: Holds<C>;
-  readonly judges: Readonly<Record<string, Check<S>>>;
+  readonly holds: ConditionBuilders<C>;
+  readonly judges: Readonly<Record<string, ConditionCheck<S>>>;
 }
 
 /**
  * Defines a builder and a check for each condition. For example, `holds.inSync(member)` creates the condition, and the
  * check of the same name evaluates it.
  */
-export function conditionsOf<S>(engine: MemberEngine) {
-  return <const C extends Checks<S>>(checks: C): Conditions<S, C> => {
-    const entries = Object.entries(checks).map(([name, check]) => ({ code: codeOf(engine, name), name, check }));
-    const state = ({ code, name }: { code: Code; name: string }): [string, unknown] => [
+export function defineConditions<S>(engine: MemberEngine) {
+  return <const C extends TypedChecks<S>>(checks: C): ConditionSet<S, C> => {
+    const entries = Object.entries(checks).map(([name, check]) => ({ code: getConditionCode(engine, name), name, check }));
+    const createBuilder = ({ code, name }: { code: MessageCode; name: string }): [string, unknown] => [
       name,
-      (facts: string | Readonly<Record<string, Fact>> = {}) =>
-        sentence(code, typeof facts === "string" ? { member: facts } : facts),
+      (facts: string | Readonly<Record<string, MessageParam>> = {}) =>
+        createMessage(code, typeof facts === "string" ? { member: facts } : facts),
     ];
     return {
       checks,
-      holds: Object.fromEntries(entries.map(state)) as Holds<C>,
-      judges: Object.fromEntries(entries.map(({ code, check }) => [code, check as unknown as Check<S>])),
+      holds: Object.fromEntries(entries.map(createBuilder)) as ConditionBuilders<C>,
+      judges: Object.fromEntries(entries.map(({ code, check }) => [code, check as unknown as ConditionCheck<S>])),
     };
   };
 }
@@ -53,7 +53,7 @@ export function conditionsOf<S>(engine: MemberEngine) {
 /**
  * Derives a condition's stored message code from its name. For example, etcd's `inSync` becomes `etcd/holds.in-sync`.
  */
-function codeOf(engine: MemberEngine, name: string): Code {
+function getConditionCode(engine: MemberEngine, name: string): MessageCode {
   // The compiler cannot verify a code that is built at run time, so a test checks that its message exists.
-  return `${engine}/holds.${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}` as Code;
+  return `${engine}/holds.${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}` as MessageCode;
 }

@@ -1,5 +1,5 @@
 import type { Risk } from "../../../contract/model/recovery";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { MemberEngine } from "./messages";
 
 /**
@@ -7,12 +7,12 @@ import type { MemberEngine } from "./messages";
  * replica may have more data, such as a synchronous standby that crashed with its primary; acknowledged writes that
  * only it has would be lost.
  */
-export function copiesLeftOut(
+export function assessUnreadableReplicas(
   engine: MemberEngine,
   member: string,
-  silent: readonly string[],
-): { readonly warnings: readonly Sentence[]; readonly risk?: Risk & "R3" } {
-  return silent.length === 0
+  unresponsive: readonly string[],
+): { readonly warnings: readonly Message[]; readonly risk?: Risk & "R3" } {
+  return unresponsive.length === 0
     ? { warnings: [] }
-    : { warnings: [sentence(`${engine}/warning.copies-left-out`, { member, members: silent.join(", ") })], risk: "R3" };
+    : { warnings: [createMessage(`${engine}/warning.copies-left-out`, { member, members: unresponsive.join(", ") })], risk: "R3" };
 }

@@ -1,13 +1,13 @@
-import type { FactTable } from "../../../contract/model/consistency";
-import type { EvidenceId, Figure, Unit } from "../../../contract/model/figure";
-import type { Sentence } from "../../../contract/i18n/message";
-import { known, missing, none, type NothingOfTheKind, type Shown } from "./figure-of";
+import type { DetailTableData } from "../../../contract/model/consistency";
+import type { EvidenceId, ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { Message } from "../../../contract/i18n/message";
+import { createKnownMetric, createMissingMetric, createNotApplicableMetric, type NotApplicable, type DisplayValue } from "./figure-of";
 
 /** A cell is a plain value, a reason why there is no value, or a metric with its own evidence. */
-type Cell = Shown | Sentence | NothingOfTheKind | Figure;
+type Cell = DisplayValue | Message | NotApplicable | ObservedMetric;
 
 /** A column's heading, its unit and the function that computes its cells. */
-type Column<T> = readonly [name: string, unit: Unit, cell: (of: T) => Cell];
+type Column<T> = readonly [name: string, unit: MetricUnit, cell: (of: T) => Cell];
 
 interface Row<T> {
   readonly subject: string;
@@ -16,28 +16,28 @@ interface Row<T> {
   readonly of: T;
 }
 
-interface Parts<T> extends Pick<FactTable, "name" | "complete"> {
+interface DetailTableInput<T> extends Pick<DetailTableData, "name" | "complete"> {
   readonly rows: readonly Row<T>[];
   readonly columns: readonly Column<T>[];
   readonly evidence: readonly EvidenceId[];
 }
 
 /** Builds a table from column definitions, so that headings and cells cannot get out of step. */
-export function factTable<T>({ name, rows, columns, complete, evidence }: Parts<T>): FactTable {
+export function buildDetailTable<T>({ name, rows, columns, complete, evidence }: DetailTableInput<T>): DetailTableData {
   return {
     name,
     columns: columns.map(([heading, unit]) => ({ name: heading, unit })),
     rows: rows.map(({ subject, from, of }) => ({
       subject,
-      cells: columns.map(([, unit, cell]) => figureFrom(cell(of), unit, from)),
+      cells: columns.map(([, unit, cell]) => toCellMetric(cell(of), unit, from)),
     })),
     complete,
     evidence: [...evidence],
   };
 }
 
-function figureFrom(told: Cell, unit: Unit, from: EvidenceId): Figure {
-  if (typeof told !== "object") return known(told, unit, from);
-  if ("state" in told) return told;
-  return "none" in told ? none(told.none, from) : missing(told, from);
+function toCellMetric(cellValue: Cell, unit: MetricUnit, from: EvidenceId): ObservedMetric {
+  if (typeof cellValue !== "object") return createKnownMetric(cellValue, unit, from);
+  if ("state" in cellValue) return cellValue;
+  return "none" in cellValue ? createNotApplicableMetric(cellValue.none, from) : createMissingMetric(cellValue, from);
 }

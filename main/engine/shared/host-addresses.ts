@@ -1,4 +1,4 @@
-import { urlOf } from "../../probe/parse/url";
+import { tryParseUrl } from "../../probe/parse/url";
 import { isLoopback } from "./loopback";
 
 /**
@@ -19,13 +19,13 @@ done </proc/net/fib_trie
  * ```
  */
 export function parseAddresses(text: string): readonly string[] {
-  const told = [...text.matchAll(/^address (\S+)$/gm)].map(([, word = ""]) =>
-    /^[0-9a-f]{32}$/.test(word) ? inShortForm(word.replace(/(.{4})(?!$)/g, "$1:")) : word,
+  const addresses = [...text.matchAll(/^address (\S+)$/gm)].map(([, word = ""]) =>
+    /^[0-9a-f]{32}$/.test(word) ? compressIpv6(word.replace(/(.{4})(?!$)/g, "$1:")) : word,
   );
-  return [...new Set(told)].filter((address) => !isLoopback(address) && !address.startsWith("fe80:"));
+  return [...new Set(addresses)].filter((address) => !isLoopback(address) && !address.startsWith("fe80:"));
 }
 
 /** Converts `fd00:0:0:0:0:0:0:31` to the compressed form that PostgreSQL uses, `fd00::31`. */
-function inShortForm(address: string): string {
-  return urlOf(`http://[${address}]/`)?.hostname.slice(1, -1) ?? address;
+function compressIpv6(address: string): string {
+  return tryParseUrl(`http://[${address}]/`)?.hostname.slice(1, -1) ?? address;
 }

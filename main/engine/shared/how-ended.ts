@@ -1,24 +1,24 @@
 import type { Command } from "../../ssh/access";
 import { ParseError } from "../../probe/probe";
-import { pairsOf } from "../../probe/parse/key-values";
-import { showUnit } from "./control/systemd";
-import { controlOf } from "./service-control";
+import { parseKeyValueLines } from "../../probe/parse/key-values";
+import { buildShowUnitCommand } from "./control/systemd";
+import { parseServiceControl } from "./service-control";
 
 /**
  * Why a member's process is not running, according to systemd. `asked`: it was stopped on request or has not been
  * started since boot. `kept-down`: systemd gave up restarting it. `starting`: systemd is about to start it. `untold`:
  * no service manager can report the reason.
  */
-export type HowEnded = "crashed" | "asked" | "kept-down" | "starting" | "untold";
+export type ExitReason = "crashed" | "asked" | "kept-down" | "starting" | "untold";
 
 /** Returns the command that queries the exit reason; null if systemd does not manage the process. */
-export function askHowEnded(control: string): Command | null {
-  const known = controlOf(control);
-  return known?.kind === "systemd" ? showUnit(known, ["ActiveState", "Result", "ExecMainStatus", "Restart"]) : null;
+export function buildExitReasonCommand(control: string): Command | null {
+  const known = parseServiceControl(control);
+  return known?.kind === "systemd" ? buildShowUnitCommand(known, ["ActiveState", "Result", "ExecMainStatus", "Restart"]) : null;
 }
 
 /** On SIGTERM, Java exits with status 143, and programs without a handler are reported with signal 15. */
-const onRequest = new Set(["0", "15", "143"]);
+const cleanExitStatuses = new Set(["0", "15", "143"]);
 
 /**
  * A process that is too slow to stop is eventually killed, with the result `timeout`.
@@ -29,13 +29,13 @@ const onRequest = new Set(["0", "15", "143"]);
  * Restart=no
  * ```
  */
-export function parseHowEnded(text: string): HowEnded {
-  const told = pairsOf(text);
+export function parseExitReason(text: string): ExitReason {
+  const properties = parseKeyValueLines(text);
   const [state, result, status, restart] = ["ActiveState", "Result", "ExecMainStatus", "Restart"].map((name) =>
-    told.get(name),
+    properties.get(name),
   );
   if (state === undefined || result === undefined || status === undefined) throw new ParseError("how it ended", text);
   if (state !== "failed" && state !== "inactive") return "starting";
-  if (result === "success" || result === "timeout" || onRequest.has(status)) return "asked";
+  if (result === "success" || result === "timeout" || cleanExitStatuses.has(status)) return "asked";
   return restart === "no" ? "crashed" : "kept-down";
 }

@@ -1,5 +1,5 @@
 import type { HostProcess } from "../engine";
-import { dialAddress, findContainer, hostPath } from "./control/container";
+import { toDialAddress, findContainer, mapPathToHost } from "./control/container";
 
 /** The value of `-Dname=value`; the last one wins, as in the JVM. */
 export function findSystemProperty({ argv }: HostProcess, name: string): string | undefined {
@@ -23,7 +23,7 @@ export function resolvePath({ workingDirectory }: HostProcess, path: string): st
 export function mapToHost(process: HostProcess, paths: string): string {
   return paths
     .split(",")
-    .flatMap((path) => (path === "" ? [] : (hostPath(process.service, resolvePath(process, path)) ?? [])))
+    .flatMap((path) => (path === "" ? [] : (mapPathToHost(process.service, resolvePath(process, path)) ?? [])))
     .join(",");
 }
 
@@ -37,7 +37,7 @@ export function mapAddress(
   port: number,
 ): { readonly host: string; readonly port: number } {
   const hasOwnNetwork = (findContainer(service)?.address ?? "") !== "";
-  return dialAddress(service, hasOwnNetwork ? "0.0.0.0" : host, port);
+  return toDialAddress(service, hasOwnNetwork ? "0.0.0.0" : host, port);
 }
 
 /** Removes variables from an environment. */

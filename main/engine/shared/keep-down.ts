@@ -1,24 +1,24 @@
 import type { Risk } from "../../../contract/model/recovery";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { Condition, Effect, Step } from "../engine";
+import type { Condition, StepEffect, Step } from "../engine";
 import { findContainer } from "./control/container";
-import type { Keeper } from "./keeper";
-import { hungPid, type ProcessMember } from "./member-process";
+import type { ServiceManagerState } from "./keeper";
+import { getHungPid, type ProcessMember } from "./member-process";
 import type { MemberEngine } from "./messages";
-import { canFence, endHungEffect, fenceEffect } from "./service";
-import { controlOf, type ServiceControl } from "./service-control";
+import { canFence, createKillEffect, createFenceEffect } from "./service";
+import { parseServiceControl, type ServiceControl } from "./service-control";
 
 /** A member that is about to be replaced, with the state of its service manager. */
 export interface ReplacedMember extends ProcessMember {
-  readonly keeper: Reading<Keeper>;
+  readonly keeper: Reading<ServiceManagerState>;
 }
 
 /** The steps and conditions that prevent a replaced member from returning in its old role. */
-export interface KeptDown {
+export interface FencingPlan {
   /** The steps to run before the replacement is promoted. */
   readonly steps: readonly Step[];
-  readonly warnings: readonly Sentence[];
+  readonly warnings: readonly Message[];
   readonly goal: readonly Condition[];
   /** Set if the member could restart despite the fencing, so the operator must accept the risk. */
   readonly risk?: Risk & "R3";
@@ -26,7 +26,7 @@ export interface KeptDown {
   readonly watchMs: number;
 }
 
-export interface KeepDownOptions {
+export interface FencingOptions {
   /**
    * A step that makes the server itself refuse to start in its old role. It also protects against service managers,
    * reboots and manual starts.
@@ -41,48 +41,48 @@ export interface KeepDownOptions {
   readonly isDemotedByOthers?: true;
 }
 
-const stopMs = 100_000;
-const endMs = 30_000;
-const startMs = 5_000;
+const stopDeadlineMs = 100_000;
+const killDeadlineMs = 30_000;
+const startGraceMs = 5_000;
 /**
  * It is unknown what might restart an unmanaged process. Cron, the slowest common method, would do so within a minute.
  */
-const unknownDelayMs = 60_000;
+const unknownRestartDelayMs = 60_000;
 
 /**
  * Plans how to fence a stopped or hung member before another one replaces it. This applies to all engines and service
  * managers.
  */
-export function keepDown(
+export function planMemberFencing(
   engine: MemberEngine,
   target: ProcessMember,
-  { lock, end, isDemotedByOthers }: KeepDownOptions = {},
-): KeptDown {
+  { lock, end, isDemotedByOthers }: FencingOptions = {},
+): FencingPlan {
   const { member, node } = target;
-  const control = controlOf(target.site.settings.control);
+  const control = parseServiceControl(target.site.settings.control);
   const keeper = target.keeper?.kind === "value" ? target.keeper.value : null;
   const isPlain = control === null || control.kind === "plain" || control.kind === "script";
   // If the permission is unknown, try anyway. The step runs before any promotion, so its failure is harmless.
-  const mayTell = canFence(control) && keeper?.mayStop !== "no";
+  const canUseServiceManager = canFence(control) && keeper?.mayStop !== "no";
   // If the service manager's state is unreadable, only the process itself shows that it stays down, so it is watched
   // for longer.
-  const isShown = keeper !== null || lock !== undefined;
-  const delayMs = keeper === null || keeper.restartsAfterMs === "unknown" ? unknownDelayMs : keeper.restartsAfterMs;
-  const staysDown = lock !== undefined || mayTell || delayMs === null || (isPlain && isDemotedByOthers === true);
+  const isFenceVerifiable = keeper !== null || lock !== undefined;
+  const delayMs = keeper === null || keeper.restartsAfterMs === "unknown" ? unknownRestartDelayMs : keeper.restartsAfterMs;
+  const staysDown = lock !== undefined || canUseServiceManager || delayMs === null || (isPlain && isDemotedByOthers === true);
   return {
-    steps: [lock, end].filter((step) => step !== undefined).concat(endSteps(engine, target, mayTell ? control : null)),
+    steps: [lock, end].filter((step) => step !== undefined).concat(buildTerminateSteps(engine, target, canUseServiceManager ? control : null)),
     goal:
-      mayTell && keeper !== null
-        ? [sentence(`${engine}/holds.kept-down`, { member })]
+      canUseServiceManager && keeper !== null
+        ? [createMessage(`${engine}/holds.kept-down`, { member })]
         : isDemotedByOthers === true
           ? []
-          : [sentence(`${engine}/holds.stopped`, { member })],
-    watchMs: staysDown && isShown ? 0 : (delayMs ?? 0) + startMs,
+          : [createMessage(`${engine}/holds.stopped`, { member })],
+    watchMs: staysDown && isFenceVerifiable ? 0 : (delayMs ?? 0) + startGraceMs,
     warnings: staysDown
       ? lock === undefined && keeper?.startsAtBoot !== false
-        ? [sentence(`${engine}/warning.may-be-started`, { member, node })]
+        ? [createMessage(`${engine}/warning.may-be-started`, { member, node })]
         : []
-      : [sentence(`${engine}/warning.restarts-by-itself`, { member, node, delayMs })],
+      : [createMessage(`${engine}/warning.restarts-by-itself`, { member, node, delayMs })],
     ...(!staysDown && { risk: "R3" as const }),
   };
 }
@@ -91,35 +91,35 @@ export function keepDown(
  * Tells the service manager `keeper` to stop the member even if the process has exited, because it may be about to
  * restart it. `keeper` is null if no service manager can be used.
  */
-function endSteps(engine: MemberEngine, target: ProcessMember, keeper: ServiceControl | null): readonly Step[] {
+function buildTerminateSteps(engine: MemberEngine, target: ProcessMember, keeper: ServiceControl | null): readonly Step[] {
   const { member, node, site } = target;
   const isRead = target.keeper?.kind === "value";
-  const pid = hungPid(target);
+  const pid = getHungPid(target);
   const { account } = site.settings;
   if (pid !== null)
     return [
       {
-        title: sentence(`${engine}/step.kill`, { member, pid }),
+        title: createMessage(`${engine}/step.kill`, { member, pid }),
         node,
-        effect: keeper === null ? killEffect(site.settings, pid) : fenceEffect(keeper, account, pid),
+        effect: keeper === null ? buildKillEffect(site.settings, pid) : createFenceEffect(keeper, account, pid),
         changes: true,
-        deadlineMs: endMs,
-        preconditions: [sentence(`${engine}/holds.hung`, { member, pid })],
-        postconditions: [sentence(`${engine}/holds.stopped`, { member })],
-        undo: { kind: "none", reason: sentence(`${engine}/no-undo.killed`, { member }) },
+        deadlineMs: killDeadlineMs,
+        preconditions: [createMessage(`${engine}/holds.hung`, { member, pid })],
+        postconditions: [createMessage(`${engine}/holds.stopped`, { member })],
+        undo: { kind: "none", reason: createMessage(`${engine}/no-undo.killed`, { member }) },
       },
     ];
   if (keeper === null) return [];
   return [
     {
-      title: sentence(`${engine}/step.keepDown`, { member }),
+      title: createMessage(`${engine}/step.keepDown`, { member }),
       node,
-      effect: fenceEffect(keeper, account),
+      effect: createFenceEffect(keeper, account),
       changes: true,
-      deadlineMs: stopMs,
-      preconditions: [sentence(`${engine}/holds.stopped`, { member })],
-      postconditions: [sentence(isRead ? `${engine}/holds.kept-down` : `${engine}/holds.stopped`, { member })],
-      undo: { kind: "needless", reason: sentence(`${engine}/no-undo.was-stopped`, { member }) },
+      deadlineMs: stopDeadlineMs,
+      preconditions: [createMessage(`${engine}/holds.stopped`, { member })],
+      postconditions: [createMessage(isRead ? `${engine}/holds.kept-down` : `${engine}/holds.stopped`, { member })],
+      undo: { kind: "needless", reason: createMessage(`${engine}/no-undo.was-stopped`, { member }) },
     },
   ];
 }
@@ -128,6 +128,6 @@ function endSteps(engine: MemberEngine, target: ProcessMember, keeper: ServiceCo
  * A container's user may map to a different account on the host, so only root is certain to be able to kill its
  * process.
  */
-function killEffect({ control, account }: ProcessMember["site"]["settings"], pid: number): Effect {
-  return endHungEffect(null, findContainer(controlOf(control)) === null ? account : "root", pid);
+function buildKillEffect({ control, account }: ProcessMember["site"]["settings"], pid: number): StepEffect {
+  return createKillEffect(null, findContainer(parseServiceControl(control)) === null ? account : "root", pid);
 }

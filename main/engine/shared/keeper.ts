@@ -1,14 +1,14 @@
 import { ParseError, type Probe } from "../../probe/probe";
-import { pairsOf } from "../../probe/parse/key-values";
+import { parseKeyValueLines } from "../../probe/parse/key-values";
 import type { Command } from "../../ssh/access";
-import { quote } from "../../ssh/quote";
-import { survivesReboot } from "./control/container-commands";
-import { showUnit } from "./control/systemd";
-import { canFence, fenceCommand } from "./service";
-import { controlOf, type ServiceControl } from "./service-control";
+import { quoteShellArgs } from "../../ssh/quote";
+import { fenceSurvivesReboot } from "./control/container-commands";
+import { buildShowUnitCommand } from "./control/systemd";
+import { canFence, buildFenceCommand } from "./service";
+import { parseServiceControl, type ServiceControl } from "./service-control";
 
 /** The restart behaviour of a member's service manager, and whether the login user may stop the service. */
-export interface Keeper {
+export interface ServiceManagerState {
   /**
    * The delay before the process is restarted automatically. Null if it is not restarted; `unknown` if this cannot be
    * determined.
@@ -24,30 +24,30 @@ export interface Keeper {
 }
 
 /** Prints whether the login user may run the remaining arguments as the account `$1`. */
-const mayFunction = `may() { as=$1; shift; case $(id -un) in root|"$as") as=;; esac; [ "$as" ] || { echo may=yes; return; }
+const sudoCheckFunction = `may() { as=$1; shift; case $(id -un) in root|"$as") as=;; esac; [ "$as" ] || { echo may=yes; return; }
  said=$(sudo -n -l -u "$as" -- "$@" 2>&1) && { echo may=yes; return; }
  case $said in *password*) echo may=asks ;; *) echo may=no ;; esac; }`;
 
 const unitProperties = ["Restart", "RestartUSec", "ActiveState", "SubState", "UnitFileState"];
 
 /** This probe starts processes on the host, so it runs only for recoveries. */
-export function keeperProbe(control: string): Probe<Keeper> {
-  const known = controlOf(control) ?? { kind: "plain", argv: ["unknown"], workingDirectory: "/" };
-  const fence = fenceCommand(known, "root", null);
+export function createServiceManagerProbe(control: string): Probe<ServiceManagerState> {
+  const known = parseServiceControl(control) ?? { kind: "plain", argv: ["unknown"], workingDirectory: "/" };
+  const fence = buildFenceCommand(known, "root", null);
   const unit = known.kind === "systemd" ? known : known.kind === "container" ? known.container.unit : undefined;
-  const show = unit === undefined ? null : showUnit(unit, unitProperties);
-  const script = `${mayFunction}\n${show === null ? "" : `${quote(show.argv)}\n`}${canFence(known) ? 'may "$@"' : "echo may=no"}`;
+  const show = unit === undefined ? null : buildShowUnitCommand(unit, unitProperties);
+  const script = `${sudoCheckFunction}\n${show === null ? "" : `${quoteShellArgs(show.argv)}\n`}${canFence(known) ? 'may "$@"' : "echo may=no"}`;
   const words = canFence(known) ? [fence.runAs ?? "", ...fence.argv] : [];
   const command: Command = {
     argv: ["/bin/sh", "-c", script, "sh", ...words],
     ...(show?.runAs !== undefined && { runAs: show.runAs }),
   };
-  const parse = (text: string): Keeper => {
-    const keeper = parseKeeper(unit === undefined ? known.kind : "systemd", text);
-    if (known.kind !== "container") return keeper;
+  const parse = (text: string): ServiceManagerState => {
+    const managerState = parseServiceManagerState(unit === undefined ? known.kind : "systemd", text);
+    if (known.kind !== "container") return managerState;
     const { container } = known;
     const neverRestarts = unit === undefined && container.runtime !== "other" && container.restartPolicy === "no";
-    return { ...keeper, startsAtBoot: !survivesReboot(container), ...(neverRestarts && { restartsAfterMs: null }) };
+    return { ...managerState, startsAtBoot: !fenceSurvivesReboot(container), ...(neverRestarts && { restartsAfterMs: null }) };
   };
   return { ask: { kind: "run", command }, parse, asked: "for-recoveries" };
 }
@@ -63,9 +63,9 @@ export function keeperProbe(control: string): Probe<Keeper> {
  * may=yes
  * ```
  */
-export function parseKeeper(kind: ServiceControl["kind"], text: string): Keeper {
-  const told = pairsOf(text);
-  const mayStop = told.get("may");
+export function parseServiceManagerState(kind: ServiceControl["kind"], text: string): ServiceManagerState {
+  const properties = parseKeyValueLines(text);
+  const mayStop = properties.get("may");
   if (mayStop !== "yes" && mayStop !== "asks" && mayStop !== "no") throw new ParseError("who keeps the process", text);
   const isUnmanaged = kind === "plain" || kind === "script";
   if (kind !== "systemd")
@@ -77,18 +77,18 @@ export function parseKeeper(kind: ServiceControl["kind"], text: string): Keeper 
       isMasked: false,
       mayStop: isUnmanaged ? "yes" : mayStop,
     };
-  const restart = told.get("Restart");
+  const restart = properties.get("Restart");
   if (restart === undefined) throw new ParseError("whether the unit is started again", text);
   return {
-    restartsAfterMs: restart === "no" ? null : spanMs(told.get("RestartUSec") ?? ""),
-    isStarting: told.get("ActiveState") === "activating" || told.get("SubState") === "auto-restart",
-    startsAtBoot: told.get("UnitFileState") === "enabled",
-    isMasked: told.get("UnitFileState")?.startsWith("masked") === true,
+    restartsAfterMs: restart === "no" ? null : parseTimeSpanMs(properties.get("RestartUSec") ?? ""),
+    isStarting: properties.get("ActiveState") === "activating" || properties.get("SubState") === "auto-restart",
+    startsAtBoot: properties.get("UnitFileState") === "enabled",
+    isMasked: properties.get("UnitFileState")?.startsWith("masked") === true,
     mayStop,
   };
 }
 
-const unitsMs: Readonly<Record<string, number>> = {
+const msPerTimeUnit: Readonly<Record<string, number>> = {
   us: 0.001,
   ms: 1,
   s: 1_000,
@@ -98,9 +98,9 @@ const unitsMs: Readonly<Record<string, number>> = {
 };
 
 /** Parses a systemd time span such as `1min 30s 200ms`. */
-function spanMs(text: string): number | "unknown" {
+function parseTimeSpanMs(text: string): number | "unknown" {
   const parts = text.split(" ").map((part) => /^([\d.]+)([a-z]+)$/.exec(part));
-  const known = parts.map((part) => Number(part?.[1]) * (unitsMs[part?.[2] ?? ""] ?? Number.NaN));
+  const known = parts.map((part) => Number(part?.[1]) * (msPerTimeUnit[part?.[2] ?? ""] ?? Number.NaN));
   const sum = known.reduce((one, other) => one + other, 0);
   return Number.isFinite(sum) ? sum : "unknown";
 }

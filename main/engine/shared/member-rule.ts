@@ -1,52 +1,52 @@
 import type { Evidence } from "../../../contract/model/figure";
 import type { FindingCode } from "../../../contract/model/health";
-import type { Fact } from "../../../contract/i18n/message";
+import type { MessageParam } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { Detection, Doubt, HealthRule } from "../engine";
-import { toldByMajority } from "./told-by-most";
+import type { Detection, UnconfirmedDetection, HealthRule } from "../engine";
+import { findMajorityValue } from "./told-by-most";
 
-type Level = NonNullable<Detection["level"]>;
+type RuleLevel = NonNullable<Detection["level"]>;
 
 /**
  * A rule's result for one member: extra message parameters, an optional level override, and the name of the reading
  * that is the evidence.
  */
-interface SeenOfMember<Shown extends string> {
-  readonly facts?: Readonly<Record<string, Fact>>;
-  readonly level?: Level;
-  readonly of?: Shown;
+interface MemberDetection<ReadingName extends string> {
+  readonly facts?: Readonly<Record<string, MessageParam>>;
+  readonly level?: RuleLevel;
+  readonly of?: ReadingName;
 }
 
 /**
  * Returns a factory for rules that check each member separately. The reading `standard` is the evidence unless a rule
  * names another.
  */
-export function ofEachMember<
-  Shown extends string,
-  M extends { readonly member: string } & Readonly<Record<Shown, { readonly evidence: Evidence }>>,
+export function createMemberRuleFactory<
+  ReadingName extends string,
+  M extends { readonly member: string } & Readonly<Record<ReadingName, { readonly evidence: Evidence }>>,
   S,
 >(
-  membersOf: (snapshot: S) => readonly M[],
-  standard: Shown,
+  getMembers: (snapshot: S) => readonly M[],
+  defaultReading: ReadingName,
 ): (
   code: FindingCode,
-  level: Level,
-  see: (member: M, snapshot: S) => SeenOfMember<Shown> | null,
+  level: RuleLevel,
+  detect: (member: M, snapshot: S) => MemberDetection<ReadingName> | null,
   explains?: readonly FindingCode[],
 ) => HealthRule<S> {
-  return (code, level, see, explains = []) => ({
+  return (code, level, detect, explains = []) => ({
     code,
     level,
     explains,
     find: (snapshot) =>
-      membersOf(snapshot).flatMap((member): readonly Detection[] => {
-        const seen = see(member, snapshot);
+      getMembers(snapshot).flatMap((member): readonly Detection[] => {
+        const seen = detect(member, snapshot);
         if (seen === null) return [];
         return [
           {
             subject: { kind: "member", member: member.member },
             facts: { member: member.member, ...seen.facts },
-            evidence: [member[seen.of ?? standard].evidence.id],
+            evidence: [member[seen.of ?? defaultReading].evidence.id],
             ...(seen.level !== undefined && { level: seen.level }),
           },
         ];
@@ -55,7 +55,7 @@ export function ofEachMember<
 }
 
 /** One member's value for something on which all members should agree. */
-interface Answer {
+interface ReportedValue {
   readonly member: string;
   /** The value to compare. It is also displayed unless `shown` gives a shorter form. */
   readonly says: string | number;
@@ -64,10 +64,10 @@ interface Answer {
 }
 
 /** Creates a rule that fires if members report different values. Members that do not respond are ignored. */
-export function whereAnswersDiffer<S>(
+export function createDisagreementRule<S>(
   code: FindingCode,
-  level: Level,
-  answers: (snapshot: S) => readonly Answer[],
+  level: RuleLevel,
+  listValues: (snapshot: S) => readonly ReportedValue[],
   { fact = "members", explains = [] }: { readonly fact?: string; readonly explains?: readonly FindingCode[] } = {},
 ): HealthRule<S> {
   return {
@@ -75,10 +75,10 @@ export function whereAnswersDiffer<S>(
     level,
     explains,
     find: (snapshot) => {
-      const told = answers(snapshot);
-      if (new Set(told.map(({ says }) => says)).size < 2) return [];
-      const text = told.map(({ member, says, shown = says }) => `${member}: ${shown}`).join(", ");
-      return [{ subject: { kind: "cluster" }, facts: { [fact]: text }, evidence: told.map((one) => one.evidence) }];
+      const values = listValues(snapshot);
+      if (new Set(values.map(({ says }) => says)).size < 2) return [];
+      const text = values.map(({ member, says, shown = says }) => `${member}: ${shown}`).join(", ");
+      return [{ subject: { kind: "cluster" }, facts: { [fact]: text }, evidence: values.map((one) => one.evidence) }];
     },
   };
 }
@@ -87,19 +87,19 @@ export function whereAnswersDiffer<S>(
  * Creates a rule that reports each member whose value differs from the majority's. Without a majority, all members are
  * reported.
  */
-export function whoDiffersFromMost<S>(
+export function createMinorityRule<S>(
   code: FindingCode,
-  level: Level,
-  answers: (snapshot: S) => readonly Answer[],
+  level: RuleLevel,
+  listValues: (snapshot: S) => readonly ReportedValue[],
 ): HealthRule<S> {
   return {
     code,
     level,
     find: (snapshot) => {
-      const told = answers(snapshot);
-      const most = toldByMajority(told.map(({ says }) => String(says)));
-      return told
-        .filter(({ says }) => String(says) !== most)
+      const values = listValues(snapshot);
+      const majority = findMajorityValue(values.map(({ says }) => String(says)));
+      return values
+        .filter(({ says }) => String(says) !== majority)
         .map(({ member, says, evidence }) => ({
           subject: { kind: "member", member },
           facts: { member, says },
@@ -110,7 +110,7 @@ export function whoDiffersFromMost<S>(
 }
 
 /** Creates a rule that reports a member's failed readings as unknown, so that the member is not shown as healthy. */
-export function wherePartlyRead<S>(
+export function createPartialReadRule<S>(
   code: FindingCode,
   read: (snapshot: S) => readonly { readonly member: string; readonly readings: readonly Reading<unknown>[] }[],
 ): HealthRule<S> {
@@ -119,7 +119,7 @@ export function wherePartlyRead<S>(
     level: "unknown",
     find: (snapshot) =>
       read(snapshot).flatMap(({ member, readings }) =>
-        readings.flatMap((reading): readonly Doubt[] =>
+        readings.flatMap((reading): readonly UnconfirmedDetection[] =>
           reading.kind === "value"
             ? []
             : [

@@ -18,20 +18,20 @@ export type MemberEngine =
 /** The engines whose members decide by majority vote. */
 export type VotingEngine = "etcd" | "kafka" | "zookeeper";
 
-type Messages = Readonly<Record<Language, Catalogue>>;
+type CataloguesByLanguage = Readonly<Record<Language, Catalogue>>;
 
-const forEveryEngine: Messages = { en, "zh-CN": zhCN };
+const commonMessages: CataloguesByLanguage = { en, "zh-CN": zhCN };
 
 /**
  * Merges an engine's messages with the shared ones. Shared messages are defined once in this folder and get the
  * engine's prefix (`role.stopped` becomes `etcd/role.stopped`). The engine's own messages take precedence.
  */
-export function withSharedMessages(engine: MemberEngine, own: Messages, ...shared: readonly Messages[]): Messages {
-  const under = (language: Language): Catalogue =>
+export function withSharedMessages(engine: MemberEngine, own: CataloguesByLanguage, ...shared: readonly CataloguesByLanguage[]): CataloguesByLanguage {
+  const prefixWithEngine = (language: Language): Catalogue =>
     Object.fromEntries(
-      [forEveryEngine, ...shared].flatMap((messages) =>
+      [commonMessages, ...shared].flatMap((messages) =>
         Object.entries(messages[language]).map(([name, text]) => [`${engine}/${name}`, text]),
       ),
     );
-  return { en: { ...under("en"), ...own.en }, "zh-CN": { ...under("zh-CN"), ...own["zh-CN"] } };
+  return { en: { ...prefixWithEngine("en"), ...own.en }, "zh-CN": { ...prefixWithEngine("zh-CN"), ...own["zh-CN"] } };
 }

@@ -1,5 +1,5 @@
 /** The minimum rise above the baseline that counts as an anomaly, shared by all engines. */
-export const notableRise = {
+export const anomalyThresholds = {
   lagBytes: 64 * 2 ** 20,
   lagMs: 10_000,
   connections: 100,

@@ -1,7 +1,7 @@
-import type { Code, Sentence } from "../../../contract/i18n/message";
+import type { MessageCode, Message } from "../../../contract/i18n/message";
 
 /** Builds simulated snapshots from the cluster's real readings. Nothing is sent to a host. */
-export interface Simulator<S> {
+export interface OutageSimulator<S> {
   readonly now: S;
   /**
    * Simulates these members' processes having exited while their hosts stay reachable. Other members' readings are
@@ -12,9 +12,9 @@ export interface Simulator<S> {
   disconnect(members: readonly string[]): S;
 }
 
-export interface Outage<S> {
+export interface SimulatedOutage<S> {
   /** The description of the simulated outage. */
-  readonly scenario: Sentence;
+  readonly scenario: Message;
   readonly snapshot: S;
   /** The recoveries that must work during this outage, on `targets` or, by default, on every target that they offer. */
   readonly recoveries: readonly { readonly action: string; readonly targets?: readonly string[] }[];
@@ -30,12 +30,12 @@ export interface PreflightSupport<S> {
   /**
    * Blockers that only require moving the leader role first. A target with such a blocker does not count as blocked.
    */
-  readonly roleObjections?: readonly Code[];
+  readonly roleObjections?: readonly MessageCode[];
   /**
    * Returns the simulated outages for the engine's other recoveries, including what the surviving members would report.
    * `T` allows wrappers to extend the snapshot.
    */
-  outages?<T extends S>(simulator: Simulator<T>): readonly Outage<T>[];
+  outages?<T extends S>(simulator: OutageSimulator<T>): readonly SimulatedOutage<T>[];
 }
 
 /** Changes the value of a reading, if it has one. */

@@ -1,9 +1,9 @@
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere, ParseError, type Probe, type Reading } from "../../probe/probe";
-import { livenessScript, type WantedProcess } from "./process-liveness";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError, type Probe, type Reading } from "../../probe/probe";
+import { buildLivenessScript, type ProcessMatcher } from "./process-liveness";
 
 /** The CPU usage and connections of an unresponsive member's processes, as counted by its host. */
-export interface Activity {
+export interface ProcessActivityStats {
   readonly pid: number;
   /**
    * The total CPU time in microseconds, including children and threads. It stays constant only if all of them are idle
@@ -34,7 +34,7 @@ const activityFunction = `activity() { pid=$1 port=$2 runs=0 next=$1
  echo "activity $pid $runs $clients"; }`;
 
 /** Builds the script that prints the activity of one process. `pid` is a shell expression for its PID. */
-export function activityScript(pid: string, port: number): string {
+export function buildActivityScript(pid: string, port: number): string {
   return `{ ${activityFunction}\nactivity ${pid} ${port.toString(16).toUpperCase().padStart(4, "0")}; } 2>/dev/null`;
 }
 
@@ -42,42 +42,42 @@ export function activityScript(pid: string, port: number): string {
  * Parses a line such as `activity 214 90311 12`. The output is `hidden` if the kernel has no statistics or the login
  * user cannot read them.
  */
-export function parseActivity(text: string): Activity {
+export function parseActivity(text: string): ProcessActivityStats {
   const line = text.trim();
-  if (line === "" || line === "hidden") throw new NotThere(sentence("probe/processes-hidden"));
+  if (line === "" || line === "hidden") throw new ValueUnavailableError(createMessage("probe/processes-hidden"));
   const found = /^activity (\d+) (\d+) (\d+)$/.exec(line);
   if (found === null) throw new ParseError("what the processes do", text);
   return { pid: Number(found[1]), ranMicroseconds: Number(found[2]), clientCount: Number(found[3]) };
 }
 
 /** Creates the activity probe for a member, locating its process in the same way as the liveness probe. */
-export function activityProbe(wanted: WantedProcess, port: number): Probe<Activity> {
-  const script = activityBehind("process", livenessScript(wanted), port);
+export function createActivityProbe(wanted: ProcessMatcher, port: number): Probe<ProcessActivityStats> {
+  const script = buildChainedActivityScript("process", buildLivenessScript(wanted), port);
   return { ask: { kind: "read", script }, parse: parseActivity, asked: "when-silent" };
 }
 
 /** Builds a script that prints the activity of the process that `script` reports in a line `<word> <pid> …`. */
-export function activityBehind(word: string, script: string, port: number): string {
+export function buildChainedActivityScript(word: string, script: string, port: number): string {
   return `found=; while read -r word number _; do [ "$word" = ${word} ] && found=$number; done <<END
 $(${script})
 END
-[ -z "$found" ] || ${activityScript('"$found"', port)}`;
+[ -z "$found" ] || ${buildActivityScript('"$found"', port)}`;
 }
 
 /** Polls further apart than this are not compared. */
-const longestGapMs = 120_000;
+const maxPollGapMs = 120_000;
 
 /** The result of comparing two activity readings of an unresponsive member. */
-export type Standstill =
+export type ActivityVerdict =
   | { readonly kind: "still" }
   | { readonly kind: "working"; readonly clientCount: number }
   /** There is only one usable reading, or the host has no statistics. */
   | { readonly kind: "unproven" };
 
-export function standstill(before: Reading<Activity> | undefined, now: Reading<Activity>): Standstill {
+export function compareActivity(before: Reading<ProcessActivityStats> | undefined, now: Reading<ProcessActivityStats>): ActivityVerdict {
   if (before?.kind !== "value" || now.kind !== "value") return { kind: "unproven" };
   const gapMs = now.evidence.takenAt - before.evidence.takenAt;
-  if (before.value.pid !== now.value.pid || gapMs <= 0 || gapMs > longestGapMs) return { kind: "unproven" };
+  if (before.value.pid !== now.value.pid || gapMs <= 0 || gapMs > maxPollGapMs) return { kind: "unproven" };
   return before.value.ranMicroseconds === now.value.ranMicroseconds
     ? { kind: "still" }
     : { kind: "working", clientCount: now.value.clientCount };

@@ -1,5 +1,5 @@
 /** How many whole hosts can fail before the quorum is lost. */
-export interface HostsToLose {
+export interface HostFaultTolerance {
   /** The number of hosts that have at least one voter. */
   readonly has: number;
   readonly needs: number;
@@ -10,7 +10,7 @@ export interface HostsToLose {
 }
 
 /** `voters` lists the host of each voter that is confirmed to be participating. `needs` is the quorum size. */
-export function hostsToLose(voters: readonly string[], needs: number): HostsToLose {
+export function computeHostTolerance(voters: readonly string[], needs: number): HostFaultTolerance {
   const counts = new Map<string, number>();
   for (const host of voters) counts.set(host, (counts.get(host) ?? 0) + 1);
   const hosts = [...counts.entries()].sort(([, one], [, other]) => other - one);

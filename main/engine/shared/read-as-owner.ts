@@ -1,4 +1,4 @@
-import type { Sentence } from "../../../contract/i18n/message";
+import type { Message } from "../../../contract/i18n/message";
 import type { Command, NodeAccess } from "../../ssh/access";
 import type { HostProcess } from "../engine";
 import { runElevated } from "./control/host-access";
@@ -15,7 +15,7 @@ export async function readAsOwner(
   { account, root = "" }: HostProcess,
   argv: Command["argv"],
   isComplete: (output: string) => boolean,
-): Promise<{ readonly text: string; readonly problems: readonly Sentence[] }> {
+): Promise<{ readonly text: string; readonly problems: readonly Message[] }> {
   const { stdout } = await access.run({ argv }, limits);
   if (isComplete(stdout)) return { text: stdout, problems: [] };
   const { output, problem } = await runElevated(access, argv, limits, root === "" && account !== "" ? account : "root");

@@ -1,17 +1,17 @@
 import {
-  launchSchema,
+  launchContextSchema,
   serviceControlSchema,
   type DirectControl,
   type ServiceControl,
 } from "../../../contract/model/control";
 
-export type { Container, DirectControl, Launch, Manager, ServiceControl, Unit } from "../../../contract/model/control";
+export type { Container, DirectControl, LaunchContext, ExternalManager, ServiceControl, SystemdUnit } from "../../../contract/model/control";
 
 /**
  * Serializes a control method for the member's settings, such as `systemd:redis-server.service`,
  * `plain:["/usr/bin/etcd"] {…}` or `container:{…}`.
  */
-export function controlText(control: ServiceControl): string {
+export function serializeControl(control: ServiceControl): string {
   const { kind, ...fields } = control;
   switch (control.kind) {
     case "systemd":
@@ -24,7 +24,7 @@ export function controlText(control: ServiceControl): string {
       return `runit:${control.directory}`;
     case "plain": {
       // The schema drops `kind` and `argv` and puts `workingDirectory` first, where the parser looks for it.
-      const launch = launchSchema.parse(control);
+      const launch = launchContextSchema.parse(control);
       const isBare = Object.keys(launch).length === 1;
       return `plain:${JSON.stringify(control.argv)} ${isBare ? launch.workingDirectory : JSON.stringify(launch)}`;
     }
@@ -37,7 +37,7 @@ export function controlText(control: ServiceControl): string {
 }
 
 /** Parses a serialized control method. Returns null if the text is empty or invalid. */
-export function controlOf(text: string): ServiceControl | null {
+export function parseServiceControl(text: string): ServiceControl | null {
   const [, kind, rest] = /^([a-z]+):(.+)$/s.exec(text) ?? [];
   if (rest === undefined) return null;
   if (kind === "supervisor") return { kind, program: rest };
@@ -80,7 +80,7 @@ export function applyOperatorCommands(control: string, settings: Readonly<Record
   };
   const [stop, start] = [read("stopCommand"), read("startCommand")];
   if (stop === "" && start === "") return control;
-  const stored = controlOf(control);
+  const stored = parseServiceControl(control);
   const found = stored?.kind === "commands" ? stored.found : stored;
-  return controlText({ kind: "commands", stop, start, runAs: read("commandAccount"), found });
+  return serializeControl({ kind: "commands", stop, start, runAs: read("commandAccount"), found });
 }

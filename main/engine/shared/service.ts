@@ -1,49 +1,49 @@
 import type { Command } from "../../ssh/access";
-import type { ControlAct, Effect } from "../engine";
+import type { ServiceControlAction, StepEffect } from "../engine";
 import { fenceContainer, startContainer, stopContainer } from "./control/container-commands";
-import { launchCommand, terminateCommand } from "./control/launch-commands";
-import { isGeneralUnit, systemctl, unitScript } from "./control/systemd";
-import { controlText, type ServiceControl } from "./service-control";
+import { buildLaunchCommand, buildTerminateCommand } from "./control/launch-commands";
+import { isGeneralPurposeUnit, buildSystemctlCommand, buildUnitScript } from "./control/systemd";
+import { serializeControl, type ServiceControl } from "./service-control";
 
-type Commands = Extract<ServiceControl, { kind: "commands" }>;
+type OperatorCommands = Extract<ServiceControl, { kind: "commands" }>;
 
 /** Tags a command as the stop or start of a member. The planner verifies every tagged command on its host. */
-export function controlEffect(
+export function createControlEffect(
   command: Command,
-  act: ControlAct,
+  act: ServiceControlAction,
   control: ServiceControl,
   account: string,
   pid = 0,
-): Effect {
-  return { kind: "run", command, controls: { act, control: controlText(control), account, pid } };
+): StepEffect {
+  return { kind: "run", command, controls: { act, control: serializeControl(control), account, pid } };
 }
 
-export function startEffect(control: ServiceControl, account: string): Effect {
-  return controlEffect(startCommand(control, account), "start", control, account);
+export function createStartEffect(control: ServiceControl, account: string): StepEffect {
+  return createControlEffect(buildServiceStartCommand(control, account), "start", control, account);
 }
 
 /** Stops the server gracefully. `pid` is 0 if it is unknown. */
-export function stopEffect(control: ServiceControl, account: string, pid: number): Effect {
-  return controlEffect(stopCommand(control, account, pid), "stop", control, account, pid);
+export function createStopEffect(control: ServiceControl, account: string, pid: number): StepEffect {
+  return createControlEffect(buildServiceStopCommand(control, account, pid), "stop", control, account, pid);
 }
 
-/** Fences a replaced server. `hungPid` is its PID if it is still running. `startEffect` removes the fence. */
-export function fenceEffect(control: ServiceControl, account: string, hungPid: number | null = null): Effect {
-  return controlEffect(fenceCommand(control, account, hungPid), "fence", control, account, hungPid ?? 0);
+/** Fences a replaced server. `hungPid` is its PID if it is still running. `createStartEffect` removes the fence. */
+export function createFenceEffect(control: ServiceControl, account: string, hungPid: number | null = null): StepEffect {
+  return createControlEffect(buildFenceCommand(control, account, hungPid), "fence", control, account, hungPid ?? 0);
 }
 
 /** Kills a process that no longer responds. Its service manager is stopped first, or it would restart the process. */
-export function endHungEffect(control: ServiceControl | null, account: string, pid: number): Effect {
+export function createKillEffect(control: ServiceControl | null, account: string, pid: number): StepEffect {
   return control === null
-    ? { kind: "run", command: { argv: killArguments(pid), runAs: account } }
-    : controlEffect(killCommand(control, account, pid), "kill", control, account, pid);
+    ? { kind: "run", command: { argv: buildKillArgv(pid), runAs: account } }
+    : createControlEffect(buildKillCommand(control, account, pid), "kill", control, account, pid);
 }
 
 /** Returns true if a service manager or an operator's command can keep the server stopped. */
 export function canFence(control: ServiceControl | null): control is ServiceControl {
   switch (control?.kind) {
     case "systemd":
-      return !isGeneralUnit(control.unit);
+      return !isGeneralPurposeUnit(control.unit);
     case "supervisor":
     case "runit":
       return true;
@@ -64,68 +64,68 @@ export function canFence(control: ServiceControl | null): control is ServiceCont
 }
 
 /** A placeholder for an unsupported operation. The planner rejects such a plan before it is shown. */
-const refused: Command = { argv: ["false"] };
+const unsupportedCommand: Command = { argv: ["false"] };
 
-export function startCommand(control: ServiceControl, account: string): Command {
+export function buildServiceStartCommand(control: ServiceControl, account: string): Command {
   switch (control.kind) {
     case "systemd":
-      return systemctl(control, control.remainsActive ? "restart" : "start", control.unit);
+      return buildSystemctlCommand(control, control.remainsActive ? "restart" : "start", control.unit);
     case "supervisor":
       return { argv: ["supervisorctl", "start", control.program], runAs: "root" };
     case "runit":
       return { argv: ["sv", "start", control.directory], runAs: "root" };
     case "plain":
     case "script":
-      return launchCommand(control, account);
+      return buildLaunchCommand(control, account);
     case "container":
       return startContainer(control.container);
     case "commands":
-      return operatorCommand(control, control.start, account);
+      return buildOperatorCommand(control, control.start, account);
     case "managed":
-      return refused;
+      return unsupportedCommand;
   }
 }
 
-function stopCommand(control: ServiceControl, account: string, pid: number): Command {
+function buildServiceStopCommand(control: ServiceControl, account: string, pid: number): Command {
   switch (control.kind) {
     case "systemd":
-      return systemctl(control, "stop", control.unit);
+      return buildSystemctlCommand(control, "stop", control.unit);
     case "supervisor":
       return { argv: ["supervisorctl", "stop", control.program], runAs: "root" };
     case "runit":
       return { argv: ["sv", "stop", control.directory], runAs: "root" };
     case "plain":
     case "script":
-      return terminateCommand(control, account, pid);
+      return buildTerminateCommand(control, account, pid);
     case "container":
       return stopContainer(control.container, false);
     case "commands":
-      return operatorCommand(control, control.stop, account);
+      return buildOperatorCommand(control, control.stop, account);
     case "managed":
-      return refused;
+      return unsupportedCommand;
   }
 }
 
-export function fenceCommand(control: ServiceControl, account: string, hungPid: number | null): Command {
+export function buildFenceCommand(control: ServiceControl, account: string, hungPid: number | null): Command {
   if (control.kind === "container") return fenceContainer(control.container, hungPid !== null);
-  return hungPid === null ? stopCommand(control, account, 0) : killCommand(control, account, hungPid);
+  return hungPid === null ? buildServiceStopCommand(control, account, 0) : buildKillCommand(control, account, hungPid);
 }
 
 /** Kills the process whose ID is the script's argument `at`, and its children, which would otherwise outlive it. */
 const killWithChildren = (at: 1 | 2): string => `kill -KILL "$${at}" $(cat "/proc/$${at}/task/$${at}/children")`;
 
-function killArguments(pid: number): Command["argv"] {
+function buildKillArgv(pid: number): Command["argv"] {
   return ["/bin/sh", "-c", killWithChildren(1), "sh", String(pid)];
 }
 
-function killCommand(control: ServiceControl, account: string, pid: number): Command {
+function buildKillCommand(control: ServiceControl, account: string, pid: number): Command {
   const shell = (script: string, name: string, runAs = "root"): Command => ({
     argv: ["/bin/sh", "-c", script, "sh", name, String(pid)],
     runAs,
   });
   switch (control.kind) {
     case "systemd":
-      return unitScript(control, `ctl stop --no-block "$1"; ${killWithChildren(2)}; ctl stop "$1"`, String(pid));
+      return buildUnitScript(control, `ctl stop --no-block "$1"; ${killWithChildren(2)}; ctl stop "$1"`, String(pid));
     case "supervisor":
       // supervisor sends SIGKILL only after `stopwaitsecs`, so kill the process directly to avoid the wait.
       return shell(`supervisorctl stop "$1" & sleep 1; ${killWithChildren(2)}; wait`, control.program);
@@ -133,7 +133,7 @@ function killCommand(control: ServiceControl, account: string, pid: number): Com
       return shell(`sv -w 0 down "$1"; ${killWithChildren(2)}; sv -w 7 down "$1"`, control.directory);
     case "plain":
     case "script":
-      return terminateCommand(control, account, pid, killArguments(pid));
+      return buildTerminateCommand(control, account, pid, buildKillArgv(pid));
     case "container":
       return stopContainer(control.container, true);
     case "commands":
@@ -143,18 +143,18 @@ function killCommand(control: ServiceControl, account: string, pid: number): Com
         chooseAccount(control, account),
       );
     case "managed":
-      return refused;
+      return unsupportedCommand;
   }
 }
 
 /** A server that was started by hand must not be started as root, which would leave files that its own account cannot write. */
-export function chooseAccount({ runAs, found }: Commands, account: string): string {
+export function chooseAccount({ runAs, found }: OperatorCommands, account: string): string {
   if (runAs !== "") return runAs;
   return found === null || found.kind === "plain" || found.kind === "script" ? account : "root";
 }
 
 /** A command without shell syntax runs directly, so that a sudoers line can name it. */
-function operatorCommand(control: Commands, line: string, account: string): Command {
+function buildOperatorCommand(control: OperatorCommands, line: string, account: string): Command {
   const [program = "", ...words] = line.split(/ +/);
   const isSimple = /^[\w@%+:,./= -]+$/.test(line) && !program.includes("=");
   return { argv: isSimple ? [program, ...words] : ["/bin/sh", "-c", line], runAs: chooseAccount(control, account) };

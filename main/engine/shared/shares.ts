@@ -1,25 +1,25 @@
 import type { Balance, BalancePlan } from "../../../contract/model/balance";
-import type { Figure, Unit } from "../../../contract/model/figure";
-import { sentence } from "../../../contract/i18n/message";
-import { known, missing, none, numberOf } from "./figure-of";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import { createMessage } from "../../../contract/i18n/message";
+import { createKnownMetric, createMissingMetric, createNotApplicableMetric, getMetricNumber } from "./figure-of";
 
-interface Goal {
+interface BalanceGoal {
   /** The largest allowed ratio of the largest share to the mean; null if there is no limit. */
   readonly tolerance: number | null;
   readonly plan?: BalancePlan | null;
 }
 
 /** Evaluates how evenly a resource is distributed among members. Without a tolerance, the result is informational. */
-export function shareOut<M extends { readonly member: string }>(
+export function computeBalance<M extends { readonly member: string }>(
   measure: string,
-  unit: Unit,
+  unit: MetricUnit,
   members: readonly M[],
-  amountOf: (member: M) => Figure,
-  { tolerance, plan = null }: Goal = { tolerance: null },
+  getAmount: (member: M) => ObservedMetric,
+  { tolerance, plan = null }: BalanceGoal = { tolerance: null },
 ): Balance {
-  const shares = members.map((one) => ({ member: one.member, amount: amountOf(one) }));
-  const skew = skewOf(shares.map(({ amount }) => amount));
-  const ratio = numberOf(skew);
+  const shares = members.map((one) => ({ member: one.member, amount: getAmount(one) }));
+  const skew = computeSkew(shares.map(({ amount }) => amount));
+  const ratio = getMetricNumber(skew);
   const verdict =
     tolerance === null
       ? "no-goal"
@@ -35,13 +35,13 @@ export function shareOut<M extends { readonly member: string }>(
  * Returns the ratio of the largest share to the mean. If any share is missing, the skew is missing, because that share
  * could be the largest. If the total is zero, the skew does not apply.
  */
-export function skewOf(amounts: readonly Figure[]): Figure {
+export function computeSkew(amounts: readonly ObservedMetric[]): ObservedMetric {
   const gap = amounts.find((amount) => amount.state === "missing");
-  if (gap !== undefined) return missing(sentence("assess/share-missing"), gap.evidence);
+  if (gap !== undefined) return createMissingMetric(createMessage("assess/share-missing"), gap.evidence);
   const first = amounts.find((amount) => amount.state === "known");
-  if (first === undefined) return missing(sentence("assess/nothing-to-share"), null);
-  const numbers = amounts.map(numberOf).filter((number) => number !== null);
+  if (first === undefined) return createMissingMetric(createMessage("assess/nothing-to-share"), null);
+  const numbers = amounts.map(getMetricNumber).filter((number) => number !== null);
   const sum = numbers.reduce((total, number) => total + number, 0);
-  if (sum === 0) return none(sentence("assess/nothing-to-share"), first.evidence);
-  return known((Math.max(...numbers) * numbers.length) / sum, "count", first.evidence);
+  if (sum === 0) return createNotApplicableMetric(createMessage("assess/nothing-to-share"), first.evidence);
+  return createKnownMetric((Math.max(...numbers) * numbers.length) / sum, "count", first.evidence);
 }

@@ -1,9 +1,9 @@
-import type { IfGone } from "../../../contract/model/tolerance";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { MemberEngine } from "./messages";
 
 /** A leader and its replicas, some of which could replace it. */
-export interface Succession {
+export interface FailoverGroup {
   readonly leader: string;
   readonly copies: readonly string[];
   /** The replicas that could take over now, best first. */
@@ -20,39 +20,39 @@ export interface Succession {
  * Predicts the impact of losing the leader or any replica. Omit `ofLeader` if failover is automatic; otherwise it
  * describes what happens when the leader fails and a candidate exists.
  */
-export function successionIfGone(
+export function assessFailoverImpact(
   engine: MemberEngine,
-  { leader, copies, heirs, mayMiss, lagBytesOf, waitedMs }: Succession,
-  ofLeader: Omit<IfGone, "member"> | null = null,
-): readonly IfGone[] {
-  const followers = copies.flatMap((member): readonly IfGone[] => {
+  { leader, copies, heirs, mayMiss, lagBytesOf, waitedMs }: FailoverGroup,
+  leaderImpact: Omit<FailureImpact, "member"> | null = null,
+): readonly FailureImpact[] {
+  const followers = copies.flatMap((member): readonly FailureImpact[] => {
     if (heirs.some((heir) => heir !== member))
-      return [{ member, level: "ok", outcome: sentence(`${engine}/gone.others`) }];
-    return mayMiss ? [] : [{ member, level: "ok", outcome: sentence(`${engine}/gone.no-successor`, { leader }) }];
+      return [{ member, level: "ok", outcome: createMessage(`${engine}/gone.others`) }];
+    return mayMiss ? [] : [{ member, level: "ok", outcome: createMessage(`${engine}/gone.no-successor`, { leader }) }];
   });
   const [heir] = heirs;
   if (heir === undefined)
     return mayMiss
       ? followers
-      : [{ member: leader, level: "critical", outcome: sentence(`${engine}/gone.nobody`) }, ...followers];
-  const byItself =
+      : [{ member: leader, level: "critical", outcome: createMessage(`${engine}/gone.nobody`) }, ...followers];
+  const automaticOutcome =
     heirs.length > 1
-      ? sentence(`${engine}/gone.one-of`, { heirs: heirs.join(", ") })
-      : sentence(`${engine}/gone.heir`, { heir });
-  const notes = ofLeader?.notes ?? [
-    ...(ofLeader === null && waitedMs !== undefined ? [sentence(`${engine}/gone.after`, { waitedMs })] : []),
-    ...(lagBytesOf === undefined || ofLeader?.level === "critical" ? [] : [lossOf(engine, heirs.map(lagBytesOf))]),
+      ? createMessage(`${engine}/gone.one-of`, { heirs: heirs.join(", ") })
+      : createMessage(`${engine}/gone.heir`, { heir });
+  const notes = leaderImpact?.notes ?? [
+    ...(leaderImpact === null && waitedMs !== undefined ? [createMessage(`${engine}/gone.after`, { waitedMs })] : []),
+    ...(lagBytesOf === undefined || leaderImpact?.level === "critical" ? [] : [describePotentialLoss(engine, heirs.map(lagBytesOf))]),
   ];
-  return [{ member: leader, ...(ofLeader ?? { level: "ok", outcome: byItself }), notes }, ...followers];
+  return [{ member: leader, ...(leaderImpact ?? { level: "ok", outcome: automaticOutcome }), notes }, ...followers];
 }
 
 /**
  * Describes the potential data loss, using the candidate with the largest lag. Zero lag now does not guarantee that
  * later writes are safe.
  */
-export function lossOf(engine: MemberEngine, lagsBytes: readonly (number | null)[]): Sentence {
-  const told = lagsBytes.filter((one) => one !== null);
-  if (told.length < lagsBytes.length) return sentence(`${engine}/gone.loss-unknown`);
-  const bytes = Math.max(0, ...told);
-  return bytes === 0 ? sentence(`${engine}/gone.caught-up`) : sentence(`${engine}/gone.behind`, { bytes });
+export function describePotentialLoss(engine: MemberEngine, lagsBytes: readonly (number | null)[]): Message {
+  const knownLags = lagsBytes.filter((one) => one !== null);
+  if (knownLags.length < lagsBytes.length) return createMessage(`${engine}/gone.loss-unknown`);
+  const bytes = Math.max(0, ...knownLags);
+  return bytes === 0 ? createMessage(`${engine}/gone.caught-up`) : createMessage(`${engine}/gone.behind`, { bytes });
 }

@@ -1,5 +1,5 @@
-import type { Tls } from "../../probe/probe";
-import type { DiscoveryAsk, SettingFields, Site } from "../engine";
+import type { TlsOptions } from "../../probe/probe";
+import type { DiscoveryContext, SettingFields, MemberConfig } from "../engine";
 
 /** The TLS settings for connecting to a member. */
 export const tlsSettings = {
@@ -12,9 +12,9 @@ export const tlsSettings = {
   keyFile: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
-export type TlsSettings = Site<typeof tlsSettings>["settings"];
+export type TlsSettings = MemberConfig<typeof tlsSettings>["settings"];
 
-export function tlsOf({ tls, serverName, caFile, certFile, keyFile }: TlsSettings): Tls | null {
+export function getTlsOptions({ tls, serverName, caFile, certFile, keyFile }: TlsSettings): TlsOptions | null {
   return tls ? { serverName, caFile, certFile, keyFile } : null;
 }
 
@@ -22,14 +22,14 @@ export function tlsOf({ tls, serverName, caFile, certFile, keyFile }: TlsSetting
  * Returns the initial settings for discovery: the user's certificate and key, with TLS off until the service requires
  * it.
  */
-export function givenTls({ given }: DiscoveryAsk): TlsSettings {
+export function getInitialTlsSettings({ given }: DiscoveryContext): TlsSettings {
   return { tls: false, serverName: "", caFile: "", certFile: given.certFile, keyFile: given.keyFile };
 }
 
 /**
  * Tries a plaintext connection first and retries with TLS if the service requires it. Throws the last attempt's error.
  */
-export async function inClearOrTls<T>(ask: DiscoveryAsk, attempt: (tls: boolean) => Promise<T>): Promise<T> {
+export async function tryPlaintextThenTls<T>(ask: DiscoveryContext, attempt: (tls: boolean) => Promise<T>): Promise<T> {
   try {
     return await attempt(false);
   } catch (error) {

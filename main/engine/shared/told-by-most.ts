@@ -1,5 +1,5 @@
 /** One member's report of something on which all members should agree, such as the cluster layout. */
-export interface Account<T> {
+export interface MemberReport<T> {
   readonly says: T;
   /** The comparison key, which is equal for equal reports. */
   readonly text: string;
@@ -8,21 +8,21 @@ export interface Account<T> {
 }
 
 /** Returns the value that the most members report; null if there are no reports. */
-export function toldByMost<T>(accounts: readonly Account<T>[]): T | null {
-  const alike = new Map<string, { readonly says: T; readonly count: number; readonly epoch: number }>();
-  for (const { says, text, epoch } of accounts) {
-    const known = alike.get(text);
-    alike.set(text, {
+export function findMostReported<T>(reports: readonly MemberReport<T>[]): T | null {
+  const tally = new Map<string, { readonly says: T; readonly count: number; readonly epoch: number }>();
+  for (const { says, text, epoch } of reports) {
+    const known = tally.get(text);
+    tally.set(text, {
       says: known?.says ?? says,
       count: (known?.count ?? 0) + 1,
       epoch: Math.max(known?.epoch ?? epoch, epoch),
     });
   }
-  const [most] = [...alike.values()].sort((one, other) => other.count - one.count || other.epoch - one.epoch);
-  return most?.says ?? null;
+  const [winner] = [...tally.values()].sort((one, other) => other.count - one.count || other.epoch - one.epoch);
+  return winner?.says ?? null;
 }
 
 /** Returns the value that more than half of the members report; null if there is none. */
-export function toldByMajority(told: readonly string[]): string | null {
-  return told.find((one) => told.filter((other) => other === one).length * 2 > told.length) ?? null;
+export function findMajorityValue(values: readonly string[]): string | null {
+  return values.find((one) => values.filter((other) => other === one).length * 2 > values.length) ?? null;
 }

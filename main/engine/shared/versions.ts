@@ -1,5 +1,5 @@
 import type { EvidenceId } from "../../../contract/model/figure";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 
 /** Both ends are inclusive, at the precision they are written in: `["3.4", "3.6"]` contains 3.6.12 and `["10", "18"]` contains 18.4. */
 export type VersionRange = readonly [oldest: string, newest: string];
@@ -69,10 +69,10 @@ function findOutOfRange<S>(support: VersionSupport<S>, snapshot: S, use: keyof P
 }
 
 /** Returns the reasons why version-dependent recoveries cannot be planned; empty if the versions are supported. */
-export function listVersionBlockers<S>(support: VersionSupport<S>, snapshot: S): readonly Sentence[] {
-  if (support.reported(snapshot).length === 0) return [sentence("discover/version-unknown")];
+export function listVersionBlockers<S>(support: VersionSupport<S>, snapshot: S): readonly Message[] {
+  if (support.reported(snapshot).length === 0) return [createMessage("discover/version-unknown")];
   return findOutOfRange(support, snapshot, "recovers").map(({ facts }) =>
-    sentence("discover/version-not-recovered", facts),
+    createMessage("discover/version-not-recovered", facts),
   );
 }
 
@@ -93,17 +93,17 @@ export function createVersionRule<S>(support: VersionSupport<S>) {
   } as const;
 }
 
-interface Gated<S> {
+interface GatedRecovery<S> {
   readonly action: string;
-  targets(snapshot: S): readonly { readonly target: string; readonly objections: readonly Sentence[] }[];
-  objections(snapshot: S): readonly Sentence[];
+  targets(snapshot: S): readonly { readonly target: string; readonly objections: readonly Message[] }[];
+  objections(snapshot: S): readonly Message[];
 }
 
 /**
  * Adds the version blockers to a recovery: once if they apply to all of its targets, otherwise to each target they apply to. An unknown
  * version usually follows from servers being down, so it is named only if the engine has no better reason to refuse.
  */
-export function gateByVersion<S, R extends Gated<S>>(support: VersionSupport<S>, recovery: R): R {
+export function gateByVersion<S, R extends GatedRecovery<S>>(support: VersionSupport<S>, recovery: R): R {
   const isDependent = (snapshot: S, { target }: { readonly target: string }): boolean =>
     !support.isVersionIndependent(recovery.action, target, snapshot);
   const isUnknown = (snapshot: S): boolean => support.reported(snapshot).length === 0;

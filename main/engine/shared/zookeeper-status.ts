@@ -13,14 +13,14 @@ export const zooKeeperDeadlineMs = 2_000;
 export function createZooKeeperProbe(address: { readonly host: string; readonly port: number }): Probe<boolean> {
   return {
     ask: { kind: "words", service: "ZooKeeper", target: { kind: "tcp", ...address }, word: "srvr" },
-    parse: parseServes,
+    parse: parseIsServing,
     deadlineMs: zooKeeperDeadlineMs,
   };
 }
 
-export function classifyZooKeeper(answer: Reading<unknown>): ZooKeeperState {
-  if (answer.kind === "value") return answer.value === true ? "serving" : "out";
-  const { code, facts } = answer.reason;
+export function classifyZooKeeper(reading: Reading<unknown>): ZooKeeperState {
+  if (reading.kind === "value") return reading.value === true ? "serving" : "out";
+  const { code, facts } = reading.reason;
   // An sshd that forbids forwarding refuses too, with another text.
   const refusal = code === "ssh/dial-refused" ? String(facts["problem"]) : "";
   if (/Connection refused/.test(refusal)) return "out";
@@ -28,7 +28,7 @@ export function classifyZooKeeper(answer: Reading<unknown>): ZooKeeperState {
 }
 
 /** `Mode: follower`, or `This ZooKeeper instance is not currently serving requests`. */
-function parseServes(text: string): boolean {
+function parseIsServing(text: string): boolean {
   if (/^Mode: (?:leader|follower|observer|standalone)$/m.test(text)) return true;
   if (/^Mode: read-only$|not currently serving requests/m.test(text)) return false;
   throw new ParseError("whether ZooKeeper serves", text);

@@ -1,91 +1,91 @@
-import type { Consistency, FactTable } from "../../../contract/model/consistency";
-import { sentence } from "../../../contract/i18n/message";
-import { factTable } from "../shared/fact-table";
-import { figureOf, known } from "../shared/figure-of";
-import { compareWitnesses } from "../shared/witnesses";
-import { activeAmong, activeOf, clusterOf, followedBy, listedIn, nodeManagerOf, type YarnSnapshot } from "./snapshot";
+import type { Consistency, DetailTableData } from "../../../contract/model/consistency";
+import { createMessage } from "../../../contract/i18n/message";
+import { buildDetailTable } from "../shared/fact-table";
+import { extractMetric, createKnownMetric } from "../shared/figure-of";
+import { compareMemberValues } from "../shared/witnesses";
+import { listActiveResourceManagers, findActiveResourceManager, getClusterView, findConnectedResourceManager, listKnownNodeManagers, findNodeManagerMember, type YarnSnapshot } from "./snapshot";
 
 const mebibyte = 1 << 20;
 
-export function yarnConsistency(snapshot: YarnSnapshot): Consistency {
+export function assessYarnConsistency(snapshot: YarnSnapshot): Consistency {
   return {
     witnesses: [
       // A standby reports only its own state. Each NodeManager is connected to the ResourceManager that it considers
       // active.
-      compareWitnesses(
+      compareMemberValues(
         "yarn/claim.active",
         [
-          ...activeAmong(snapshot).map(({ member, answer }) => ({
+          ...listActiveResourceManagers(snapshot).map(({ member, answer }) => ({
             member,
-            says: known(member, "text", answer.evidence.id),
+            says: createKnownMetric(member, "text", answer.evidence.id),
           })),
           ...snapshot.nodeManagers
             .filter(({ standing }) => standing.kind === "running")
             .map((one) => ({
               member: one.member,
-              says: figureOf(
+              says: extractMetric(
                 one.follows,
                 "text",
                 (addresses) =>
-                  followedBy(snapshot, one)?.member ??
-                  sentence(addresses.length === 0 ? "yarn/follows-nobody" : "yarn/follows-stranger"),
+                  findConnectedResourceManager(snapshot, one)?.member ??
+                  createMessage(addresses.length === 0 ? "yarn/follows-nobody" : "yarn/follows-stranger"),
               ),
             })),
         ],
         ({ says }) => says,
       ),
     ],
-    tables: [nodeManagerTable(snapshot), queueTable(snapshot), waitingTable(snapshot)],
+    tables: [buildNodeManagerTable(snapshot), buildQueueTable(snapshot), buildPendingAppsTable(snapshot)],
     maps: [],
   };
 }
 
-const evidenceOf = ({ resourceManagers }: YarnSnapshot): FactTable["evidence"] =>
+const listEvidenceIds = ({ resourceManagers }: YarnSnapshot): DetailTableData["evidence"] =>
   resourceManagers.map(({ answer }) => answer.evidence.id);
 
 /** Lists the NodeManagers as reported by the active ResourceManager. */
-function nodeManagerTable(snapshot: YarnSnapshot): FactTable {
-  const from = activeOf(snapshot)?.answer.evidence.id ?? "";
-  const listed = listedIn(snapshot);
-  return factTable({
+function buildNodeManagerTable(snapshot: YarnSnapshot): DetailTableData {
+  const from = findActiveResourceManager(snapshot)?.answer.evidence.id ?? "";
+  const listed = listKnownNodeManagers(snapshot);
+  return buildDetailTable({
     name: "yarn/table.nodeManagers",
-    rows: (listed ?? []).map((of) => ({ subject: nodeManagerOf(snapshot, of)?.member ?? of.name, from, of })),
+    rows: (listed ?? []).map((of) => ({ subject: findNodeManagerMember(snapshot, of)?.member ?? of.name, from, of })),
     columns: [
       ["yarn/column.state", "text", ({ state }) => state],
       ["yarn/column.rack", "text", ({ rack }) => rack],
       ["yarn/column.containers", "count", ({ containers }) => containers],
       ["yarn/column.used", "bytes", ({ usedMb }) => usedMb * mebibyte],
       ["yarn/column.free", "bytes", ({ availableMb }) => availableMb * mebibyte],
-      ["yarn/column.report", "text", ({ report }) => (report === "" ? { none: sentence("yarn/is-well") } : report)],
+      ["yarn/column.report", "text", ({ report }) => (report === "" ? { none: createMessage("yarn/is-well") } : report)],
     ],
     complete: listed !== null,
-    evidence: evidenceOf(snapshot),
+    evidence: listEvidenceIds(snapshot),
   });
 }
 
-function queueTable(snapshot: YarnSnapshot): FactTable {
-  const from = activeOf(snapshot)?.answer.evidence.id ?? "";
-  const view = clusterOf(snapshot);
-  const untold = { none: sentence("yarn/no-share") };
-  return factTable({
+function buildQueueTable(snapshot: YarnSnapshot): DetailTableData {
+  const from = findActiveResourceManager(snapshot)?.answer.evidence.id ?? "";
+  const view = getClusterView(snapshot);
+  const notReported = { none: createMessage("yarn/no-share") };
+  return buildDetailTable({
     name: "yarn/table.queues",
     rows: (view?.queues ?? []).map((of) => ({ subject: of.name, from, of })),
     columns: [
       ["yarn/column.used", "bytes", ({ usedMb }) => usedMb * mebibyte],
-      ["yarn/column.share", "bytes", ({ shareMb }) => (shareMb === null ? untold : shareMb * mebibyte)],
-      ["yarn/column.most", "bytes", ({ mostMb }) => (mostMb === null ? untold : mostMb * mebibyte)],
+      ["yarn/column.share", "bytes", ({ shareMb }) => (shareMb === null ? notReported : shareMb * mebibyte)],
+      ["yarn/column.most", "bytes", ({ mostMb }) => (mostMb === null ? notReported : mostMb * mebibyte)],
       ["yarn/column.wanted", "bytes", ({ wantedMb }) => wantedMb * mebibyte],
     ],
     complete: view !== null,
-    evidence: evidenceOf(snapshot),
+    evidence: listEvidenceIds(snapshot),
   });
 }
 
 /** Lists pending applications with the reason that YARN gives for each. */
-function waitingTable(snapshot: YarnSnapshot): FactTable {
-  const waiting = activeOf(snapshot)?.waiting;
+function buildPendingAppsTable(snapshot: YarnSnapshot): DetailTableData {
+  const waiting = findActiveResourceManager(snapshot)?.waiting;
   const from = waiting?.evidence.id ?? "";
-  return factTable({
+  return buildDetailTable({
     name: "yarn/table.waiting",
     rows: (waiting?.kind === "value" ? waiting.value : []).map((of) => ({ subject: of.id, from, of })),
     columns: [
@@ -96,6 +96,6 @@ function waitingTable(snapshot: YarnSnapshot): FactTable {
       ["yarn/column.reason", "text", ({ said }) => said],
     ],
     complete: waiting?.kind === "value",
-    evidence: evidenceOf(snapshot),
+    evidence: listEvidenceIds(snapshot),
   });
 }

@@ -1,11 +1,11 @@
-import type { Drawing } from "../../../contract/model/topology";
-import { daemonParts } from "../shared/hadoop/daemon-parts";
+import type { TopologyLayout } from "../../../contract/model/topology";
+import { groupDaemonsByKind } from "../shared/hadoop/daemon-parts";
 import { serviceNames } from "./settings";
 import type { YarnSnapshot } from "./snapshot";
 
-export function yarnDrawing({ daemons }: YarnSnapshot): Drawing {
+export function buildYarnDiagram({ daemons }: YarnSnapshot): TopologyLayout {
   return {
     figures: ["yarn/figure.running", "yarn/figure.state", "yarn/figure.containers"],
-    parts: daemonParts(serviceNames, daemons),
+    parts: groupDaemonsByKind(serviceNames, daemons),
   };
 }

@@ -1,23 +1,23 @@
-import type { FindingCode, Subject } from "../../../contract/model/health";
-import { sentence } from "../../../contract/i18n/message";
+import type { FindingCode, FindingSubject } from "../../../contract/model/health";
+import { createMessage } from "../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../engine";
-import { daemonRules, whereDaemonPartlyRead, whereNotFound } from "../shared/hadoop/health";
-import { adviseForTopology } from "../shared/hadoop/single-master";
+import { createDaemonRules, createDaemonPartlyReadRule, createMissingDaemonRule } from "../shared/hadoop/health";
+import { addTopologyParam } from "../shared/hadoop/single-master";
 import { isLoopback } from "../shared/loopback";
-import { unknownAmong } from "../shared/member-process";
+import { listUnknownMembers } from "../shared/member-process";
 import { createUnmonitoredRule } from "../shared/unmonitored";
 import type { ListedNodeManager, ResourceManagerView } from "./resource-manager";
 import { serviceNames } from "./settings";
 import {
-  activeAmong,
-  activeOf,
-  clusterOf,
-  hasZooKeeper,
-  listedAs,
-  listedIn,
-  nodeManagerOf,
-  resourceManagersNotFound,
-  type AnyDaemon,
+  listActiveResourceManagers,
+  findActiveResourceManager,
+  getClusterView,
+  hasZooKeeperSession,
+  findListedNodeManager,
+  listKnownNodeManagers,
+  findNodeManagerMember,
+  listUnmonitoredResourceManagers,
+  type YarnDaemon,
   type YarnSnapshot,
   hasSingleResourceManager,
 } from "./snapshot";
@@ -38,30 +38,30 @@ const fullRatio = 0.95;
 
 type Rule = HealthRule<YarnSnapshot>;
 
-const cluster: Subject = { kind: "cluster" };
-const names = (daemons: readonly AnyDaemon[]): string => daemons.map(({ member }) => member).join(", ");
+const clusterSubject: FindingSubject = { kind: "cluster" };
+const joinMemberNames = (daemons: readonly YarnDaemon[]): string => daemons.map(({ member }) => member).join(", ");
 
-const { each, hung, notRead, keepsRestarting } = daemonRules<YarnSnapshot, AnyDaemon>(
+const { each, hung, notRead, keepsRestarting } = createDaemonRules<YarnSnapshot, YarnDaemon>(
   "yarn",
   ({ daemons }) => daemons,
   ({ kind }) => serviceNames[kind],
 );
 
 /** Creates a rule that checks the cluster status reported by the active ResourceManager. */
-function ofCluster(
+function createClusterRule(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,
-  see: (view: ResourceManagerView, snapshot: YarnSnapshot) => Detection["facts"] | null,
+  detect: (view: ResourceManagerView, snapshot: YarnSnapshot) => Detection["facts"] | null,
 ): Rule {
   return {
     code,
     level,
     find: (snapshot) => {
-      const [active, view] = [activeOf(snapshot), clusterOf(snapshot)];
-      const facts = view === null ? null : see(view, snapshot);
+      const [active, view] = [findActiveResourceManager(snapshot), getClusterView(snapshot)];
+      const facts = view === null ? null : detect(view, snapshot);
       return facts === null || active === null
         ? []
-        : [{ subject: cluster, facts, evidence: [active.answer.evidence.id] }];
+        : [{ subject: clusterSubject, facts, evidence: [active.answer.evidence.id] }];
     },
   };
 }
@@ -70,24 +70,24 @@ function ofCluster(
  * Creates a rule that checks every NodeManager listed by the active ResourceManager, whether or not Evenkeel can reach
  * it.
  */
-function ofNodeManagers(
+function createNodeManagerRule(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,
-  see: (node: ListedNodeManager, isGone: boolean, snapshot: YarnSnapshot) => Detection["facts"] | null,
+  detect: (node: ListedNodeManager, isDown: boolean, snapshot: YarnSnapshot) => Detection["facts"] | null,
 ): Rule {
   return {
     code,
     level,
     find: (snapshot) => {
-      const active = activeOf(snapshot);
-      return (listedIn(snapshot) ?? []).flatMap((node): readonly Detection[] => {
+      const active = findActiveResourceManager(snapshot);
+      return (listKnownNodeManagers(snapshot) ?? []).flatMap((node): readonly Detection[] => {
         if (active === null) return [];
         const evidence = [active.answer.evidence.id, active.gone.evidence.id];
-        const found = nodeManagerOf(snapshot, node);
-        const isGone = found?.standing.kind === "stopped" || found?.standing.kind === "hung";
-        const facts = see(node, isGone, snapshot);
+        const found = findNodeManagerMember(snapshot, node);
+        const isDown = found?.standing.kind === "stopped" || found?.standing.kind === "hung";
+        const facts = detect(node, isDown, snapshot);
         if (facts === null) return [];
-        const subject: Subject =
+        const subject: FindingSubject =
           found === null
             ? { kind: "object", object: node.name, member: active.member }
             : { kind: "member", member: found.member };
@@ -104,20 +104,20 @@ const rules: readonly Rule[] = [
     explains: ["yarn/ResourceManagerStopped", "yarn/NoZooKeeper"],
     find: (snapshot) => {
       const { resourceManagers } = snapshot;
-      if (activeAmong(snapshot).length > 0 || resourceManagers.length === 0) return [];
+      if (listActiveResourceManagers(snapshot).length > 0 || resourceManagers.length === 0) return [];
       const unread = [
-        ...unknownAmong(resourceManagers).map(({ member }) => member),
-        ...resourceManagersNotFound(snapshot),
+        ...listUnknownMembers(resourceManagers).map(({ member }) => member),
+        ...listUnmonitoredResourceManagers(snapshot),
       ];
       const seen = {
-        subject: cluster,
-        facts: { members: names(resourceManagers) },
+        subject: clusterSubject,
+        facts: { members: joinMemberNames(resourceManagers) },
         evidence: resourceManagers.flatMap(({ answer, liveness }) => [answer.evidence.id, liveness.evidence.id]),
       };
       return [
         unread.length === 0
           ? seen
-          : { ...seen, cannotTell: sentence("yarn/not-all-seen", { members: unread.join(", ") }) },
+          : { ...seen, cannotTell: createMessage("yarn/not-all-seen", { members: unread.join(", ") }) },
       ];
     },
   },
@@ -125,57 +125,57 @@ const rules: readonly Rule[] = [
     code: "yarn/TwoActiveResourceManagers",
     level: "critical",
     find: (snapshot) => {
-      const active = activeAmong(snapshot);
+      const active = listActiveResourceManagers(snapshot);
       if (active.length < 2) return [];
       const evidence = active.map(({ answer }) => answer.evidence.id);
-      return [{ subject: cluster, facts: { members: names(active) }, evidence }];
+      return [{ subject: clusterSubject, facts: { members: joinMemberNames(active) }, evidence }];
     },
   },
-  ofCluster("yarn/NoNodeManager", "critical", ({ nodeManagers }, snapshot) => {
+  createClusterRule("yarn/NoNodeManager", "critical", ({ nodeManagers }, snapshot) => {
     // The ResourceManager lists a killed NodeManager as RUNNING for ten minutes.
     const isServing = (node: ListedNodeManager): boolean =>
-      node.state === "RUNNING" && !["stopped", "hung"].includes(nodeManagerOf(snapshot, node)?.standing.kind ?? "");
+      node.state === "RUNNING" && !["stopped", "hung"].includes(findNodeManagerMember(snapshot, node)?.standing.kind ?? "");
     return nodeManagers.some(isServing) ? null : { count: nodeManagers.length };
   }),
   each("yarn/ResourceManagerStopped", "degraded", ({ kind, standing }) =>
     kind === "resourcemanager" && standing.kind === "stopped" ? { of: "liveness" } : null,
   ),
   each("yarn/NoZooKeeper", "degraded", (daemon) =>
-    daemon.kind === "resourcemanager" && hasZooKeeper(daemon) === false ? {} : null,
+    daemon.kind === "resourcemanager" && hasZooKeeperSession(daemon) === false ? {} : null,
   ),
   {
     code: "yarn/ApplicationsNotKept",
     level: "watch",
     find: (snapshot) =>
-      activeAmong(snapshot).flatMap(({ member, info }) =>
+      listActiveResourceManagers(snapshot).flatMap(({ member, info }) =>
         info.kind === "value" && !info.value.keepsApplications
           ? [{ subject: { kind: "member", member } as const, facts: { member }, evidence: [info.evidence.id] }]
           : [],
       ),
   },
   // A NodeManager that is stopped or hung has its own finding, so it is not also reported as lost.
-  ofNodeManagers("yarn/NodeManagerLost", "degraded", ({ state }, isGone) => (state === "LOST" && !isGone ? {} : null)),
-  ofNodeManagers("yarn/NodeManagerUnhealthy", "degraded", ({ state, report }, isGone) =>
-    state === "UNHEALTHY" && !isGone ? { said: report } : null,
+  createNodeManagerRule("yarn/NodeManagerLost", "degraded", ({ state }, isDown) => (state === "LOST" && !isDown ? {} : null)),
+  createNodeManagerRule("yarn/NodeManagerUnhealthy", "degraded", ({ state, report }, isDown) =>
+    state === "UNHEALTHY" && !isDown ? { said: report } : null,
   ),
-  ofNodeManagers("yarn/AdvertisesLoopback", "degraded", ({ state, host }, _, { daemons }) =>
+  createNodeManagerRule("yarn/AdvertisesLoopback", "degraded", ({ state, host }, _, { daemons }) =>
     state === "RUNNING" && isLoopback(host) && daemons.some(({ node }) => node !== daemons[0]?.node)
       ? { address: host }
       : null,
   ),
-  ofNodeManagers("yarn/NodeManagerEmptying", "watch", ({ state, containers }) =>
+  createNodeManagerRule("yarn/NodeManagerEmptying", "watch", ({ state, containers }) =>
     state === "DECOMMISSIONING" ? { count: containers } : null,
   ),
   each("yarn/NodeManagerStopped", "degraded", ({ kind, standing, member }, snapshot) => {
     // A decommissioned NodeManager is expected to shut down.
-    const isEmpty = listedAs(snapshot, member)?.state === "DECOMMISSIONED";
-    return kind === "nodemanager" && standing.kind === "stopped" && !isEmpty ? { of: "liveness" } : null;
+    const isDecommissioned = findListedNodeManager(snapshot, member)?.state === "DECOMMISSIONED";
+    return kind === "nodemanager" && standing.kind === "stopped" && !isDecommissioned ? { of: "liveness" } : null;
   }),
   {
     code: "yarn/ApplicationsWait",
     level: "watch",
     find: (snapshot) => {
-      const waiting = activeOf(snapshot)?.waiting;
+      const waiting = findActiveResourceManager(snapshot)?.waiting;
       if (waiting?.kind !== "value") return [];
       const long = waiting.value
         .filter(({ waitMs }) => waitMs >= waitWatchMs)
@@ -185,7 +185,7 @@ const rules: readonly Rule[] = [
       const { name, queue, waitMs, said } = first;
       return [
         {
-          subject: cluster,
+          subject: clusterSubject,
           facts: { count: long.length, name, queue, waitMs, said },
           evidence: [waiting.evidence.id],
           level: waitMs >= waitDegradedMs ? "degraded" : "watch",
@@ -193,13 +193,13 @@ const rules: readonly Rule[] = [
       ];
     },
   },
-  ofCluster("yarn/QueueFull", "watch", ({ queues }) => {
+  createClusterRule("yarn/QueueFull", "watch", ({ queues }) => {
     const full = queues.filter(
       ({ wantedMb, usedMb, mostMb }) => wantedMb > 0 && mostMb !== null && mostMb > 0 && usedMb >= mostMb * fullRatio,
     );
     return full.length === 0 ? null : { queues: full.map(({ name }) => name).join(", "), count: full.length };
   }),
-  ofCluster("yarn/QueueStarved", "watch", ({ queues }) => {
+  createClusterRule("yarn/QueueStarved", "watch", ({ queues }) => {
     const over = queues.filter(({ usedMb, shareMb }) => shareMb !== null && usedMb > shareMb);
     const starved = queues.filter(
       ({ wantedMb, usedMb, shareMb }) => wantedMb > 0 && shareMb !== null && usedMb < shareMb,
@@ -215,15 +215,15 @@ const rules: readonly Rule[] = [
   notRead,
   createUnmonitoredRule((snapshot: YarnSnapshot) => {
     const evidence = snapshot.resourceManagers.map(({ answer }) => answer.evidence.id);
-    const unmatched = (clusterOf(snapshot)?.nodeManagers ?? []).filter((one) => nodeManagerOf(snapshot, one) === null);
+    const unmatched = (getClusterView(snapshot)?.nodeManagers ?? []).filter((one) => findNodeManagerMember(snapshot, one) === null);
     return unmatched.map(({ name, host }) => ({ name, address: host, evidence }));
   }),
-  whereNotFound(
+  createMissingDaemonRule(
     "yarn",
-    (snapshot) => resourceManagersNotFound(snapshot).map((name) => ({ service: serviceNames.resourcemanager, name })),
+    (snapshot) => listUnmonitoredResourceManagers(snapshot).map((name) => ({ service: serviceNames.resourcemanager, name })),
     ({ daemons }) => daemons,
   ),
-  whereDaemonPartlyRead(
+  createDaemonPartlyReadRule(
     "yarn",
     ({ resourceManagers }) => resourceManagers,
     // Only the active ResourceManager reports inactive nodes and pending applications.
@@ -232,4 +232,4 @@ const rules: readonly Rule[] = [
   keepsRestarting,
 ];
 
-export const yarnHealth = rules.map((rule) => adviseForTopology(rule, hasSingleResourceManager));
+export const yarnHealthRules = rules.map((rule) => addTopologyParam(rule, hasSingleResourceManager));

@@ -1,30 +1,30 @@
-import { checkBy, defineEngine } from "../engine";
-import { withTickets } from "../shared/hadoop/command-line";
+import { createConditionEvaluator, defineEngine } from "../engine";
+import { createKerberosWrapper } from "../shared/hadoop/command-line";
 import { hadoopMessages } from "../shared/hadoop/messages";
 import { withSharedMessages } from "../shared/messages";
-import { yarnBalance } from "./balance";
-import { yarnConsistency } from "./consistency";
+import { assessYarnBalance } from "./balance";
+import { assessYarnConsistency } from "./consistency";
 import { yarnDiscovery } from "./discovery";
-import { yarnDrawing } from "./drawing";
-import { yarnHealth } from "./health";
-import { yarnIfGone } from "./if-gone";
+import { buildYarnDiagram } from "./drawing";
+import { yarnHealthRules } from "./health";
+import { assessYarnFailureImpact } from "./if-gone";
 import { yarnLogs } from "./logs";
-import { yarnMembers } from "./members";
+import { listYarnMembers } from "./members";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
-import { yarnProbes } from "./probes";
-import { yarnJudges } from "./recovery/conditions";
-import { emptyNodeManager, returnNodeManager } from "./recovery/decommission";
+import { createYarnProbes } from "./probes";
+import { yarnEvaluators } from "./recovery/conditions";
+import { decommissionNodeManager, recommissionNodeManager } from "./recovery/decommission";
 import { failover } from "./recovery/failover";
 import { refreshNodes } from "./recovery/refresh-nodes";
 import { restartDaemon } from "./recovery/restart";
 import { rollingRestart } from "./recovery/rolling-restart";
 import { yarnSettings } from "./settings";
-import { snapshotYarn, type YarnSnapshot } from "./snapshot";
-import { yarnTolerance } from "./tolerance";
+import { buildYarnSnapshot, type YarnSnapshot } from "./snapshot";
+import { assessYarnTolerance } from "./tolerance";
 import { yarnVersions } from "./versions";
 
-const ticketsFirst = withTickets(
+const addKerberosCheck = createKerberosWrapper(
   "yarn",
   ({ resourceManagers }: YarnSnapshot) => resourceManagers.map(({ site }) => site),
   ({ settings }) => ["rmadmin", "-getGroups", settings.account],
@@ -40,22 +40,22 @@ export const yarn = defineEngine({
   messages: withSharedMessages("yarn", { en, "zh-CN": zhCN }, hadoopMessages),
   discovery: yarnDiscovery,
   versions: yarnVersions,
-  probes: yarnProbes,
-  snapshot: snapshotYarn,
-  members: yarnMembers,
-  drawing: yarnDrawing,
-  health: yarnHealth,
-  balance: yarnBalance,
-  consistency: yarnConsistency,
-  tolerance: yarnTolerance,
-  ifGone: yarnIfGone,
+  probes: createYarnProbes,
+  snapshot: buildYarnSnapshot,
+  members: listYarnMembers,
+  drawing: buildYarnDiagram,
+  health: yarnHealthRules,
+  balance: assessYarnBalance,
+  consistency: assessYarnConsistency,
+  tolerance: assessYarnTolerance,
+  ifGone: assessYarnFailureImpact,
   logs: yarnLogs,
-  recoveries: [restartDaemon, failover, rollingRestart, emptyNodeManager, returnNodeManager, refreshNodes].map(
-    ticketsFirst,
+  recoveries: [restartDaemon, failover, rollingRestart, decommissionNodeManager, recommissionNodeManager, refreshNodes].map(
+    addKerberosCheck,
   ),
   preflight: {
     routine: ["yarn/restart-daemon", "yarn/failover", "yarn/rolling-restart"],
     roleObjections: ["yarn/is-active"],
   },
-  judge: checkBy(yarnJudges),
+  judge: createConditionEvaluator(yarnEvaluators),
 });

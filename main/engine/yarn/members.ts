@@ -1,85 +1,85 @@
-import type { Figure, Unit } from "../../../contract/model/figure";
-import type { NamedFigure } from "../../../contract/model/health";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { NamedMetric } from "../../../contract/model/health";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { figureOf, known, nothing, type Shown } from "../shared/figure-of";
-import { callFigures } from "../shared/hadoop/call-figures";
-import { daemonRole } from "../shared/hadoop/standing";
+import { extractMetric, createKnownMetric, markNotApplicable, type DisplayValue } from "../shared/figure-of";
+import { buildRpcMetrics } from "../shared/hadoop/call-figures";
+import { buildRoleMetric } from "../shared/hadoop/standing";
 import { orNotReported } from "../shared/not-reported";
-import { notableRise } from "../shared/notable-rise";
+import { anomalyThresholds } from "../shared/notable-rise";
 import type { ResourceManagerView } from "./resource-manager";
 import { serviceNames } from "./settings";
-import { listedAs, type NodeManager, type ResourceManager, type YarnSnapshot } from "./snapshot";
+import { findListedNodeManager, type NodeManager, type ResourceManager, type YarnSnapshot } from "./snapshot";
 
 const mebibyte = 1 << 20;
 
 /** Returns one member per daemon. Each kind of daemon has its own metrics. */
-export function yarnMembers(snapshot: YarnSnapshot): readonly EngineMember[] {
+export function listYarnMembers(snapshot: YarnSnapshot): readonly EngineMember[] {
   return snapshot.daemons.map((daemon) => ({
     member: daemon.member,
     node: daemon.node,
-    role: daemonRole("yarn", daemon),
+    role: buildRoleMetric("yarn", daemon),
     figures: [
-      { name: "yarn/figure.service", figure: known(serviceNames[daemon.kind], "text", daemon.liveness.evidence.id) },
-      ...(daemon.kind === "resourcemanager" ? ofResourceManager(daemon) : ofNodeManager(snapshot, daemon)),
+      { name: "yarn/figure.service", figure: createKnownMetric(serviceNames[daemon.kind], "text", daemon.liveness.evidence.id) },
+      ...(daemon.kind === "resourcemanager" ? buildResourceManagerMetrics(daemon) : buildNodeManagerMetrics(snapshot, daemon)),
     ],
   }));
 }
 
-function ofResourceManager({ answer, info, standing }: ResourceManager): readonly NamedFigure[] {
+function buildResourceManagerMetrics({ answer, info, standing }: ResourceManager): readonly NamedMetric[] {
   /** Only the active ResourceManager has cluster-wide metrics. */
-  const ofCluster = (name: string, unit: Unit, pick: (view: ResourceManagerView) => Shown | Sentence): NamedFigure => ({
+  const buildClusterMetric = (name: string, unit: MetricUnit, pick: (view: ResourceManagerView) => DisplayValue | Message): NamedMetric => ({
     name: `yarn/figure.${name}`,
-    figure: figureOf(answer, unit, (view) =>
-      standing.kind === "active" ? pick(view) : nothing(sentence("yarn/only-active-tells")),
+    figure: extractMetric(answer, unit, (view) =>
+      standing.kind === "active" ? pick(view) : markNotApplicable(createMessage("yarn/only-active-tells")),
     ),
   });
-  const said = (name: string, unit: Unit, pick: (view: ResourceManagerView) => Shown | Sentence): NamedFigure => ({
+  const buildMetric = (name: string, unit: MetricUnit, pick: (view: ResourceManagerView) => DisplayValue | Message): NamedMetric => ({
     name: `yarn/figure.${name}`,
-    figure: figureOf(answer, unit, pick),
+    figure: extractMetric(answer, unit, pick),
   });
   return [
-    ofCluster("nodeManagers", "count", ({ nodeManagers }) => nodeManagers.length),
-    ofCluster("running", "count", ({ applications }) => applications.running),
+    buildClusterMetric("nodeManagers", "count", ({ nodeManagers }) => nodeManagers.length),
+    buildClusterMetric("running", "count", ({ applications }) => applications.running),
     {
-      ...ofCluster("applicationsWaiting", "count", ({ applications }) => applications.waiting),
-      notableRise: notableRise.waiting,
+      ...buildClusterMetric("applicationsWaiting", "count", ({ applications }) => applications.waiting),
+      notableRise: anomalyThresholds.waiting,
     },
-    ofCluster("memoryUsed", "bytes", ({ memory }) => memory.usedMb * mebibyte),
-    ofCluster("memoryFree", "bytes", ({ memory }) => memory.availableMb * mebibyte),
-    ofCluster("memoryWanted", "bytes", ({ memory }) => memory.wantedMb * mebibyte),
-    said("heap", "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
-    ...callFigures("yarn", answer),
-    { name: "yarn/figure.startedAt", figure: figureOf(info, "instant", ({ startedAt }) => orNotReported(startedAt)) },
-    { name: "yarn/figure.version", figure: figureOf(info, "text", ({ version }) => orNotReported(version)) },
+    buildClusterMetric("memoryUsed", "bytes", ({ memory }) => memory.usedMb * mebibyte),
+    buildClusterMetric("memoryFree", "bytes", ({ memory }) => memory.availableMb * mebibyte),
+    buildClusterMetric("memoryWanted", "bytes", ({ memory }) => memory.wantedMb * mebibyte),
+    buildMetric("heap", "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
+    ...buildRpcMetrics("yarn", answer),
+    { name: "yarn/figure.startedAt", figure: extractMetric(info, "instant", ({ startedAt }) => orNotReported(startedAt)) },
+    { name: "yarn/figure.version", figure: extractMetric(info, "text", ({ version }) => orNotReported(version)) },
   ];
 }
 
-function ofNodeManager(snapshot: YarnSnapshot, { member, answer }: NodeManager): readonly NamedFigure[] {
-  const listed = listedAs(snapshot, member);
-  const state = figureOf(answer, "text", () => listed?.state ?? nothing(sentence("yarn/not-listed")));
-  const told = (name: string, figure: Figure): NamedFigure => ({ name: `yarn/figure.${name}`, figure });
+function buildNodeManagerMetrics(snapshot: YarnSnapshot, { member, answer }: NodeManager): readonly NamedMetric[] {
+  const listed = findListedNodeManager(snapshot, member);
+  const state = extractMetric(answer, "text", () => listed?.state ?? markNotApplicable(createMessage("yarn/not-listed")));
+  const createMetric = (name: string, figure: ObservedMetric): NamedMetric => ({ name: `yarn/figure.${name}`, figure });
   return [
-    told("state", state),
-    told(
+    createMetric("state", state),
+    createMetric(
       "containers",
-      figureOf(answer, "count", ({ containers }) => containers),
+      extractMetric(answer, "count", ({ containers }) => containers),
     ),
-    told(
+    createMetric(
       "applications",
-      figureOf(answer, "count", ({ applications }) => orNotReported(applications)),
+      extractMetric(answer, "count", ({ applications }) => orNotReported(applications)),
     ),
-    told(
+    createMetric(
       "disk",
-      figureOf(answer, "ratio", ({ diskRatio }) => orNotReported(diskRatio)),
+      extractMetric(answer, "ratio", ({ diskRatio }) => orNotReported(diskRatio)),
     ),
-    told(
+    createMetric(
       "badDirectories",
-      figureOf(answer, "count", ({ badDirectories }) => orNotReported(badDirectories)),
+      extractMetric(answer, "count", ({ badDirectories }) => orNotReported(badDirectories)),
     ),
-    told(
+    createMetric(
       "heap",
-      figureOf(answer, "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
+      extractMetric(answer, "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
     ),
   ];
 }

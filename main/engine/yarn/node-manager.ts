@@ -1,11 +1,11 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { readOptional } from "../../probe/parse/optional";
-import { NotThere } from "../../probe/probe";
-import { loadIn, parseBeans, type Load } from "../shared/hadoop/beans";
+import { ValueUnavailableError } from "../../probe/probe";
+import { readDaemonLoad, parseJmxBeans, type DaemonLoad } from "../shared/hadoop/beans";
 import { parseWebService } from "./web-service";
 
 /** The status that a NodeManager reports about itself. */
-export interface NodeManagerView extends Load {
+export interface NodeManagerView extends DaemonLoad {
   readonly containers: number;
   readonly applications: number | null;
   /** The number of local and log directories that the NodeManager can no longer use. */
@@ -15,9 +15,9 @@ export interface NodeManagerView extends Load {
 }
 
 export function parseNodeManager(text: string): NodeManagerView {
-  const beans = parseBeans("what the NodeManager tells", text);
-  const [own, load] = [beans.bean("NodeManagerMetrics"), loadIn(beans)];
-  if (own === null || load === null) throw new NotThere(sentence("yarn/starting"));
+  const beans = parseJmxBeans("what the NodeManager tells", text);
+  const [own, load] = [beans.bean("NodeManagerMetrics"), readDaemonLoad(beans)];
+  if (own === null || load === null) throw new ValueUnavailableError(createMessage("yarn/starting"));
   return {
     containers: own.count("ContainersRunning"),
     applications: readOptional(() => own.count("ApplicationsRunning")),

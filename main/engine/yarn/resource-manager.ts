@@ -1,20 +1,20 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { readOptional } from "../../probe/parse/optional";
-import { NotThere } from "../../probe/probe";
+import { ValueUnavailableError } from "../../probe/probe";
 import { parseWebService } from "./web-service";
-import { loadIn, parseBeans, type Beans, type Load } from "../shared/hadoop/beans";
+import { readDaemonLoad, parseJmxBeans, type JmxBeans, type DaemonLoad } from "../shared/hadoop/beans";
 
 /**
  * The status that a ResourceManager reports. The NodeManager and queue data are accurate only on the active
  * ResourceManager.
  */
-export interface ResourceManagerView extends Load {
-  /** `active`, `standby` or `initializing`; null before Hadoop 3.3, where only `ClusterInfo` has the state. */
+export interface ResourceManagerView extends DaemonLoad {
+  /** `active`, `standby` or `initializing`; null before Hadoop 3.3, where only `YarnClusterInfo` has the state. */
   readonly state: string | null;
   /** NodeManagers that have sent a heartbeat recently. */
   readonly nodeManagers: readonly ListedNodeManager[];
-  readonly queues: readonly Queue[];
+  readonly queues: readonly SchedulerQueue[];
   readonly applications: { readonly running: number; readonly waiting: number };
   readonly memory: { readonly usedMb: number; readonly availableMb: number; readonly wantedMb: number };
 }
@@ -38,7 +38,7 @@ export interface ListedNodeManager {
 }
 
 /** A leaf queue, to which applications can be submitted. */
-export interface Queue {
+export interface SchedulerQueue {
   /** The full queue path, such as `root.default`. */
   readonly name: string;
   readonly usedMb: number;
@@ -49,25 +49,25 @@ export interface Queue {
   readonly mostMb: number | null;
 }
 
-const what = "what the ResourceManager tells";
+const responseLabel = "what the ResourceManager tells";
 
 export function parseResourceManager(text: string): ResourceManagerView {
   // Before Hadoop 3.3 a standby also redirects the JMX request. Hadoop 2.7 returns a redirect page instead of a status
   // code.
   if (/^(?:HTTP\S* )?30[27]\b|^This is standby RM/m.test(text.slice(0, 200)))
-    throw new NotThere(sentence("yarn/only-active-tells"));
-  const beans = parseBeans(what, text);
+    throw new ValueUnavailableError(createMessage("yarn/only-active-tells"));
+  const beans = parseJmxBeans(responseLabel, text);
   const { bean } = beans;
   const [info, listed, root] = [bean("RMInfo"), bean("RMNMInfo"), bean("QueueMetrics,q0=root")];
-  const load = loadIn(beans);
+  const load = readDaemonLoad(beans);
   // Beans appear one by one during startup. A ResourceManager that has never been active has no queue beans.
-  if (listed === null || load === null) throw new NotThere(sentence("yarn/starting"));
+  if (listed === null || load === null) throw new ValueUnavailableError(createMessage("yarn/starting"));
   return {
     state: info?.textOrNull("State") ?? null,
-    nodeManagers: parseJsonObject(what, `{"nodes":${listed.text("LiveNodeManagers")}}`)
+    nodeManagers: parseJsonObject(responseLabel, `{"nodes":${listed.text("LiveNodeManagers")}}`)
       .objects("nodes")
-      .map(live),
-    queues: queuesIn(beans),
+      .map(readLiveNodeManager),
+    queues: readLeafQueues(beans),
     applications: { running: root?.count("AppsRunning") ?? 0, waiting: root?.count("AppsPending") ?? 0 },
     memory: {
       usedMb: root?.count("AllocatedMB") ?? 0,
@@ -85,7 +85,7 @@ export function parseResourceManager(text: string): ResourceManagerView {
  * {"HostName":"y2","Rack":"/default-rack","State":"RUNNING","NodeId":"y2:8041","NodeHTTPAddress":"y2:8042","LastHealthUpdate":1797527000553, …
  * ```
  */
-function live(node: JsonObject): ListedNodeManager {
+function readLiveNodeManager(node: JsonObject): ListedNodeManager {
   return {
     name: node.text("NodeHTTPAddress"),
     host: node.text("HostName"),
@@ -99,7 +99,7 @@ function live(node: JsonObject): ListedNodeManager {
 }
 
 /** Queue beans have names like `QueueMetrics,q0=root,q1=default`. The per-user beans are skipped. */
-function queuesIn({ beansLike }: Beans): readonly Queue[] {
+function readLeafQueues({ beansLike }: JmxBeans): readonly SchedulerQueue[] {
   const all = beansLike("QueueMetrics,q0=root").filter((bean) => bean.textOrNull("tag.User") === null);
   const names = all.map((bean) => bean.text("tag.Queue"));
   return all
@@ -114,7 +114,7 @@ function queuesIn({ beansLike }: Beans): readonly Queue[] {
 }
 
 /** The information that a ResourceManager reports about itself, whether it is active or standby. */
-export interface ClusterInfo {
+export interface YarnClusterInfo {
   /** `active`, `standby` or `initializing`. */
   readonly haState: string | null;
   readonly version: string | null;
@@ -135,7 +135,7 @@ export interface ClusterInfo {
  * server.resourcemanager.recovery.ZKRMStateStore","resourceManagerVersion":"3.4.3", … ,"haZooKeeperConnectionState":"CONNECTED"}}
  * ```
  */
-export function parseClusterInfo(text: string): ClusterInfo {
+export function parseClusterInfo(text: string): YarnClusterInfo {
   const info = parseWebService("what the ResourceManager tells of itself", text).object("clusterInfo");
   const connection = info.textOrNull("haZooKeeperConnectionState") ?? "";
   return {
@@ -153,7 +153,7 @@ export function parseClusterInfo(text: string): ClusterInfo {
  * {"nodes":{"node":[{"rack":"/default-rack","state":"LOST","id":"y3:8041","nodeHostName":"y3","nodeHTTPAddress":"", …
  * ```
  */
-export function parseGoneNodeManagers(text: string): readonly ListedNodeManager[] {
+export function parseInactiveNodeManagers(text: string): readonly ListedNodeManager[] {
   const nodes = parseWebService("the NodeManagers that are gone", text).objectOrNull("nodes")?.objects("node") ?? [];
   return nodes.map((node) => ({
     name: node.text("id"),
@@ -168,7 +168,7 @@ export function parseGoneNodeManagers(text: string): readonly ListedNodeManager[
 }
 
 /** An application that is waiting to run. */
-export interface WaitingApplication {
+export interface PendingApplication {
   readonly id: string;
   readonly name: string;
   readonly user: string;
@@ -190,7 +190,7 @@ export interface WaitingApplication {
  * "diagnostics":"[Wed Dec 23 17:20:01 +0000 2026] Application is added to the scheduler and is not yet activated. Queue's AM resource limit exceeded. Details : …
  * ```
  */
-export function parseWaiting(text: string): readonly WaitingApplication[] {
+export function parsePendingApplications(text: string): readonly PendingApplication[] {
   const applications = parseWebService("the applications that wait", text).objectOrNull("apps")?.objects("app") ?? [];
   return applications.map((one) => ({
     id: one.text("id"),

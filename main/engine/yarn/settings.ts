@@ -1,6 +1,6 @@
 import type { HadoopLogin, HttpLogin } from "../../probe/probe";
-import type { SettingFields, Site } from "../engine";
-import { tlsOf, tlsSettings } from "../shared/tls";
+import type { SettingFields, MemberConfig } from "../engine";
+import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The Java main class of each kind of YARN daemon. */
 export const mainClasses = {
@@ -49,22 +49,22 @@ export const yarnSettings = {
   logFile: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
-export type YarnSite = Site<typeof yarnSettings>;
+export type YarnMemberConfig = MemberConfig<typeof yarnSettings>;
 
-export function kindOf({ settings: { kind } }: YarnSite): DaemonKind {
+export function getDaemonKind({ settings: { kind } }: YarnMemberConfig): DaemonKind {
   return kind === "resourcemanager" ? kind : "nodemanager";
 }
 
-export function webLogin(site: YarnSite): HttpLogin {
+export function buildWebLogin(site: YarnMemberConfig): HttpLogin {
   const { host, httpPort } = site.settings;
   return {
-    service: serviceNames[kindOf(site)],
+    service: serviceNames[getDaemonKind(site)],
     target: { kind: "tcp", host, port: httpPort },
-    tls: tlsOf(site.settings),
+    tls: getTlsOptions(site.settings),
   };
 }
 
-export function rpcLogin(site: YarnSite): HadoopLogin {
+export function buildRpcLogin(site: YarnMemberConfig): HadoopLogin {
   const { host, port, account } = site.settings;
-  return { service: serviceNames[kindOf(site)], target: { kind: "tcp", host, port }, user: account };
+  return { service: serviceNames[getDaemonKind(site)], target: { kind: "tcp", host, port }, user: account };
 }

@@ -1,27 +1,27 @@
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
-import { addressIn } from "../shared/hadoop/configuration";
-import { daemonStanding, type Daemon as AnyHadoopDaemon } from "../shared/hadoop/standing";
-import type { Keeper } from "../shared/keeper";
+import { parseAddress } from "../shared/hadoop/configuration";
+import { getDaemonState, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/standing";
+import type { ServiceManagerState } from "../shared/keeper";
 import { isLoopback } from "../shared/loopback";
-import { keepsRestarting } from "../shared/process-liveness";
+import { isCrashLooping } from "../shared/process-liveness";
 import type { NodeManagerView } from "./node-manager";
 import type { YarnProbes } from "./probes";
-import type { ClusterInfo, ListedNodeManager, ResourceManagerView, WaitingApplication } from "./resource-manager";
-import { type DaemonKind, type YarnSite, type yarnSettings } from "./settings";
+import type { YarnClusterInfo, ListedNodeManager, ResourceManagerView, PendingApplication } from "./resource-manager";
+import { type DaemonKind, type YarnMemberConfig, type yarnSettings } from "./settings";
 
-interface Daemon extends AnyHadoopDaemon<YarnSite> {
-  readonly keeper: Reading<Keeper>;
+interface Daemon extends AnyHadoopDaemon<YarnMemberConfig> {
+  readonly keeper: Reading<ServiceManagerState>;
 }
 
 export interface ResourceManager extends Daemon {
   readonly kind: "resourcemanager";
   readonly answer: Reading<ResourceManagerView>;
-  readonly info: Reading<ClusterInfo>;
+  readonly info: Reading<YarnClusterInfo>;
   /** NodeManagers that no longer send heartbeats. Only the active ResourceManager reports them. */
   readonly gone: Reading<readonly ListedNodeManager[]>;
-  readonly waiting: Reading<readonly WaitingApplication[]>;
+  readonly waiting: Reading<readonly PendingApplication[]>;
   readonly addresses: Reading<readonly string[]>;
   /** The ZooKeeper servers that the ResourceManager's host is connected to. */
   readonly zooKeepers: Reading<readonly string[]>;
@@ -34,25 +34,25 @@ export interface NodeManager extends Daemon {
   /** The ResourceManager addresses that the NodeManager's host is connected to. */
   readonly follows: Reading<readonly string[]>;
 }
-export type AnyDaemon = ResourceManager | NodeManager;
+export type YarnDaemon = ResourceManager | NodeManager;
 
 export interface YarnSnapshot {
   /** All daemons, in inventory order. */
-  readonly daemons: readonly AnyDaemon[];
+  readonly daemons: readonly YarnDaemon[];
   readonly resourceManagers: readonly ResourceManager[];
   readonly nodeManagers: readonly NodeManager[];
   /** An index by member name, because a large cluster has thousands of daemons and many rules look them up. */
-  readonly byMember: ReadonlyMap<string, AnyDaemon>;
+  readonly byMember: ReadonlyMap<string, YarnDaemon>;
   /** NodeManagers indexed both by web address and by host name. */
   readonly byListedName: ReadonlyMap<string, NodeManager>;
 }
 
 type Readings = MemberReadings<typeof yarnSettings, YarnProbes>;
 
-export function snapshotYarn(members: readonly Readings[]): YarnSnapshot {
-  const daemons = members.flatMap(daemonOf);
-  const of = <K extends DaemonKind>(kind: K): readonly Extract<AnyDaemon, { kind: K }>[] =>
-    daemons.filter((one): one is Extract<AnyDaemon, { kind: K }> => one.kind === kind);
+export function buildYarnSnapshot(members: readonly Readings[]): YarnSnapshot {
+  const daemons = members.flatMap(buildDaemon);
+  const of = <K extends DaemonKind>(kind: K): readonly Extract<YarnDaemon, { kind: K }>[] =>
+    daemons.filter((one): one is Extract<YarnDaemon, { kind: K }> => one.kind === kind);
   const nodeManagers = of("nodemanager");
   return {
     daemons,
@@ -63,13 +63,13 @@ export function snapshotYarn(members: readonly Readings[]): YarnSnapshot {
     byListedName: new Map(
       nodeManagers.toReversed().flatMap((one) => {
         const { name } = one.site.settings;
-        return [name, addressIn(name, 0).host].map((key) => [key, one] as const);
+        return [name, parseAddress(name, 0).host].map((key) => [key, one] as const);
       }),
     ),
   };
 }
 
-function daemonOf(read: Readings): readonly AnyDaemon[] {
+function buildDaemon(read: Readings): readonly YarnDaemon[] {
   const { site, reachability, readings, previous } = read;
   const {
     resourceManager,
@@ -98,12 +98,12 @@ function daemonOf(read: Readings): readonly AnyDaemon[] {
     standing: isRoleUnread
       ? ({
           kind: "refusing",
-          reason: info === undefined || info.kind === "value" ? sentence("probe/not-told") : info.reason,
+          reason: info === undefined || info.kind === "value" ? createMessage("probe/not-told") : info.reason,
         } as const)
-      : daemonStanding("yarn", site.member, answer, state, witnesses),
+      : getDaemonState("yarn", site.member, answer, state, witnesses),
     liveness,
     keeper,
-    keepsRestarting: keepsRestarting(previous?.liveness, liveness),
+    keepsRestarting: isCrashLooping(previous?.liveness, liveness),
   };
   // The probes that are present identify the kind of daemon.
   if (resourceManager && info && gone && waiting && addresses && zooKeepers)
@@ -126,7 +126,7 @@ function daemonOf(read: Readings): readonly AnyDaemon[] {
 /** Before Hadoop 3.3, JMX does not include the HA role, and a standby does not serve JMX at all. */
 function readState(
   beans: Reading<ResourceManagerView> | undefined,
-  info: Reading<ClusterInfo> | undefined,
+  info: Reading<YarnClusterInfo> | undefined,
 ): string | null {
   const haState = info?.kind === "value" ? info.value.haState : null;
   if (beans?.kind === "value") return beans.value.state ?? haState;
@@ -142,12 +142,12 @@ function measureWaits(
   earlier: readonly (ResourceManager["waiting"] | undefined)[],
 ): ResourceManager["waiting"] {
   if (now.kind !== "value") return now;
-  const measure = ({ id }: WaitingApplication): number =>
+  const measure = ({ id }: PendingApplication): number =>
     Math.max(
       0,
-      ...earlier.map((then) =>
-        then?.kind === "value" && then.value.some((one) => one.id === id)
-          ? now.evidence.takenAt - then.evidence.takenAt
+      ...earlier.map((sample) =>
+        sample?.kind === "value" && sample.value.some((one) => one.id === id)
+          ? now.evidence.takenAt - sample.evidence.takenAt
           : 0,
       ),
     );
@@ -161,27 +161,27 @@ export function hasSingleResourceManager({ resourceManagers }: YarnSnapshot): bo
   );
 }
 
-export function daemonIn({ byMember }: YarnSnapshot, member: string): AnyDaemon | null {
+export function findDaemon({ byMember }: YarnSnapshot, member: string): YarnDaemon | null {
   return byMember.get(member) ?? null;
 }
 
-export function resourceManagerIn({ resourceManagers }: YarnSnapshot, member: string): ResourceManager | null {
+export function findResourceManager({ resourceManagers }: YarnSnapshot, member: string): ResourceManager | null {
   return resourceManagers.find((one) => one.member === member) ?? null;
 }
 
-export function activeAmong({ resourceManagers }: YarnSnapshot): readonly ResourceManager[] {
+export function listActiveResourceManagers({ resourceManagers }: YarnSnapshot): readonly ResourceManager[] {
   return resourceManagers.filter(({ standing }) => standing.kind === "active");
 }
 
 /** Returns the active ResourceManager, or null if there is none or more than one. */
-export function activeOf(snapshot: YarnSnapshot): ResourceManager | null {
-  const [first, ...others] = activeAmong(snapshot);
+export function findActiveResourceManager(snapshot: YarnSnapshot): ResourceManager | null {
+  const [first, ...others] = listActiveResourceManagers(snapshot);
   return others.length === 0 ? (first ?? null) : null;
 }
 
 /** Returns the cluster status from the active ResourceManager. A standby has no cluster status. */
-export function clusterOf(snapshot: YarnSnapshot): ResourceManagerView | null {
-  const active = activeOf(snapshot);
+export function getClusterView(snapshot: YarnSnapshot): ResourceManagerView | null {
+  const active = findActiveResourceManager(snapshot);
   return active?.answer.kind === "value" ? active.answer.value : null;
 }
 
@@ -190,50 +190,50 @@ export function clusterOf(snapshot: YarnSnapshot): ResourceManagerView | null {
  * Hadoop 3.4 a ResourceManager may report `TERMINATED` from startup onward despite a healthy session, so the host's TCP
  * connections are checked in that case.
  */
-export function hasZooKeeper({ info, zooKeepers }: ResourceManager): boolean | null {
-  const said = info.kind === "value" ? info.value.zooKeeper : null;
-  if (said !== "TERMINATED") return said === null ? null : said === "CONNECTED";
+export function hasZooKeeperSession({ info, zooKeepers }: ResourceManager): boolean | null {
+  const reportedState = info.kind === "value" ? info.value.zooKeeper : null;
+  if (reportedState !== "TERMINATED") return reportedState === null ? null : reportedState === "CONNECTED";
   return zooKeepers.kind === "value" ? zooKeepers.value.length > 0 : null;
 }
 
 /** Lists the standby ResourceManagers that can take over automatically. */
-export function heirsIn({ resourceManagers }: YarnSnapshot): readonly ResourceManager[] {
-  return resourceManagers.filter((one) => one.standing.kind === "standby" && hasZooKeeper(one) === true);
+export function listFailoverCandidates({ resourceManagers }: YarnSnapshot): readonly ResourceManager[] {
+  return resourceManagers.filter((one) => one.standing.kind === "standby" && hasZooKeeperSession(one) === true);
 }
 
-interface Listing {
+interface NodeManagerIndex {
   readonly all: readonly ListedNodeManager[] | null;
   readonly byMember: ReadonlyMap<string | undefined, ListedNodeManager>;
 }
 
-const listings = new WeakMap<YarnSnapshot, Listing>();
+const indexCache = new WeakMap<YarnSnapshot, NodeManagerIndex>();
 const byName = new Intl.Collator("en", { numeric: true });
 
 /** The index is cached per snapshot, because it is used once for every NodeManager. */
-function listingOf(snapshot: YarnSnapshot): Listing {
-  const known = listings.get(snapshot);
+function getNodeManagerIndex(snapshot: YarnSnapshot): NodeManagerIndex {
+  const known = indexCache.get(snapshot);
   if (known !== undefined) return known;
-  const all = findListed(snapshot);
-  const byMember = new Map((all ?? []).toReversed().map((one) => [nodeManagerOf(snapshot, one)?.member, one]));
-  listings.set(snapshot, { all, byMember });
+  const all = collectNodeManagers(snapshot);
+  const byMember = new Map((all ?? []).toReversed().map((one) => [findNodeManagerMember(snapshot, one)?.member, one]));
+  indexCache.set(snapshot, { all, byMember });
   return { all, byMember };
 }
 
 /**
  * Lists all NodeManagers known to the active ResourceManager, including inactive ones; null if they could not be read.
  */
-export function listedIn(snapshot: YarnSnapshot): readonly ListedNodeManager[] | null {
-  return listingOf(snapshot).all;
+export function listKnownNodeManagers(snapshot: YarnSnapshot): readonly ListedNodeManager[] | null {
+  return getNodeManagerIndex(snapshot).all;
 }
 
-function findListed(snapshot: YarnSnapshot): readonly ListedNodeManager[] | null {
-  const [active, view] = [activeOf(snapshot), clusterOf(snapshot)];
+function collectNodeManagers(snapshot: YarnSnapshot): readonly ListedNodeManager[] | null {
+  const [active, view] = [findActiveResourceManager(snapshot), getClusterView(snapshot)];
   if (active === null || view === null || active.gone.kind !== "value") return null;
   // A NodeManager that restarts on a different port gets a new entry, and its old entry remains as LOST. The old entry
   // is dropped here.
-  const back = new Set(view.nodeManagers.map(({ host }) => host));
-  const known = [...view.nodeManagers, ...active.gone.value.filter(({ host }) => !back.has(host))];
-  const all = [...known, ...emptiedBefore(snapshot, active, known)];
+  const liveHosts = new Set(view.nodeManagers.map(({ host }) => host));
+  const known = [...view.nodeManagers, ...active.gone.value.filter(({ host }) => !liveHosts.has(host))];
+  const all = [...known, ...inferDecommissionedNodes(snapshot, active, known)];
   return all.toSorted((one, other) => byName.compare(one.name, other.name));
 }
 
@@ -241,14 +241,14 @@ function findListed(snapshot: YarnSnapshot): readonly ListedNodeManager[] | null
  * After a failover, the new ResourceManager does not list previously decommissioned NodeManagers, so they are inferred
  * from its exclude file.
  */
-function emptiedBefore(
+function inferDecommissionedNodes(
   { nodeManagers }: YarnSnapshot,
   { excluded }: ResourceManager,
   known: readonly ListedNodeManager[],
 ): readonly ListedNodeManager[] {
   const hosts = excluded?.kind === "value" ? excluded.value : [];
   return nodeManagers
-    .map(({ site: { settings } }) => ({ name: settings.name, host: addressIn(settings.name, 0).host }))
+    .map(({ site: { settings } }) => ({ name: settings.name, host: parseAddress(settings.name, 0).host }))
     .filter(({ host }) => hosts.includes(host) && !known.some((one) => one.host === host))
     .map((one) => ({
       ...one,
@@ -262,17 +262,17 @@ function emptiedBefore(
 }
 
 /** Returns the inventory member for a NodeManager listed by the ResourceManager, or null. */
-export function nodeManagerOf({ byListedName }: YarnSnapshot, { name, host }: ListedNodeManager): NodeManager | null {
+export function findNodeManagerMember({ byListedName }: YarnSnapshot, { name, host }: ListedNodeManager): NodeManager | null {
   return byListedName.get(name) ?? byListedName.get(host) ?? null;
 }
 
 /** Returns the active ResourceManager's entry for a NodeManager member, or null. */
-export function listedAs(snapshot: YarnSnapshot, member: string): ListedNodeManager | null {
-  return listingOf(snapshot).byMember.get(member) ?? null;
+export function findListedNodeManager(snapshot: YarnSnapshot, member: string): ListedNodeManager | null {
+  return getNodeManagerIndex(snapshot).byMember.get(member) ?? null;
 }
 
 /** Lists the ResourceManagers that are in the configuration but not in the inventory. */
-export function resourceManagersNotFound({ daemons, resourceManagers }: YarnSnapshot): readonly string[] {
+export function listUnmonitoredResourceManagers({ daemons, resourceManagers }: YarnSnapshot): readonly string[] {
   const configured = new Set(daemons.flatMap(({ site }) => site.settings.resourceManagers.split(",")));
   const known = new Set(["", ...resourceManagers.map(({ site }) => site.settings.name)]);
   // If the inventory has at least as many ResourceManagers, assume that they are the same ones under different names.
@@ -283,11 +283,11 @@ export function resourceManagersNotFound({ daemons, resourceManagers }: YarnSnap
  * Finds the ResourceManager that a NodeManager is connected to, by matching the connection against each ResourceManager
  * host's addresses.
  */
-export function followedBy({ resourceManagers }: YarnSnapshot, { node, follows }: NodeManager): ResourceManager | null {
+export function findConnectedResourceManager({ resourceManagers }: YarnSnapshot, { node, follows }: NodeManager): ResourceManager | null {
   const addresses = follows.kind === "value" ? follows.value : [];
-  const isThere = (one: ResourceManager): boolean =>
+  const isConnected = (one: ResourceManager): boolean =>
     addresses.some((address) =>
       isLoopback(address) ? one.node === node : one.addresses.kind === "value" && one.addresses.value.includes(address),
     );
-  return resourceManagers.find(isThere) ?? null;
+  return resourceManagers.find(isConnected) ?? null;
 }

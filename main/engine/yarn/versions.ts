@@ -1,5 +1,5 @@
 import type { VersionSupport } from "../shared/versions";
-import { daemonIn, type YarnSnapshot } from "./snapshot";
+import { findDaemon, type YarnSnapshot } from "./snapshot";
 
 export const yarnVersions: VersionSupport<YarnSnapshot> = {
   products: { Hadoop: { reads: ["2.7", "3.4"], recovers: ["2.7", "3.4"] } },
@@ -10,5 +10,5 @@ export const yarnVersions: VersionSupport<YarnSnapshot> = {
         : [{ member, product: "Hadoop", version: info.value.version, evidence: info.evidence.id }],
     ),
   isVersionIndependent: (action, target, snapshot) =>
-    action === "yarn/restart-daemon" && ["stopped", "hung"].includes(daemonIn(snapshot, target)?.standing.kind ?? ""),
+    action === "yarn/restart-daemon" && ["stopped", "hung"].includes(findDaemon(snapshot, target)?.standing.kind ?? ""),
 };

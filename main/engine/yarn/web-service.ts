@@ -1,16 +1,16 @@
-import { sentence } from "../../../contract/i18n/message";
-import { parseHttpAnswer } from "../../probe/parse/http-answer";
+import { createMessage } from "../../../contract/i18n/message";
+import { parseHttpResponse } from "../../probe/parse/http-answer";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
-import { NotThere } from "../../probe/probe";
+import { ValueUnavailableError } from "../../probe/probe";
 
 /**
  * Parses a response from the `/ws/v1` REST API. A standby redirects every request to another ResourceManager, except
  * the request for its own info.
  */
 export function parseWebService(what: string, text: string): JsonObject {
-  const { status, body } = parseHttpAnswer(what, text);
-  if (status === 401) throw new NotThere(sentence("probe/wants-kerberos"));
-  if (status === 307 || status === 302) throw new NotThere(sentence("yarn/only-active-tells"));
-  if (status !== 200) throw new NotThere(sentence("probe/answered-status", { status }));
+  const { status, body } = parseHttpResponse(what, text);
+  if (status === 401) throw new ValueUnavailableError(createMessage("probe/wants-kerberos"));
+  if (status === 307 || status === 302) throw new ValueUnavailableError(createMessage("yarn/only-active-tells"));
+  if (status !== 200) throw new ValueUnavailableError(createMessage("probe/answered-status", { status }));
   return parseJsonObject(what, body);
 }

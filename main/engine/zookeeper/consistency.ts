@@ -1,38 +1,38 @@
-import type { Consistency, FactTable, WitnessTable } from "../../../contract/model/consistency";
-import type { Figure } from "../../../contract/model/figure";
-import { sentence } from "../../../contract/i18n/message";
-import { factTable } from "../shared/fact-table";
-import { figureOf, known, missing } from "../shared/figure-of";
-import { compareWitnesses } from "../shared/witnesses";
-import { fileOf, leaderOf, nameOf, serving, type EnsembleSnapshot, type Server } from "./snapshot";
-import { comparedTexts, listText, type ServerList } from "./server-lines";
+import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import { createMessage } from "../../../contract/i18n/message";
+import { buildDetailTable } from "../shared/fact-table";
+import { extractMetric, createKnownMetric, createMissingMetric } from "../shared/figure-of";
+import { compareMemberValues } from "../shared/witnesses";
+import { getConfiguredServerList, findLeader, getServerName, listServingServers, type EnsembleSnapshot, type ZookeeperServer } from "./snapshot";
+import { formatListsForComparison, formatServerList, type ServerList } from "./server-lines";
 
-export function zookeeperConsistency(snapshot: EnsembleSnapshot): Consistency {
-  const claim = (name: string, says: (server: Server) => Figure): WitnessTable =>
-    compareWitnesses(`zookeeper/claim.${name}`, snapshot.servers, says);
+export function assessZookeeperConsistency(snapshot: EnsembleSnapshot): Consistency {
+  const compareValue = (name: string, says: (server: ZookeeperServer) => ObservedMetric): MemberAgreement =>
+    compareMemberValues(`zookeeper/claim.${name}`, snapshot.servers, says);
   return {
     witnesses: [
-      claim("leader", (server) => leaderSaid(snapshot, server)),
-      claim("epoch", ({ disk }) =>
-        figureOf(disk, "text", ({ currentEpoch }) =>
-          currentEpoch === null ? sentence("zookeeper/epoch-unread") : String(currentEpoch),
+      compareValue("leader", (server) => getReportedLeader(snapshot, server)),
+      compareValue("epoch", ({ disk }) =>
+        extractMetric(disk, "text", ({ currentEpoch }) =>
+          currentEpoch === null ? createMessage("zookeeper/epoch-unread") : String(currentEpoch),
         ),
       ),
-      claim("acceptedEpoch", ({ disk }) =>
-        figureOf(disk, "text", ({ acceptedEpoch }) =>
-          acceptedEpoch === null ? sentence("zookeeper/epoch-unread") : String(acceptedEpoch),
+      compareValue("acceptedEpoch", ({ disk }) =>
+        extractMetric(disk, "text", ({ acceptedEpoch }) =>
+          acceptedEpoch === null ? createMessage("zookeeper/epoch-unread") : String(acceptedEpoch),
         ),
       ),
-      claim("servers", ({ list }) => figureOf(list, "text", (own) => comparableText(snapshot, own))),
-      claim("configuration", (server) =>
-        figureOf(server.disk, "text", () => {
-          const file = fileOf(server);
-          if (file === null || file.servers.length === 0) return sentence("zookeeper/no-server-lines");
-          return listText(resolveWildcards(snapshot, file));
+      compareValue("servers", ({ list }) => extractMetric(list, "text", (own) => formatComparableList(snapshot, own))),
+      compareValue("configuration", (server) =>
+        extractMetric(server.disk, "text", () => {
+          const file = getConfiguredServerList(server);
+          if (file === null || file.servers.length === 0) return createMessage("zookeeper/no-server-lines");
+          return formatServerList(resolveWildcards(snapshot, file));
         }),
       ),
     ],
-    tables: [zxidTable(snapshot), serverTable(snapshot)],
+    tables: [buildZxidTable(snapshot), buildServerTable(snapshot)],
     maps: [],
   };
 }
@@ -44,7 +44,7 @@ const isWildcard = (host: string): boolean => /^(?:0\.0\.0\.0|\[?::\]?)$/.test(h
  * one from the other servers' files.
  */
 function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): ServerList {
-  const named = servers.flatMap((server) => fileOf(server)?.servers ?? []).filter(({ host }) => !isWildcard(host));
+  const named = servers.flatMap((server) => getConfiguredServerList(server)?.servers ?? []).filter(({ host }) => !isWildcard(host));
   return {
     ...file,
     servers: file.servers.map((line) =>
@@ -57,25 +57,25 @@ function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): Serv
  * Formats a server list using only the details that all running servers report, so that a list that omits observers
  * does not appear different.
  */
-function comparableText({ servers }: EnsembleSnapshot, own: ServerList): string {
+function formatComparableList({ servers }: EnsembleSnapshot, own: ServerList): string {
   const all = servers.flatMap(({ list }) => (list.kind === "value" ? [list.value] : []));
-  return comparedTexts([own, ...all])[0] ?? "";
+  return formatListsForComparison([own, ...all])[0] ?? "";
 }
 
 /** A leader reports itself. A follower's leader is available only from the AdminServer. */
-function leaderSaid(snapshot: EnsembleSnapshot, server: Server): Figure {
+function getReportedLeader(snapshot: EnsembleSnapshot, server: ZookeeperServer): ObservedMetric {
   const { leader, standing, srvr } = server;
-  if (leader.kind === "value") return known(nameOf(snapshot, leader.value), "text", leader.evidence.id);
-  if (standing.kind === "leader") return known(server.member, "text", srvr.evidence.id);
-  return missing(srvr.kind === "value" ? sentence("zookeeper/leader-untold") : srvr.reason, leader.evidence.id);
+  if (leader.kind === "value") return createKnownMetric(getServerName(snapshot, leader.value), "text", leader.evidence.id);
+  if (standing.kind === "leader") return createKnownMetric(server.member, "text", srvr.evidence.id);
+  return createMissingMetric(srvr.kind === "value" ? createMessage("zookeeper/leader-untold") : srvr.reason, leader.evidence.id);
 }
 
-function zxidTable(snapshot: EnsembleSnapshot): FactTable {
-  const leader = leaderOf(snapshot);
+function buildZxidTable(snapshot: EnsembleSnapshot): DetailTableData {
+  const leader = findLeader(snapshot);
   const ahead = leader?.srvr.kind === "value" ? leader.srvr.value : null;
-  return factTable({
+  return buildDetailTable({
     name: "zookeeper/table.transactions",
-    rows: serving(snapshot).flatMap(({ member, srvr }) =>
+    rows: listServingServers(snapshot).flatMap(({ member, srvr }) =>
       srvr.kind === "value" ? [{ subject: member, from: srvr.evidence.id, of: srvr.value }] : [],
     ),
     columns: [
@@ -86,23 +86,23 @@ function zxidTable(snapshot: EnsembleSnapshot): FactTable {
         "count",
         ({ epoch, counter }) =>
           ahead === null || ahead.epoch !== epoch
-            ? sentence("zookeeper/no-leader-to-compare")
+            ? createMessage("zookeeper/no-leader-to-compare")
             : // The servers are not read at exactly the same time, so a follower may appear to be ahead of the leader.
               Math.max(0, ahead.counter - counter),
       ],
       ["zookeeper/column.nodes", "count", ({ nodeCount }) => nodeCount],
     ],
-    complete: serving(snapshot).length === snapshot.servers.length,
+    complete: listServingServers(snapshot).length === snapshot.servers.length,
     evidence: snapshot.servers.map(({ srvr }) => srvr.evidence.id),
   });
 }
 
-function serverTable(snapshot: EnsembleSnapshot): FactTable {
+function buildServerTable(snapshot: EnsembleSnapshot): DetailTableData {
   const evidence = snapshot.servers.map(({ list }) => list.evidence.id);
   const from = evidence[0] ?? "";
-  return factTable({
+  return buildDetailTable({
     name: "zookeeper/table.servers",
-    rows: (snapshot.listed?.servers ?? []).map((of) => ({ subject: `${of.id} ${nameOf(snapshot, of.id)}`, from, of })),
+    rows: (snapshot.listed?.servers ?? []).map((of) => ({ subject: `${of.id} ${getServerName(snapshot, of.id)}`, from, of })),
     columns: [
       [
         "zookeeper/column.address",

@@ -1,23 +1,23 @@
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
-import type { Discovery, DiscoveryAsk, HostProcess, Discovered } from "../engine";
+import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../engine";
 import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
-import { dialAddress } from "../shared/control/container";
-import { processPath, runElevated } from "../shared/control/host-access";
-import { foundTogether } from "../shared/found-together";
-import { dialled, isLoopback } from "../shared/loopback";
-import { controlText } from "../shared/service-control";
-import { givenTls } from "../shared/tls";
+import { toDialAddress } from "../shared/control/container";
+import { toProcessFilePath, runElevated } from "../shared/control/host-access";
+import { mergeDiscoveryResults } from "../shared/found-together";
+import { listenToConnectHost, isLoopback } from "../shared/loopback";
+import { serializeControl } from "../shared/service-control";
+import { getInitialTlsSettings } from "../shared/tls";
 import { parseConf, parseSrvr } from "./probes";
-import { serversIn, type ListedServer } from "./server-lines";
-import { wordCall, zookeeperSettings, type ZookeeperSite } from "./settings";
+import { parseServerLines, type ListedServer } from "./server-lines";
+import { buildFourLetterCall, zookeeperSettings, type ZookeeperMemberConfig } from "./settings";
 import { findServerControl } from "./start-script";
 
 /** Matches the main class of an ensemble member or of a standalone server. */
-const mainClass = /^org\.apache\.zookeeper\.server\.(?:quorum\.QuorumPeerMain|ZooKeeperServerMain)$/;
+const mainClassPattern = /^org\.apache\.zookeeper\.server\.(?:quorum\.QuorumPeerMain|ZooKeeperServerMain)$/;
 
 /** Only these settings leave the host, because the file may contain key store passwords and the super user's digest. */
-const wantedSettings = [
+const settingPatterns = [
   "server.*",
   "group.*",
   "weight.*",
@@ -35,11 +35,11 @@ const wantedSettings = [
  * Prints the selected settings from the configuration file and the dynamic configuration file, followed by the server's
  * ID.
  */
-const configureScript = `
+const readConfigScript = `
 root=$1 cwd=$2
 locate() { case $1 in /*) echo "$root$1";; *) echo "$cwd/$1";; esac; }
 file=$(locate "$3")
-filter() { ${buildPropertiesFilter("line", wantedSettings)} <"$1"; }
+filter() { ${buildPropertiesFilter("line", settingPatterns)} <"$1"; }
 path() {
   filter "$file" | sed -e :a -e '/\\\\$/{N;s/\\\\\\nline //;ba' -e '}' | sed -n "s/^line $1[=: \t][=: \t]*//p" | tail -n 1 | sed 's/[[:space:]]*$//; s/\\\\//g'
 }
@@ -51,7 +51,7 @@ data=$(locate "$(path dataDir)"); id=; read -r id <"$data/myid"; [ -z "$id" ] ||
 exit 0
 `.trim();
 
-export interface Configured {
+export interface ZookeeperConfig {
   readonly isWhole: boolean;
   readonly serverId: number;
   readonly servers: readonly ListedServer[];
@@ -69,7 +69,7 @@ export interface Configured {
  * myid 1
  * ```
  */
-export function parseConfigured(text: string): Configured {
+export function parseZookeeperConfig(text: string): ZookeeperConfig {
   const settings = parseFilteredProperties("line", text);
   const lines = [...settings].map(([name, value]) => `${name}=${value}`);
   const serverId = Number(/^myid (\d+)$/m.exec(text)?.[1] ?? 0);
@@ -78,42 +78,42 @@ export function parseConfigured(text: string): Configured {
   return {
     isWhole: !text.split("\n").includes("closed"),
     serverId,
-    servers: serversIn(lines.join("\n")),
+    servers: parseServerLines(lines.join("\n")),
     ownClientPort: clientPort === undefined ? null : Number(clientPort),
     setting: (name) => settings.get(name) ?? null,
   };
 }
 
-export const zookeeperDiscovery: Discovery = {
+export const zookeeperDiscovery: EngineDiscovery = {
   processNames: ["java"],
   look: async (access, ask) => {
-    const processes = (await ask.processes()).filter(({ argv }) => argv.some((word) => mainClass.test(word)));
-    const sighted = await Promise.all(processes.map((process) => lookAt(access, ask, process)));
-    return foundTogether(sighted);
+    const processes = (await ask.processes()).filter(({ argv }) => argv.some((word) => mainClassPattern.test(word)));
+    const discovered = await Promise.all(processes.map((process) => discoverServer(access, ask, process)));
+    return mergeDiscoveryResults(discovered);
   },
 };
 
-async function lookAt(access: NodeAccess, ask: DiscoveryAsk, process: HostProcess): Promise<Discovered> {
-  const given = process.argv.slice(process.argv.findIndex((word) => mainClass.test(word)) + 1);
+async function discoverServer(access: NodeAccess, ask: DiscoveryContext, process: HostProcess): Promise<HostDiscoveryResult> {
+  const given = process.argv.slice(process.argv.findIndex((word) => mainClassPattern.test(word)) + 1);
   const [first = ""] = given;
   // A server may be started with a port and a data directory instead of a configuration file.
-  const file = /^\d+$/.test(first) ? "" : absolute(first, process);
+  const file = /^\d+$/.test(first) ? "" : toAbsolutePath(first, process);
   const { text, problem } = file === "" ? { text: "", problem: null } : await readConfiguration(access, process, first);
-  const configured = parseConfigured(text);
-  const problems: Sentence[] = configured.isWhole
+  const configured = parseZookeeperConfig(text);
+  const problems: Message[] = configured.isWhole
     ? []
-    : [sentence("zookeeper/configuration-closed", { node: access.node }), ...(problem === null ? [] : [problem])];
-  const found = settingsOf(ask, process, configured, file, given);
+    : [createMessage("zookeeper/configuration-closed", { node: access.node }), ...(problem === null ? [] : [problem])];
+  const found = buildServerSettings(ask, process, configured, file, given);
   const control = await findServerControl(access, process, { ...found, configArgument: first });
-  const settings = { ...found, control: controlText(control) };
-  const site: ZookeeperSite = { member: "", node: access.node, settings };
+  const settings = { ...found, control: serializeControl(control) };
+  const site: ZookeeperMemberConfig = { member: "", node: access.node, settings };
   try {
-    parseSrvr(await ask.call(wordCall(site, "srvr")));
+    parseSrvr(await ask.call(buildFourLetterCall(site, "srvr")));
   } catch (error) {
     // A server that is not serving is still added to the cluster, and the error is shown with it.
     problems.push(ask.reasonOf(error));
   }
-  const servers = configured.servers.length > 0 ? configured.servers : await runningList(ask, site);
+  const servers = configured.servers.length > 0 ? configured.servers : await queryServerList(ask, site);
   const own = servers.find(({ id }) => id === settings.serverId);
   // Each server line is a cluster key. Lists that have diverged still share a line, so their servers are grouped into
   // one cluster and the mismatch can be reported. Lines with 0.0.0.0, common in containers, are skipped because they
@@ -137,8 +137,8 @@ async function readConfiguration(
   access: NodeAccess,
   process: HostProcess,
   file: string,
-): Promise<{ readonly text: string; readonly problem: Sentence | null }> {
-  const argv = ["/bin/sh", "-c", configureScript, "sh", process.root ?? "", processPath(process, "."), file] as const;
+): Promise<{ readonly text: string; readonly problem: Message | null }> {
+  const argv = ["/bin/sh", "-c", readConfigScript, "sh", process.root ?? "", toProcessFilePath(process, "."), file] as const;
   const limits = { deadlineMs: 15_000, maxBytes: 1 << 18 };
   const { stdout } = await access.run({ argv }, limits);
   if (!/^(data-)?closed$/m.test(stdout)) return { text: stdout, problem: null };
@@ -146,9 +146,9 @@ async function readConfiguration(
   return { text: output.stdout, problem };
 }
 
-async function runningList(ask: DiscoveryAsk, site: ZookeeperSite): Promise<readonly ListedServer[]> {
+async function queryServerList(ask: DiscoveryContext, site: ZookeeperMemberConfig): Promise<readonly ListedServer[]> {
   try {
-    return parseConf(await ask.call(wordCall(site, "conf"))).servers;
+    return parseConf(await ask.call(buildFourLetterCall(site, "conf"))).servers;
   } catch (error) {
     // The error can be ignored, because the earlier `srvr` request already reported why the server does not respond.
     void error;
@@ -156,35 +156,35 @@ async function runningList(ask: DiscoveryAsk, site: ZookeeperSite): Promise<read
   }
 }
 
-function settingsOf(
-  ask: DiscoveryAsk,
+function buildServerSettings(
+  ask: DiscoveryContext,
   process: HostProcess,
-  configured: Configured,
+  configured: ZookeeperConfig,
   configFile: string,
   given: readonly string[],
-): ZookeeperSite["settings"] {
+): ZookeeperMemberConfig["settings"] {
   const property = (name: string): string | null =>
     process.argv.find((word) => word.startsWith(`-Dzookeeper.${name}=`))?.split("=")[1] ?? null;
   const setting = (name: string): string | null => property(name) ?? configured.setting(name);
   const dataDirectory = configured.setting("dataDir") ?? given[1] ?? "";
-  const clear = configured.ownClientPort ?? configured.setting("clientPort") ?? (configFile === "" ? given[0] : null);
+  const plainPort = configured.ownClientPort ?? configured.setting("clientPort") ?? (configFile === "" ? given[0] : null);
   // The TLS port is used only if there is no plaintext client port.
-  const secure = clear == null ? configured.setting("secureClientPort") : null;
-  const port = Number(secure ?? clear);
+  const secure = plainPort == null ? configured.setting("secureClientPort") : null;
+  const port = Number(secure ?? plainPort);
   const isAdminOff = setting("admin.enableServer") === "false";
-  const client = dialAddress(
+  const client = toDialAddress(
     process.service,
-    dialled(configured.setting(secure === null ? "clientPortAddress" : "secureClientPortAddress") ?? ""),
+    listenToConnectHost(configured.setting(secure === null ? "clientPortAddress" : "secureClientPortAddress") ?? ""),
     Number.isInteger(port) && port > 0 ? port : zookeeperSettings.port.default,
   );
-  const admin = dialAddress(
+  const admin = toDialAddress(
     process.service,
-    dialled(setting("admin.serverAddress") ?? ""),
+    listenToConnectHost(setting("admin.serverAddress") ?? ""),
     Number(setting("admin.serverPort") ?? zookeeperSettings.adminPort.default),
   );
   return {
     ...client,
-    ...givenTls(ask),
+    ...getInitialTlsSettings(ask),
     tls: secure !== null,
     adminHost: admin.host,
     adminPort: isAdminOff ? 0 : admin.port,
@@ -192,10 +192,10 @@ function settingsOf(
     quorumAddress: "",
     configFile,
     configArgument: configFile === "" || given[0] === configFile ? "" : (given[0] ?? ""),
-    dataDirectory: absolute(dataDirectory, process),
-    dataLogDirectory: absolute(configured.setting("dataLogDir") ?? dataDirectory, process),
+    dataDirectory: toAbsolutePath(dataDirectory, process),
+    dataLogDirectory: toAbsolutePath(configured.setting("dataLogDir") ?? dataDirectory, process),
     account: process.account === "" ? "zookeeper" : process.account,
-    control: controlText(process.service),
+    control: serializeControl(process.service),
     logFile:
       process.outputFile === "" && property("log.dir") !== null
         ? `${property("log.dir") ?? ""}/zookeeper.log`
@@ -203,7 +203,7 @@ function settingsOf(
   };
 }
 
-function absolute(path: string, { workingDirectory }: HostProcess): string {
+function toAbsolutePath(path: string, { workingDirectory }: HostProcess): string {
   if (path === "" || path.startsWith("/")) return path;
   return `${workingDirectory === "/" ? "" : workingDirectory}/${path}`;
 }

@@ -1,23 +1,23 @@
-import type { Ask } from "../../probe/probe";
-import { quote } from "../../ssh/quote";
-import { findContainer, hostPath } from "../shared/control/container";
-import { ofEachProcess, type WantedProcess } from "../shared/process-liveness";
-import { controlOf } from "../shared/service-control";
-import type { ZookeeperSite } from "./settings";
+import type { ProbeQuery } from "../../probe/probe";
+import { quoteShellArgs } from "../../ssh/quote";
+import { findContainer, mapPathToHost } from "../shared/control/container";
+import { buildProcessLoop, type ProcessMatcher } from "../shared/process-liveness";
+import { parseServiceControl } from "../shared/service-control";
+import type { ZookeeperMemberConfig } from "./settings";
 
 /**
  * Reads the server's ID, epochs and server list using only shell builtins, following `dynamicConfigFile` if it is set.
  * A container's files are read through its process while it is running, and from its volumes while it is stopped.
  */
-export function askDisk({ settings }: ZookeeperSite, process: WantedProcess): Ask {
+export function buildDiskQuery({ settings }: ZookeeperMemberConfig, process: ProcessMatcher): ProbeQuery {
   const { configFile, dataDirectory } = settings;
-  const control = controlOf(settings.control);
+  const control = parseServiceControl(settings.control);
   const container = findContainer(control);
   // A file that is not on a volume cannot be read while the container is stopped.
-  const locate = (path: string): string => quote([path === "" ? "" : (hostPath(control, path) ?? "/proc/0/none")]);
-  const inside = `root=$p/root; data=$root${quote([dataDirectory])}; file=\${file:+$root${quote([configFile])}}; break`;
+  const locate = (path: string): string => quoteShellArgs([path === "" ? "" : (mapPathToHost(control, path) ?? "/proc/0/none")]);
+  const inside = `root=$p/root; data=$root${quoteShellArgs([dataDirectory])}; file=\${file:+$root${quoteShellArgs([configFile])}}; break`;
   const script = `root= data=${locate(dataDirectory)} file=${locate(configFile)}
-${container === null ? "" : ofEachProcess(process, inside)}
+${container === null ? "" : buildProcessLoop(process, inside)}
 for name in myid version-2/currentEpoch version-2/acceptedEpoch; do line=
  if [ -r "$data/$name" ]; then read -r line <"$data/$name"; echo "\${name#*/} $line"
  elif [ -e "$data/$name" ] || [ ! -x "$data" ]; then echo "closed \${name#*/}"; fi

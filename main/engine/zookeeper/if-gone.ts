@@ -1,7 +1,7 @@
-import type { IfGone } from "../../../contract/model/tolerance";
-import { votingIfGone } from "../shared/voting";
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { assessQuorumFailureImpact } from "../shared/voting";
 import { zookeeperVoting, type EnsembleSnapshot } from "./snapshot";
 
-export function zookeeperIfGone(snapshot: EnsembleSnapshot, ended: ReadonlySet<string>): readonly IfGone[] {
-  return votingIfGone("zookeeper", zookeeperVoting, snapshot, ended);
+export function assessZookeeperFailureImpact(snapshot: EnsembleSnapshot, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
+  return assessQuorumFailureImpact("zookeeper", zookeeperVoting, snapshot, failedMembers);
 }

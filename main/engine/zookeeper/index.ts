@@ -1,23 +1,23 @@
-import { defineEngine, checkBy } from "../engine";
-import { zookeeperBalance } from "./balance";
-import { zookeeperConsistency } from "./consistency";
+import { defineEngine, createConditionEvaluator } from "../engine";
+import { assessZookeeperBalance } from "./balance";
+import { assessZookeeperConsistency } from "./consistency";
 import { zookeeperDiscovery } from "./discovery";
-import { zookeeperHealth } from "./health";
+import { zookeeperHealthRules } from "./health";
 import { zookeeperLogs } from "./logs";
-import { zookeeperMembers } from "./members";
+import { listZookeeperMembers } from "./members";
 import { withSharedMessages } from "../shared/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
-import { zookeeperProbes } from "./probes";
-import { zookeeperJudges } from "./recovery/judges";
+import { createZookeeperProbes } from "./probes";
+import { zookeeperEvaluators } from "./recovery/judges";
 import { moveLeadership } from "./recovery/move-leadership";
 import { restartServer } from "./recovery/restart";
 import { resyncServer } from "./recovery/resync";
 import { rollingRestart } from "./recovery/rolling-restart";
 import { zookeeperSettings } from "./settings";
-import { snapshotEnsemble } from "./snapshot";
-import { zookeeperIfGone } from "./if-gone";
-import { zookeeperTolerance } from "./tolerance";
+import { buildEnsembleSnapshot } from "./snapshot";
+import { assessZookeeperFailureImpact } from "./if-gone";
+import { assessZookeeperTolerance } from "./tolerance";
 import { zookeeperVersions } from "./versions";
 
 /** The engine for ZooKeeper. It monitors servers through the four-letter commands and the AdminServer. */
@@ -27,14 +27,14 @@ export const zookeeper = defineEngine({
   messages: withSharedMessages("zookeeper", { en, "zh-CN": zhCN }),
   discovery: zookeeperDiscovery,
   versions: zookeeperVersions,
-  probes: zookeeperProbes,
-  snapshot: snapshotEnsemble,
-  members: zookeeperMembers,
-  health: zookeeperHealth,
-  balance: zookeeperBalance,
-  consistency: zookeeperConsistency,
-  tolerance: zookeeperTolerance,
-  ifGone: zookeeperIfGone,
+  probes: createZookeeperProbes,
+  snapshot: buildEnsembleSnapshot,
+  members: listZookeeperMembers,
+  health: zookeeperHealthRules,
+  balance: assessZookeeperBalance,
+  consistency: assessZookeeperConsistency,
+  tolerance: assessZookeeperTolerance,
+  ifGone: assessZookeeperFailureImpact,
   logs: zookeeperLogs,
   recoveries: [restartServer, moveLeadership, rollingRestart, resyncServer],
   preflight: {
@@ -46,5 +46,5 @@ export const zookeeper = defineEngine({
     ],
     roleObjections: ["zookeeper/is-the-leader"],
   },
-  judge: checkBy(zookeeperJudges),
+  judge: createConditionEvaluator(zookeeperEvaluators),
 });

@@ -1,8 +1,8 @@
 import type { EngineLogs, LogSource } from "../engine";
-import { hostPath } from "../shared/control/container";
-import { controlLogSources } from "../shared/control/logs";
-import { hostTimeBy } from "../shared/log-time";
-import { controlOf } from "../shared/service-control";
+import { mapPathToHost } from "../shared/control/container";
+import { listServiceLogSources } from "../shared/control/logs";
+import { createLocalTimeParser } from "../shared/log-time";
+import { parseServiceControl } from "../shared/service-control";
 import type { zookeeperSettings } from "./settings";
 
 /**
@@ -13,18 +13,18 @@ import type { zookeeperSettings } from "./settings";
  */
 export const zookeeperLogs: EngineLogs<typeof zookeeperSettings> = {
   sources: ({ settings }) => {
-    const control = controlOf(settings.control);
+    const control = parseServiceControl(settings.control);
     const listFile = (file: string): readonly LogSource[] => {
-      const path = file === "" ? null : hostPath(control, file);
+      const path = file === "" ? null : mapPathToHost(control, file);
       return path === null ? [] : [{ kind: "file", path }];
     };
     return [
       ...listFile(settings.logFile),
-      ...controlLogSources(settings.control),
+      ...listServiceLogSources(settings.control),
       ...listFile("/var/log/zookeeper/zookeeper.log"),
     ];
   },
-  timeOf: hostTimeBy(/(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})/),
+  timeOf: createLocalTimeParser(/(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d:\d\d)[,.](\d{3})/),
   patterns: [
     { code: "zookeeper/log.process-dies", level: "critical", pattern: /Severe unrecoverable error/ },
     { code: "zookeeper/log.digest", level: "critical", pattern: /Digests? (?:are not matching|version not the same)/ },

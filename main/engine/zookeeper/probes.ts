@@ -1,27 +1,27 @@
-import { sentence } from "../../../contract/i18n/message";
-import { activityProbe, type Activity } from "../shared/process-activity";
-import { parseHttpAnswer } from "../../probe/parse/http-answer";
+import { createMessage } from "../../../contract/i18n/message";
+import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
+import { parseHttpResponse } from "../../probe/parse/http-answer";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
-import { NotThere, ParseError, type Probe } from "../../probe/probe";
-import { livenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
-import { askDisk } from "./disk-script";
-import { serversIn, versionOf, type ListedServer, type ServerList } from "./server-lines";
-import { adminLogin, wordCall, type ZookeeperSite } from "./settings";
+import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
+import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { buildDiskQuery } from "./disk-script";
+import { parseServerLines, parseConfigVersion, type ListedServer, type ServerList } from "./server-lines";
+import { buildAdminLogin, buildFourLetterCall, type ZookeeperMemberConfig } from "./settings";
 
 /** The response of a server that has no quorum. Such a server still answers `ruok` with `imok` (3.4 to 3.9). */
-const notServing = "This ZooKeeper instance is not currently serving requests";
+const notServingResponse = "This ZooKeeper instance is not currently serving requests";
 
 /** Returns the response unchanged, or throws NotThere if the server is not serving or refused the command. */
-function answered(what: string, text: string): string {
-  if (text.startsWith(notServing)) throw new NotThere(sentence("zookeeper/not-serving"));
+function checkResponse(what: string, text: string): string {
+  if (text.startsWith(notServingResponse)) throw new ValueUnavailableError(createMessage("zookeeper/not-serving"));
   const word = /^(\w+) is not executed because it is not in the whitelist/.exec(text)?.[1];
-  if (word !== undefined) throw new NotThere(sentence("zookeeper/word-refused", { word }));
+  if (word !== undefined) throw new ValueUnavailableError(createMessage("zookeeper/word-refused", { word }));
   if (text.trim() === "") throw new ParseError(what, text);
   return text;
 }
 
 /** A server's metrics, keyed by their `mntr` names without the `zk_` prefix. */
-export interface Monitored {
+export interface ServerMetrics {
   /** The server state: `leader`, `follower`, `observer`, `standalone` or `read-only`. */
   readonly state: string;
   readonly version: string;
@@ -37,33 +37,33 @@ export interface Monitored {
  * zk_avg_latency	8.5
  * ```
  */
-export function parseMntr(text: string): Monitored {
+export function parseMntr(text: string): ServerMetrics {
   const what = "what the server measures";
   const values = new Map<string, string>();
-  for (const line of answered(what, text)
+  for (const line of checkResponse(what, text)
     .split("\n")
     .filter((one) => one !== "")) {
     const [, name, value] = /^zk_(\S+)\t(.*)$/.exec(line) ?? [];
     if (name === undefined || value === undefined) throw new ParseError(what, line);
     values.set(name, value);
   }
-  return monitored(what, text, (name) => values.get(name) ?? null);
+  return buildServerMetrics(what, text, (name) => values.get(name) ?? null);
 }
 
 /**
  * Parses `/commands/monitor`, which returns the `mntr` metrics as JSON without the prefix. Without a quorum, ZooKeeper
  * 3.8 returns an error page instead.
  */
-export function parseMonitor(text: string): Monitored {
+export function parseMonitor(text: string): ServerMetrics {
   const what = "what the server measures";
-  const body = adminBody(what, text);
-  return monitored(what, text, (name) => {
+  const body = parseAdminBody(what, text);
+  return buildServerMetrics(what, text, (name) => {
     if (!body.has(name)) return null;
     return name === "server_state" || name === "version" ? body.text(name) : String(body.number(name));
   });
 }
 
-function monitored(what: string, text: string, get: (name: string) => string | null): Monitored {
+function buildServerMetrics(what: string, text: string, get: (name: string) => string | null): ServerMetrics {
   const state = get("server_state");
   if (state === null) throw new ParseError(what, text);
   return {
@@ -78,15 +78,15 @@ function monitored(what: string, text: string, get: (name: string) => string | n
   };
 }
 
-function adminBody(what: string, text: string): JsonObject {
-  const { status, body } = parseHttpAnswer(what, text);
+function parseAdminBody(what: string, text: string): JsonObject {
+  const { status, body } = parseHttpResponse(what, text);
   if (/not currently serving requests|&quot;zkServer&quot; is null|"zkServer" is null/.test(body))
-    throw new NotThere(sentence("zookeeper/not-serving"));
-  if (status !== 200) throw new NotThere(sentence("zookeeper/admin-answered", { status }));
+    throw new ValueUnavailableError(createMessage("zookeeper/not-serving"));
+  if (status !== 200) throw new ValueUnavailableError(createMessage("zookeeper/admin-answered", { status }));
   return parseJsonObject(what, body);
 }
 
-export interface Served {
+export interface SrvrStatus {
   readonly version: string;
   readonly mode: string;
   /** The server's last zxid, split into the leader epoch and the counter within that epoch. */
@@ -94,7 +94,7 @@ export interface Served {
   readonly counter: number;
   readonly nodeCount: number;
   /** The few metrics that `srvr` shares with `mntr`. */
-  readonly metrics: Monitored;
+  readonly metrics: ServerMetrics;
 }
 
 /**
@@ -106,9 +106,9 @@ export interface Served {
  * Node count: 6
  * ```
  */
-export function parseSrvr(text: string): Served {
+export function parseSrvr(text: string): SrvrStatus {
   const what = "the server's standing";
-  const answer = answered(what, text);
+  const answer = checkResponse(what, text);
   const line = (name: string): string => {
     const value = new RegExp(`^${name}: (.*)$`, "m").exec(answer)?.[1];
     if (value === undefined) throw new ParseError(`${what}: ${name}`, answer);
@@ -133,17 +133,17 @@ export function parseSrvr(text: string): Served {
     ["outstanding_requests", optional("Outstanding")],
   ]);
   return {
-    metrics: monitored(what, answer, (name) => values.get(name) ?? null),
+    metrics: buildServerMetrics(what, answer, (name) => values.get(name) ?? null),
     version: line("Zookeeper version").replace(/[-,].*$/, ""),
     mode: line("Mode"),
-    ...zxidOf(zxid),
+    ...parseZxid(zxid),
     nodeCount,
   };
 }
 
 /** A reply to `ruok` proves only that the process responds on its port, not that it serves clients. */
 export function parseRuok(text: string): true {
-  if (answered("ruok", text).trim() !== "imok") throw new ParseError("ruok", text);
+  if (checkResponse("ruok", text).trim() !== "imok") throw new ParseError("ruok", text);
   return true;
 }
 
@@ -152,10 +152,10 @@ export function parseRuok(text: string): true {
  * server's own ports and no list.
  */
 export function parseConf(text: string): ServerList {
-  const list = answered("the server list", text);
-  if (/^quorumPort=/m.test(list) && !/^server\./m.test(list)) throw new NotThere(sentence("zookeeper/list-not-told"));
-  const version = versionOf(/^version=(.*)$/m.exec(list)?.[1]?.trim() ?? "");
-  return { servers: serversIn(list), isWhole: true, version };
+  const list = checkResponse("the server list", text);
+  if (/^quorumPort=/m.test(list) && !/^server\./m.test(list)) throw new ValueUnavailableError(createMessage("zookeeper/list-not-told"));
+  const version = parseConfigVersion(/^version=(.*)$/m.exec(list)?.[1]?.trim() ?? "");
+  return { servers: parseServerLines(list), isWhole: true, version };
 }
 
 /**
@@ -164,7 +164,7 @@ export function parseConf(text: string): ServerList {
  */
 export function parseVotingView(text: string): ServerList {
   const what = "the voting servers";
-  const config = adminBody(what, text).object("current_config");
+  const config = parseAdminBody(what, text).object("current_config");
   const servers = config
     .names()
     .map((id) => {
@@ -192,7 +192,7 @@ export function parseVotingView(text: string): ServerList {
  * `{"is_leader":false,"leader_id":3,"leader_ip":"10.77.0.53","command":"leader","error":null}`.
  */
 export function parseLeader(text: string): number {
-  return adminBody("the leader", text).count("leader_id");
+  return parseAdminBody("the leader", text).count("leader_id");
 }
 
 export interface LastSnapshot {
@@ -208,20 +208,20 @@ export interface LastSnapshot {
  */
 export function parseLastSnapshot(text: string): LastSnapshot {
   const what = "the last snapshot";
-  const body = adminBody(what, text);
+  const body = parseAdminBody(what, text);
   const seconds = body.count("timestamp");
   const zxid = body.text("zxid");
-  if (seconds === 0) throw new NotThere(sentence("zookeeper/no-snapshot"));
+  if (seconds === 0) throw new ValueUnavailableError(createMessage("zookeeper/no-snapshot"));
   if (!/^[0-9a-f]{1,16}$/.test(zxid)) throw new ParseError(what, text);
-  return { at: seconds * 1000, ...zxidOf(`0x${zxid}`) };
+  return { at: seconds * 1000, ...parseZxid(`0x${zxid}`) };
 }
 
-function zxidOf(text: string): Pick<Served, "epoch" | "counter"> {
+function parseZxid(text: string): Pick<SrvrStatus, "epoch" | "counter"> {
   return { epoch: Number(BigInt(text) >> 32n), counter: Number(BigInt(text) & 0xffffffffn) };
 }
 
 /** The server state stored on disk, which is readable even if the server is not serving. */
-export interface OnDisk {
+export interface OnDiskState {
   readonly serverId: number | null;
   readonly currentEpoch: number | null;
   readonly acceptedEpoch: number | null;
@@ -243,7 +243,7 @@ export interface OnDisk {
  * server.1=10.77.0.51:2888:3888;2181
  * ```
  */
-export function parseOnDisk(text: string): OnDisk {
+export function parseOnDiskState(text: string): OnDiskState {
   const lines = text.split("\n");
   const number = (word: string): number | null => {
     const value = lines.find((line) => line.startsWith(`${word} `))?.slice(word.length + 1);
@@ -256,47 +256,47 @@ export function parseOnDisk(text: string): OnDisk {
     serverId: number("myid"),
     currentEpoch: number("currentEpoch"),
     acceptedEpoch: number("acceptedEpoch"),
-    servers: serversIn(text),
-    listVersion: dynamic === undefined ? null : dynamicVersion(dynamic),
+    servers: parseServerLines(text),
+    listVersion: dynamic === undefined ? null : parseDynamicVersion(dynamic),
     closed: lines.filter((line) => line.startsWith("closed ")).map((line) => line.slice("closed ".length)),
   };
 }
 
 /** A dynamic configuration file without a version suffix has version 0 (3.5). */
-function dynamicVersion(fileName: string): number | null {
+function parseDynamicVersion(fileName: string): number | null {
   const [, digits] = /\.([0-9a-f]+)$/i.exec(fileName.trim()) ?? [];
-  return digits === undefined ? 0 : versionOf(digits);
+  return digits === undefined ? 0 : parseConfigVersion(digits);
 }
 
 export interface ZookeeperProbes extends Readonly<Record<string, Probe<unknown>>> {
-  readonly mntr: Probe<Monitored>;
-  readonly srvr: Probe<Served>;
+  readonly mntr: Probe<ServerMetrics>;
+  readonly srvr: Probe<SrvrStatus>;
   readonly conf: Probe<ServerList>;
   readonly ruok: Probe<true>;
-  readonly monitor: Probe<Monitored>;
+  readonly monitor: Probe<ServerMetrics>;
   readonly leader: Probe<number>;
   readonly votingView: Probe<ServerList>;
   readonly lastSnapshot: Probe<LastSnapshot>;
-  readonly disk: Probe<OnDisk>;
+  readonly disk: Probe<OnDiskState>;
   readonly liveness: Probe<Liveness>;
-  readonly activity: Probe<Activity>;
+  readonly activity: Probe<ProcessActivityStats>;
 }
 
 const snapshotEveryMs = 60_000;
 
-export function zookeeperProbes(site: ZookeeperSite): ZookeeperProbes {
+export function createZookeeperProbes(site: ZookeeperMemberConfig): ZookeeperProbes {
   const word = <T>(name: string, parse: (text: string) => T): Probe<T> => ({
-    ask: wordCall(site, name),
+    ask: buildFourLetterCall(site, name),
     parse,
     deadlineMs: 3_000,
   });
-  const login = adminLogin(site);
-  const admin = <T>(command: string, parse: (text: string) => T, everyMs = 0): Probe<T> =>
+  const login = buildAdminLogin(site);
+  const createAdminProbe = <T>(command: string, parse: (text: string) => T, everyMs = 0): Probe<T> =>
     login === null
       ? {
           ask: { kind: "read", script: ":" },
           parse: () => {
-            throw new NotThere(sentence("zookeeper/admin-off"));
+            throw new ValueUnavailableError(createMessage("zookeeper/admin-off"));
           },
         }
       : {
@@ -317,12 +317,12 @@ export function zookeeperProbes(site: ZookeeperSite): ZookeeperProbes {
     srvr: word("srvr", parseSrvr),
     conf: word("conf", parseConf),
     ruok: word("ruok", parseRuok),
-    monitor: admin("monitor", parseMonitor),
-    leader: admin("leader", parseLeader),
-    votingView: admin("voting_view", parseVotingView),
-    lastSnapshot: admin("last_snapshot", parseLastSnapshot, snapshotEveryMs),
-    disk: { ask: askDisk(site, process), parse: parseOnDisk },
-    liveness: { ask: { kind: "read", script: livenessScript(process) }, parse: parseLiveness },
-    activity: activityProbe(process, site.settings.port),
+    monitor: createAdminProbe("monitor", parseMonitor),
+    leader: createAdminProbe("leader", parseLeader),
+    votingView: createAdminProbe("voting_view", parseVotingView),
+    lastSnapshot: createAdminProbe("last_snapshot", parseLastSnapshot, snapshotEveryMs),
+    disk: { ask: buildDiskQuery(site, process), parse: parseOnDiskState },
+    liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
+    activity: createActivityProbe(process, site.settings.port),
   };
 }

@@ -26,7 +26,7 @@ export interface ServerList {
  * Parses a configuration version, which is the hexadecimal zxid that created the list. It appears in `conf` output
  * (`version=100000000`) and in the file name (`zoo.cfg.dynamic.100000000`).
  */
-export function versionOf(digits: string): number | null {
+export function parseConfigVersion(digits: string): number | null {
   const version = /^[0-9a-f]{1,16}$/i.test(digits) ? Number.parseInt(digits, 16) : Number.NaN;
   return Number.isSafeInteger(version) ? version : null;
 }
@@ -70,7 +70,7 @@ export function parseServerLine(line: string): ListedServer | null {
  * weight.2=0
  * ```
  */
-export function serversIn(text: string): readonly ListedServer[] {
+export function parseServerLines(text: string): readonly ListedServer[] {
   const lines = text.split("\n").map((line) => line.trim());
   const groups = new Map<number, number>();
   const weights = new Map<number, number>();
@@ -82,23 +82,23 @@ export function serversIn(text: string): readonly ListedServer[] {
   }
   // If groups are defined, a voter's default weight is 1 (QuorumHierarchical), which is also what a running server
   // reports.
-  const leftOut = ({ role }: ListedServer): number | null => (groups.size > 0 && role === "participant" ? 1 : null);
+  const getDefaultWeight = ({ role }: ListedServer): number | null => (groups.size > 0 && role === "participant" ? 1 : null);
   return lines
     .flatMap((line) => parseServerLine(line) ?? [])
     .map((server) => ({
       ...server,
       group: groups.get(server.id) ?? null,
-      weight: weights.get(server.id) ?? leftOut(server),
+      weight: weights.get(server.id) ?? getDefaultWeight(server),
     }))
     .sort((one, other) => one.id - other.id);
 }
 
 /** Formats everything that can differ between two lists: the servers, their roles, groups and weights. */
-export function listText({ servers }: ServerList): string {
-  return servers.map(serverText).join(" ");
+export function formatServerList({ servers }: ServerList): string {
+  return servers.map(formatServer).join(" ");
 }
 
-function serverText({ id, host, quorumPort, electionPort, role, group, weight }: ListedServer): string {
+function formatServer({ id, host, quorumPort, electionPort, role, group, weight }: ListedServer): string {
   const address = `${id}=${host === "" ? "" : `${host}:`}${quorumPort}:${electionPort}`;
   return [
     role === "observer" ? `${address}:observer` : address,
@@ -112,7 +112,7 @@ function serverText({ id, host, quorumPort, electionPort, role, group, weight }:
  * by ID, so a host that differs between lists (`0.0.0.0`, a name, another network) is omitted. If any list is
  * incomplete, observers, groups and weights are omitted from all.
  */
-export function comparedTexts(lists: readonly ServerList[]): readonly string[] {
+export function formatListsForComparison(lists: readonly ServerList[]): readonly string[] {
   const isWhole = lists.every((list) => list.isWhole);
   const hosts = new Map<number, Set<string>>();
   for (const { id, host } of lists.flatMap(({ servers }) => servers))
@@ -125,7 +125,7 @@ export function comparedTexts(lists: readonly ServerList[]): readonly string[] {
         host: hosts.get(server.id)?.size === 1 ? server.host : "",
         ...(!isWhole && { group: null, weight: null }),
       }))
-      .map(serverText)
+      .map(formatServer)
       .join(" "),
   );
 }

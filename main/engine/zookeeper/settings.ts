@@ -1,6 +1,6 @@
-import type { HttpLogin, WordCall } from "../../probe/probe";
-import type { SettingFields, Site } from "../engine";
-import { tlsOf, tlsSettings } from "../shared/tls";
+import type { HttpLogin, FourLetterWordCall } from "../../probe/probe";
+import type { SettingFields, MemberConfig } from "../engine";
+import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The settings of one server, filled in by discovery. */
 export const zookeeperSettings = {
@@ -30,11 +30,11 @@ export const zookeeperSettings = {
   logFile: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
-export type ZookeeperSite = Site<typeof zookeeperSettings>;
+export type ZookeeperMemberConfig = MemberConfig<typeof zookeeperSettings>;
 
-export function wordCall({ settings }: ZookeeperSite, word: string): WordCall {
+export function buildFourLetterCall({ settings }: ZookeeperMemberConfig, word: string): FourLetterWordCall {
   const { host, port } = settings;
-  const tls = tlsOf(settings);
+  const tls = getTlsOptions(settings);
   return {
     kind: "words",
     service: "ZooKeeper",
@@ -45,7 +45,7 @@ export function wordCall({ settings }: ZookeeperSite, word: string): WordCall {
 }
 
 /** Returns null if the AdminServer is disabled. */
-export function adminLogin({ settings: { adminHost, adminPort } }: ZookeeperSite): HttpLogin | null {
+export function buildAdminLogin({ settings: { adminHost, adminPort } }: ZookeeperMemberConfig): HttpLogin | null {
   if (adminPort === 0) return null;
   return { service: "AdminServer", target: { kind: "tcp", host: adminHost, port: adminPort }, tls: null };
 }

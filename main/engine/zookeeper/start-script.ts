@@ -1,14 +1,14 @@
 import type { NodeAccess } from "../../ssh/access";
 import type { HostProcess } from "../engine";
-import { processPath, runElevated } from "../shared/control/host-access";
-import { scriptControl } from "../shared/control/launch";
+import { toProcessFilePath, runElevated } from "../shared/control/host-access";
+import { createScriptControl } from "../shared/control/launch";
 import type { ServiceControl } from "../shared/service-control";
 
 /** Prints the path of zkServer.sh if the PID file matches the process. Only `zkServer.sh start` writes that file. */
-const findScript = `pid=; read -r pid <"$2"; [ "$pid" = "$1" ] || exit 0; shift 2
+const findZkServerScript = `pid=; read -r pid <"$2"; [ "$pid" = "$1" ] || exit 0; shift 2
 for home; do [ -x "$home/bin/zkServer.sh" ] && cd "$home/bin" && echo "$PWD/zkServer.sh" && break; done; exit 0`;
 
-function findDirectory(path: string): string {
+function getParentDirectory(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf("/")));
 }
 
@@ -20,11 +20,11 @@ function readClassPath({ argv }: HostProcess): readonly string[] {
  * Lists the likely installation directories. zkServer.sh builds its paths as `HOME/bin/../lib`, which is the most
  * reliable hint.
  */
-export function listHomes(process: HostProcess, configFile: string): readonly string[] {
+export function listInstallDirectories(process: HostProcess, configFile: string): readonly string[] {
   const paths = [...readClassPath(process), ...process.argv.map((word) => word.replace(/^-D[\w.]+=/, ""))];
   const named = paths.flatMap((path) => /^(\/[^:]*?)\/bin\/\.\.\//.exec(path)?.[1] ?? []);
   const isDebian = paths.includes("/usr/share/java/zookeeper.jar");
-  return [...new Set([...named, `${findDirectory(configFile)}/..`, ...(isDebian ? ["/usr/share/zookeeper"] : [])])];
+  return [...new Set([...named, `${getParentDirectory(configFile)}/..`, ...(isDebian ? ["/usr/share/zookeeper"] : [])])];
 }
 
 /**
@@ -38,21 +38,21 @@ export async function findServerControl(
 ): Promise<ServiceControl> {
   const { configArgument, configFile, dataDirectory } = files;
   if (process.service.kind !== "plain" || configFile === "") return process.service;
-  const pidFile = processPath(process, process.environment?.["ZOOPIDFILE"] ?? `${dataDirectory}/zookeeper_server.pid`);
+  const pidFile = toProcessFilePath(process, process.environment?.["ZOOPIDFILE"] ?? `${dataDirectory}/zookeeper_server.pid`);
   const argv = [
     "/bin/sh",
     "-c",
-    findScript,
+    findZkServerScript,
     "sh",
     String(process.pid),
     pidFile,
-    ...listHomes(process, configFile),
+    ...listInstallDirectories(process, configFile),
   ] as const;
   const { output } = await runElevated(access, argv, { deadlineMs: 15_000, maxBytes: 1 << 16 }, process.account);
   const script = output.stdout.trim();
   if (script === "") return process.service;
-  const configDirectory = findDirectory(configArgument);
-  return scriptControl(process, {
+  const configDirectory = getParentDirectory(configArgument);
+  return createScriptControl(process, {
     start: [script, "start", configArgument],
     stop: [script, "stop", configArgument],
     files: [configFile],

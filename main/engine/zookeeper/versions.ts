@@ -1,5 +1,5 @@
 import type { VersionSupport } from "../shared/versions";
-import { serverIn, type EnsembleSnapshot } from "./snapshot";
+import { findServer, type EnsembleSnapshot } from "./snapshot";
 
 export const zookeeperVersions: VersionSupport<EnsembleSnapshot> = {
   products: { ZooKeeper: { reads: ["3.4", "3.9"], recovers: ["3.4", "3.9"] } },
@@ -14,5 +14,5 @@ export const zookeeperVersions: VersionSupport<EnsembleSnapshot> = {
   // process, which works on any version.
   isVersionIndependent: (action, target, snapshot) =>
     action === "zookeeper/restart-server" &&
-    ["stopped", "hung", "waiting"].includes(serverIn(snapshot, target)?.standing.kind ?? ""),
+    ["stopped", "hung", "waiting"].includes(findServer(snapshot, target)?.standing.kind ?? ""),
 };

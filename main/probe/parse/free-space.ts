@@ -1,5 +1,5 @@
 import { ParseError } from "../probe";
-import { countOf } from "./key-values";
+import { parseNonNegativeInt } from "./key-values";
 
 /**
  * Parses the output of `df -Pk PATH` and returns the bytes available to an unprivileged user.
@@ -8,8 +8,8 @@ import { countOf } from "./key-values";
  * /dev/vda         263112772 12018700  83000000      13% /
  * ```
  */
-export function availableBytesIn(what: string, text: string): number {
+export function parseAvailableBytes(what: string, text: string): number {
   const found = /\s\d+\s+\d+\s+(\d+)\s+\d+%\s/.exec(text);
   if (found === null) throw new ParseError(what, text);
-  return countOf("free space", found[1]) * 1024;
+  return parseNonNegativeInt("free space", found[1]) * 1024;
 }

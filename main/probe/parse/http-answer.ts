@@ -1,6 +1,6 @@
 import { ParseError } from "../probe";
 
-export interface HttpAnswer {
+export interface HttpProbeResponse {
   readonly status: number;
   readonly body: string;
 }
@@ -13,7 +13,7 @@ export interface HttpAnswer {
  * {"health":"true"}
  * ```
  */
-export function parseHttpAnswer(what: string, text: string): HttpAnswer {
+export function parseHttpResponse(what: string, text: string): HttpProbeResponse {
   const found = /^HTTP\/1\.\d (\d{3})[^\n]*\n\n/.exec(text);
   if (found?.[1] === undefined) throw new ParseError(what, text);
   return { status: Number(found[1]), body: text.slice(found[0].length) };

@@ -33,19 +33,19 @@ export function parseJsonObject(what: string, text: string): JsonObject {
     if (error instanceof SyntaxError) throw new ParseError(what, text);
     throw error;
   }
-  return objectOf(what, value);
+  return toJsonObject(what, value);
 }
 
 /**
  * Formats a value for an error message. A missing field becomes an empty string, because JSON cannot represent
  * undefined.
  */
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   return value === undefined ? "" : JSON.stringify(value);
 }
 
-function objectOf(what: string, value: unknown): JsonObject {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) throw new ParseError(what, shown(value));
+function toJsonObject(what: string, value: unknown): JsonObject {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) throw new ParseError(what, formatValue(value));
   return new ParsedObject(what, value as Readonly<Record<string, unknown>>);
 }
 
@@ -104,7 +104,7 @@ class ParsedObject implements JsonObject {
   }
 
   object(name: string): JsonObject {
-    return objectOf(`${this.what}: ${name}`, this.get(name));
+    return toJsonObject(`${this.what}: ${name}`, this.get(name));
   }
 
   objectOrNull(name: string): JsonObject | null {
@@ -113,7 +113,7 @@ class ParsedObject implements JsonObject {
 
   objects(name: string): readonly JsonObject[] {
     const what = `${this.what}: ${name}`;
-    return this.list(name).map((entry) => objectOf(what, entry));
+    return this.list(name).map((entry) => toJsonObject(what, entry));
   }
 
   texts(name: string): readonly string[] {
@@ -139,7 +139,7 @@ class ParsedObject implements JsonObject {
   }
 
   private wrong(name: string): ParseError {
-    return new ParseError(`${this.what}: ${name}`, shown(this.get(name)));
+    return new ParseError(`${this.what}: ${name}`, formatValue(this.get(name)));
   }
 
   private list(name: string): readonly unknown[] {

@@ -1,7 +1,7 @@
 import { ParseError } from "../probe";
 
 /** Splits text into lines and each line into words, skipping empty lines. */
-export function linesOfWords(text: string): readonly (readonly string[])[] {
+export function splitLinesIntoWords(text: string): readonly (readonly string[])[] {
   return text
     .split("\n")
     .map((line) => line.trim())
@@ -10,19 +10,19 @@ export function linesOfWords(text: string): readonly (readonly string[])[] {
 }
 
 /** Parses a non-negative integer. Throws a ParseError labelled with `what` if the text is invalid. */
-export function countOf(what: string, text: string | undefined): number {
+export function parseNonNegativeInt(what: string, text: string | undefined): number {
   if (text === undefined || !/^\d+$/.test(text)) throw new ParseError(what, text ?? "");
   return Number(text);
 }
 
 /** Parses a decimal number. Throws a ParseError labelled with `what` if the text is invalid. */
-export function decimalOf(what: string, text: string | undefined): number {
+export function parseDecimal(what: string, text: string | undefined): number {
   if (text === undefined || !/^-?\d+(\.\d+)?$/.test(text)) throw new ParseError(what, text ?? "");
   return Number(text);
 }
 
 /** Parses `name=value` lines. If a name is repeated, the last value wins. */
-export function pairsOf(text: string): ReadonlyMap<string, string> {
+export function parseKeyValueLines(text: string): ReadonlyMap<string, string> {
   return new Map(
     text.split("\n").flatMap((line) => {
       const at = line.indexOf("=");

@@ -1,7 +1,7 @@
 import { ParseError } from "../probe";
 
 /** Parsed Prometheus samples, looked up by metric name. */
-export interface Metrics {
+export interface PrometheusMetrics {
   /** Returns the sum of a metric over all label sets, or null if the service does not export the metric. */
   sum(name: string): number | null;
   /** Returns a metric's values keyed by one label. Empty if the service does not export the metric. */
@@ -10,10 +10,10 @@ export interface Metrics {
    * Returns a histogram's cumulative buckets, summed over all label sets, in ascending order up to +Inf. Empty if there
    * is no such histogram.
    */
-  histogram(name: string): readonly Bucket[];
+  histogram(name: string): readonly HistogramBucket[];
 }
 
-export interface Bucket {
+export interface HistogramBucket {
   readonly upTo: number;
   readonly count: number;
 }
@@ -34,7 +34,7 @@ const sampleLine = /^([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\{(.*)\})? (NaN|[+-]?Inf|[+-]?
  * etcd_server_quota_backend_bytes 2.147483648e+09
  * ```
  */
-export function parseMetrics(what: string, text: string): Metrics {
+export function parsePrometheusMetrics(what: string, text: string): PrometheusMetrics {
   const samples = new Map<string, Sample[]>();
   for (const line of text.split("\n")) {
     if (line === "" || line.startsWith("#")) continue;
@@ -46,21 +46,21 @@ export function parseMetrics(what: string, text: string): Metrics {
   }
   return {
     sum: (name) => samples.get(name)?.reduce((total, { value }) => total + value, 0) ?? null,
-    by: (name, label) => new Map((samples.get(name) ?? []).map(({ labels, value }) => [labelIn(labels, label), value])),
+    by: (name, label) => new Map((samples.get(name) ?? []).map(({ labels, value }) => [getLabelValue(labels, label), value])),
     histogram: (name) => {
       const counts = new Map<number, number>();
       for (const { labels, value } of samples.get(`${name}_bucket`) ?? [])
-        counts.set(boundOf(labels), (counts.get(boundOf(labels)) ?? 0) + value);
+        counts.set(parseUpperBound(labels), (counts.get(parseUpperBound(labels)) ?? 0) + value);
       return [...counts].map(([upTo, count]) => ({ upTo, count })).sort((one, other) => one.upTo - other.upTo);
     },
   };
 }
 
-function boundOf(labels: string): number {
-  return Number(labelIn(labels, "le").replace("Inf", "Infinity"));
+function parseUpperBound(labels: string): number {
+  return Number(getLabelValue(labels, "le").replace("Inf", "Infinity"));
 }
 
-function labelIn(labels: string, label: string): string {
+function getLabelValue(labels: string, label: string): string {
   return new RegExp(`(?:^|,)${label}="([^"]*)"`).exec(labels)?.[1] ?? "";
 }
 
@@ -68,7 +68,7 @@ function labelIn(labels: string, label: string): string {
  * Returns the upper bound of the bucket that contains the quantile `share` of the observations made between two
  * histogram readings. Returns null if there were none or the service restarted in between.
  */
-export function quantileBetween(before: readonly Bucket[], now: readonly Bucket[], share: number): number | null {
+export function computeIntervalQuantile(before: readonly HistogramBucket[], now: readonly HistogramBucket[], share: number): number | null {
   const grown = now.map(({ upTo, count }, at) => ({ upTo, count: count - (before[at]?.count ?? Number.NaN) }));
   const total = grown.at(-1)?.count ?? 0;
   if (before.length !== now.length || !(total > 0) || grown.some(({ count }) => count < 0)) return null;

@@ -3,24 +3,24 @@ import type { ProtobufFields } from "../probe";
 /**
  * The fields of a decoded protobuf message, by field number. Varints are numbers, and all other values are raw bytes.
  */
-export type DecodedFields = ReadonlyMap<number, number | Buffer>;
+export type DecodedProtobufFields = ReadonlyMap<number, number | Buffer>;
 
-export function encodeFields(fields: ProtobufFields): Buffer {
+export function encodeProtobufFields(fields: ProtobufFields): Buffer {
   return Buffer.concat(
     Object.entries(fields).flatMap(([name, value]: readonly [string, ProtobufFields[number]]) => {
       const field = Number(name);
-      if (typeof value === "number") return [varint(field * 8), varint(value)];
-      return [varint(field * 8 + 2), delimited(typeof value === "string" ? Buffer.from(value) : encodeFields(value))];
+      if (typeof value === "number") return [encodeVarint(field * 8), encodeVarint(value)];
+      return [encodeVarint(field * 8 + 2), addLengthPrefix(typeof value === "string" ? Buffer.from(value) : encodeProtobufFields(value))];
     }),
   );
 }
 
 /** Prefixes the bytes with their length as a varint. */
-export function delimited(bytes: Buffer): Buffer {
-  return Buffer.concat([varint(bytes.length), bytes]);
+export function addLengthPrefix(bytes: Buffer): Buffer {
+  return Buffer.concat([encodeVarint(bytes.length), bytes]);
 }
 
-function varint(value: number): Buffer {
+function encodeVarint(value: number): Buffer {
   const bytes: number[] = [];
   let rest = value;
   for (; rest > 127; rest = Math.floor(rest / 128)) bytes.push((rest % 128) + 128);
@@ -31,8 +31,8 @@ function varint(value: number): Buffer {
  * Splits a buffer into its leading length-prefixed value and the remaining bytes. Throws RangeError if the buffer is
  * truncated.
  */
-export function takeDelimited(bytes: Buffer): { readonly inside: Buffer; readonly after: Buffer } {
-  const reader = readerOf(bytes);
+export function readLengthPrefixed(bytes: Buffer): { readonly inside: Buffer; readonly after: Buffer } {
+  const reader = createByteReader(bytes);
   return { inside: reader.take(reader.number()), after: reader.take(reader.left()) };
 }
 
@@ -40,17 +40,17 @@ export function takeDelimited(bytes: Buffer): { readonly inside: Buffer; readonl
  * Decodes a protobuf message. If a field is repeated, the last value wins. Throws RangeError if the bytes are not a
  * valid message.
  */
-export function decodeFields(bytes: Buffer): DecodedFields {
-  const reader = readerOf(bytes);
+export function decodeProtobufFields(bytes: Buffer): DecodedProtobufFields {
+  const reader = createByteReader(bytes);
   const fields = new Map<number, number | Buffer>();
   while (reader.left() > 0) {
     const tag = reader.number();
-    fields.set(Math.floor(tag / 8), valueOf(reader, tag % 8));
+    fields.set(Math.floor(tag / 8), readFieldValue(reader, tag % 8));
   }
   return fields;
 }
 
-function valueOf(reader: Reader, kind: number): number | Buffer {
+function readFieldValue(reader: Reader, kind: number): number | Buffer {
   switch (kind) {
     case 0:
       return reader.number();
@@ -72,7 +72,7 @@ interface Reader {
   left(): number;
 }
 
-function readerOf(bytes: Buffer): Reader {
+function createByteReader(bytes: Buffer): Reader {
   let at = 0;
   const take = (length: number): Buffer => {
     if (at + length > bytes.length) throw new RangeError("the message ends too early");
@@ -84,9 +84,9 @@ function readerOf(bytes: Buffer): Reader {
     left: () => bytes.length - at,
     number: () => {
       let value = 0;
-      for (let place = 0; place < 10; place++) {
+      for (let byteIndex = 0; byteIndex < 10; byteIndex++) {
         const byte = take(1).readUInt8();
-        value += (byte % 128) * 128 ** place;
+        value += (byte % 128) * 128 ** byteIndex;
         if (byte < 128) return value;
       }
       throw new RangeError("a number of more than ten bytes");

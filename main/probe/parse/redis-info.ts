@@ -1,5 +1,5 @@
 import { ParseError } from "../probe";
-import { wordsOf } from "./redis-reply";
+import { parseStringReply } from "./redis-reply";
 
 /**
  * The parsed INFO reply of a data server or a sentinel. Fields that the server's version or mode does not report are
@@ -79,7 +79,7 @@ export type RedisReplication = {
   /** The replication backlog size. A disconnected replica that falls further behind than this needs a full resync. */
   readonly backlogBytes: number;
   /** The connected replicas. With chained replication, a replica lists its own sub-replicas. */
-  readonly replicas: readonly ToldReplica[];
+  readonly replicas: readonly ConnectedReplica[];
   /** True while a FAILOVER command is in progress and writes are paused. Always false before Redis 6.2. */
   readonly isFailingOver: boolean;
 } & (
@@ -102,7 +102,7 @@ export type RedisReplication = {
     }
 );
 
-export interface ToldReplica {
+export interface ConnectedReplica {
   readonly host: string;
   readonly port: number;
   readonly state: string;
@@ -119,8 +119,8 @@ export interface ToldReplica {
  * slave0:ip=10.77.0.15,port=6379,state=online,offset=3755,lag=1
  * ```
  */
-export function parseInfo(text: string): RedisInfo {
-  const fields = fieldsOf(wordsOf("INFO", text));
+export function parseRedisInfo(text: string): RedisInfo {
+  const fields = parseInfoFields(parseStringReply("INFO", text));
   const sentinelTilt = fields.maybeNumber("sentinel_tilt");
   return {
     product: fields.maybe("valkey_version") === null ? "Redis" : "Valkey",
@@ -138,8 +138,8 @@ export function parseInfo(text: string): RedisInfo {
       most: fields.maybeNumber("maxclients"),
       blocked: fields.maybeNumber("blocked_clients"),
     },
-    memory: fields.maybe("used_memory") === null ? null : memoryOf(fields),
-    persistence: fields.maybe("loading") === null ? null : persistenceOf(fields),
+    memory: fields.maybe("used_memory") === null ? null : parseMemorySection(fields),
+    persistence: fields.maybe("loading") === null ? null : parsePersistenceSection(fields),
     statistics: {
       commandsPerSecond: fields.number("instantaneous_ops_per_sec"),
       commands: fields.number("total_commands_processed"),
@@ -150,24 +150,24 @@ export function parseInfo(text: string): RedisInfo {
       fullSyncs: fields.number("sync_full"),
       lastForkMicroseconds: fields.maybeNumber("latest_fork_usec"),
     },
-    replication: (fields.maybe("role") ?? fields.maybe("connected_slaves")) === null ? null : replicationOf(fields),
-    keyCount: keyspaceSum(fields, /^keys=(\d+)/),
-    expiringKeyCount: keyspaceSum(fields, /,expires=(\d+)/),
+    replication: (fields.maybe("role") ?? fields.maybe("connected_slaves")) === null ? null : parseReplicationSection(fields),
+    keyCount: sumKeyspaceCounter(fields, /^keys=(\d+)/),
+    expiringKeyCount: sumKeyspaceCounter(fields, /,expires=(\d+)/),
     sentinel:
       sentinelTilt === null
         ? null
-        : { isTilted: sentinelTilt === 1, tiltSeconds: notNegative(fields.maybeNumber("sentinel_tilt_since_seconds")) },
+        : { isTilted: sentinelTilt === 1, tiltSeconds: toNullIfNegative(fields.maybeNumber("sentinel_tilt_since_seconds")) },
   };
 }
 
 /** Sums one counter over all keyspace lines, such as `db0:keys=108,expires=0,avg_ttl=0`. */
-function keyspaceSum(fields: Fields, count: RegExp): number {
+function sumKeyspaceCounter(fields: Fields, count: RegExp): number {
   return fields.all
     .filter(([name]) => /^db\d+$/.test(name))
     .reduce((sum, [, value]) => sum + Number(count.exec(value)?.[1] ?? 0), 0);
 }
 
-function memoryOf(fields: Fields): RedisMemory {
+function parseMemorySection(fields: Fields): RedisMemory {
   return {
     usedBytes: fields.number("used_memory"),
     residentBytes: fields.maybeNumber("used_memory_rss"),
@@ -178,26 +178,26 @@ function memoryOf(fields: Fields): RedisMemory {
   };
 }
 
-function persistenceOf(fields: Fields): RedisPersistence {
+function parsePersistenceSection(fields: Fields): RedisPersistence {
   // A status field that an older server does not report is treated as ok.
-  const worked = (name: string): boolean => (fields.maybe(name) ?? "ok") === "ok";
+  const isStatusOk = (name: string): boolean => (fields.maybe(name) ?? "ok") === "ok";
   return {
     isLoading: fields.number("loading") === 1 || fields.maybeNumber("async_loading") === 1,
     usesAppendOnlyFile: fields.number("aof_enabled") === 1,
-    lastSaveWorked: worked("rdb_last_bgsave_status"),
+    lastSaveWorked: isStatusOk("rdb_last_bgsave_status"),
     lastSavedAt: fields.number("rdb_last_save_time") * 1000,
     changesSinceSave: fields.number("rdb_changes_since_last_save"),
-    appendWorked: worked("aof_last_write_status"),
-    rewriteWorked: worked("aof_last_bgrewrite_status"),
+    appendWorked: isStatusOk("aof_last_write_status"),
+    rewriteWorked: isStatusOk("aof_last_bgrewrite_status"),
   };
 }
 
-function replicationOf(fields: Fields): RedisReplication {
+function parseReplicationSection(fields: Fields): RedisReplication {
   const shared = {
     replicationId: fields.text("master_replid"),
     earlierReplicationId: fields.maybe("master_replid2") ?? "",
     backlogBytes: fields.number("repl_backlog_size"),
-    replicas: fields.all.filter(([name]) => /^slave\d+$/.test(name)).map(([, value]) => replicaOf(value)),
+    replicas: fields.all.filter(([name]) => /^slave\d+$/.test(name)).map(([, value]) => parseReplicaEntry(value)),
     isFailingOver: (fields.maybe("master_failover_state") ?? "no-failover") !== "no-failover",
   };
   if (fields.text("role") === "master")
@@ -214,8 +214,8 @@ function replicationOf(fields: Fields): RedisReplication {
     masterHost: fields.text("master_host"),
     masterPort: fields.number("master_port"),
     isLinkUp: fields.text("master_link_status") === "up",
-    linkDownSeconds: linkDownSecondsOf(fields),
-    lastHeardSeconds: notNegative(fields.maybeNumber("master_last_io_seconds_ago")),
+    linkDownSeconds: parseLinkDownSeconds(fields),
+    lastHeardSeconds: toNullIfNegative(fields.maybeNumber("master_last_io_seconds_ago")),
     isSyncing: fields.number("master_sync_in_progress") === 1,
     priority: fields.number("slave_priority"),
   };
@@ -232,13 +232,13 @@ const clockSetBackSeconds = 86_400;
  * Servers before redis#8785 (2021) report the current Unix time instead, so a downtime longer than the uptime also
  * means that the link was never up.
  */
-function linkDownSecondsOf(fields: Fields): number | null {
-  const told = notNegative(fields.maybeNumber("master_link_down_since_seconds"));
-  return told === null || told > fields.number("uptime_in_seconds") + clockSetBackSeconds ? null : told;
+function parseLinkDownSeconds(fields: Fields): number | null {
+  const reportedSeconds = toNullIfNegative(fields.maybeNumber("master_link_down_since_seconds"));
+  return reportedSeconds === null || reportedSeconds > fields.number("uptime_in_seconds") + clockSetBackSeconds ? null : reportedSeconds;
 }
 
 /** Parses a replica entry such as `ip=10.77.0.15,port=6379,state=online,offset=3755,lag=1`. */
-function replicaOf(value: string): ToldReplica {
+function parseReplicaEntry(value: string): ConnectedReplica {
   const found = /^ip=(.+),port=(\d+),state=(\w+),offset=(\d+),lag=(-?\d+)/.exec(value);
   if (found === null) throw new ParseError("a replica in INFO", value);
   const [, host = "", port, state = "", offset, lag] = found;
@@ -246,7 +246,7 @@ function replicaOf(value: string): ToldReplica {
 }
 
 /** Converts negative values to null, because Redis uses -1 for "not applicable". */
-function notNegative(value: number | null): number | null {
+function toNullIfNegative(value: number | null): number | null {
   return value === null || value < 0 ? null : value;
 }
 
@@ -259,7 +259,7 @@ interface Fields {
 }
 
 /** Parses the `name:value` lines of INFO or CLUSTER INFO, skipping section headers and empty lines. */
-export function fieldsOf(text: string): Fields {
+export function parseInfoFields(text: string): Fields {
   const all = text
     .split("\n")
     .map((line) => line.replace(/\r$/, ""))
@@ -271,23 +271,23 @@ export function fieldsOf(text: string): Fields {
     });
   const byName = new Map(all);
   const maybe = (name: string): string | null => byName.get(name) ?? null;
-  const demanded = (name: string): string => {
+  const getRequired = (name: string): string => {
     const value = maybe(name);
     if (value === null) throw new ParseError(`there is no ${name}`, text);
     return value;
   };
-  const numeric = (name: string, value: string): number => {
+  const parseNumber = (name: string, value: string): number => {
     if (!/^-?\d+(\.\d+)?$/.test(value)) throw new ParseError(`${name} is no number`, value);
     return Number(value);
   };
   return {
     all,
-    text: demanded,
+    text: getRequired,
     maybe,
-    number: (name) => numeric(name, demanded(name)),
+    number: (name) => parseNumber(name, getRequired(name)),
     maybeNumber: (name) => {
       const value = maybe(name);
-      return value === null ? null : numeric(name, value);
+      return value === null ? null : parseNumber(name, value);
     },
   };
 }

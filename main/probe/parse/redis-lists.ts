@@ -1,23 +1,23 @@
 import { ParseError } from "../probe";
-import { isList, replyOf, wordsOf, type RedisReply } from "./redis-reply";
+import { isArrayReply, parseSuccessReply, parseStringReply, type RedisReply } from "./redis-reply";
 
 /**
  * Parses a flat list of names and values, as returned by CONFIG GET and SENTINEL MASTER:
  * `["cluster-node-timeout","15000",…]`.
  */
-export function parsePairs(what: string, text: string): ReadonlyMap<string, string> {
-  return pairsOf(what, replyOf(what, text));
+export function parseRedisMap(what: string, text: string): ReadonlyMap<string, string> {
+  return toMap(what, parseSuccessReply(what, text));
 }
 
 /** Parses a list of name-value lists, as returned by SENTINEL REPLICAS. */
-export function parsePairLists(what: string, text: string): readonly ReadonlyMap<string, string>[] {
-  const reply = replyOf(what, text);
-  if (!isList(reply)) throw new ParseError(what, text);
-  return reply.map((one) => pairsOf(what, one));
+export function parseRedisMapList(what: string, text: string): readonly ReadonlyMap<string, string>[] {
+  const reply = parseSuccessReply(what, text);
+  if (!isArrayReply(reply)) throw new ParseError(what, text);
+  return reply.map((one) => toMap(what, one));
 }
 
-function pairsOf(what: string, reply: RedisReply): ReadonlyMap<string, string> {
-  if (!isList(reply) || reply.length % 2 !== 0) throw new ParseError(what, JSON.stringify(reply));
+function toMap(what: string, reply: RedisReply): ReadonlyMap<string, string> {
+  if (!isArrayReply(reply) || reply.length % 2 !== 0) throw new ParseError(what, JSON.stringify(reply));
   const words = reply.map((word) => {
     if (typeof word !== "string" && typeof word !== "number") throw new ParseError(what, JSON.stringify(reply));
     return String(word);
@@ -28,7 +28,7 @@ function pairsOf(what: string, reply: RedisReply): ReadonlyMap<string, string> {
 }
 
 /** An entry of the Redis slow log. The command's arguments are user data and are not stored. */
-export interface SlowCall {
+export interface SlowLogEntry {
   readonly at: number;
   readonly microseconds: number;
   readonly command: string;
@@ -36,13 +36,13 @@ export interface SlowCall {
 }
 
 /** Parses the reply to SLOWLOG GET: `[[0,1795470867,8,["config","set","…"],"127.0.0.1:57402",""],…]`. */
-export function parseSlowCalls(text: string): readonly SlowCall[] {
-  const reply = replyOf("SLOWLOG GET", text);
-  if (!isList(reply)) throw new ParseError("SLOWLOG GET", text);
+export function parseSlowLog(text: string): readonly SlowLogEntry[] {
+  const reply = parseSuccessReply("SLOWLOG GET", text);
+  if (!isArrayReply(reply)) throw new ParseError("SLOWLOG GET", text);
   return reply.map((entry) => {
-    if (!isList(entry)) throw new ParseError("an entry of SLOWLOG GET", JSON.stringify(entry));
+    if (!isArrayReply(entry)) throw new ParseError("an entry of SLOWLOG GET", JSON.stringify(entry));
     const [, at, microseconds, words, client] = entry;
-    const command = words !== undefined && isList(words) ? words[0] : undefined;
+    const command = words !== undefined && isArrayReply(words) ? words[0] : undefined;
     if (typeof at !== "number" || typeof microseconds !== "number" || typeof command !== "string")
       throw new ParseError("an entry of SLOWLOG GET", JSON.stringify(entry));
     return {
@@ -55,7 +55,7 @@ export function parseSlowCalls(text: string): readonly SlowCall[] {
 }
 
 /** A client connection, as reported by CLIENT LIST. */
-export interface ToldClient {
+export interface ClientListEntry {
   readonly address: string;
   readonly name: string;
   readonly ageSeconds: number;
@@ -69,8 +69,8 @@ export interface ToldClient {
  * id=9 addr=10.77.0.15:50214 laddr=10.77.0.11:6379 fd=20 name= age=34 idle=0 flags=S db=0 … omem=0 tot-mem=22400 …
  * ```
  */
-export function parseClients(text: string): readonly ToldClient[] {
-  return wordsOf("CLIENT LIST", text)
+export function parseClientList(text: string): readonly ClientListEntry[] {
+  return parseStringReply("CLIENT LIST", text)
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => {

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { ParseError } from "../probe";
 
 /** Typed accessors for one row of a PostgreSQL result. All values arrive in PostgreSQL's text format. */
-export interface Row {
+export interface PostgresRow {
   text(column: string): string;
   textOrNull(column: string): string | null;
   number(column: string): number;
@@ -18,13 +18,13 @@ export interface Row {
 const rowsSchema = z.array(z.record(z.string(), z.string().nullable()));
 
 /** Parses rows encoded as `[{"column":"text",…},…]`. Throws a ParseError labelled with `what` for any other input. */
-export function parseRows(what: string, text: string): readonly Row[] {
-  const rows = rowsSchema.safeParse(fromJson(what, text));
+export function parseRows(what: string, text: string): readonly PostgresRow[] {
+  const rows = rowsSchema.safeParse(parseJson(what, text));
   if (!rows.success) throw new ParseError(what, text);
-  return rows.data.map((columns) => rowOf(what, columns));
+  return rows.data.map((columns) => createRow(what, columns));
 }
 
-function fromJson(what: string, text: string): unknown {
+function parseJson(what: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
@@ -33,7 +33,7 @@ function fromJson(what: string, text: string): unknown {
   }
 }
 
-function rowOf(what: string, columns: Readonly<Record<string, string | null>>): Row {
+function createRow(what: string, columns: Readonly<Record<string, string | null>>): PostgresRow {
   const textOrNull = (column: string): string | null => {
     if (!Object.hasOwn(columns, column)) throw new ParseError(`${what}: no column ${column}`, JSON.stringify(columns));
     return columns[column] ?? null;
@@ -43,7 +43,7 @@ function rowOf(what: string, columns: Readonly<Record<string, string | null>>): 
     if (value === null) throw new ParseError(`${what}: ${column} is null`, JSON.stringify(columns));
     return value;
   };
-  const numeric = (column: string, value: string): number => {
+  const parseNumber = (column: string, value: string): number => {
     if (!/^-?\d+(\.\d+)?$/.test(value)) throw new ParseError(`${what}: ${column} is no number`, value);
     return Number(value);
   };
@@ -51,10 +51,10 @@ function rowOf(what: string, columns: Readonly<Record<string, string | null>>): 
     text,
     textOrNull,
     has: (column) => Object.hasOwn(columns, column),
-    number: (column) => numeric(column, text(column)),
+    number: (column) => parseNumber(column, text(column)),
     numberOrNull: (column) => {
       const value = textOrNull(column);
-      return value === null ? null : numeric(column, value);
+      return value === null ? null : parseNumber(column, value);
     },
     flag: (column) => {
       const value = text(column);

@@ -1,5 +1,5 @@
 /** Parses a URL. Returns null if the text is not a valid URL. */
-export function urlOf(text: string): URL | null {
+export function tryParseUrl(text: string): URL | null {
   try {
     return new URL(text);
   } catch {

@@ -2,12 +2,12 @@ import type { Duplex } from "node:stream";
 import { WireError } from "../wire-error";
 
 /** Identifies a service in error messages. */
-export interface Service {
+export interface ServiceIdentity {
   readonly service: string;
   readonly node: string;
 }
 
-export interface Contained {
+export interface StreamGuard {
   /** Starts counting the bytes of a new response, with a limit of `maxBytes`. */
   await(maxBytes: number): void;
 }
@@ -18,24 +18,24 @@ export interface Contained {
  * by all requests to the host. Apply it to the outermost stream, which the protocol decoder reads. There is no size
  * limit until `await` is called.
  */
-export function contain(stream: Duplex, about: Service): Contained {
+export function guardStream(stream: Duplex, about: ServiceIdentity): StreamGuard {
   const emit = stream.emit.bind(stream);
   let leftBytes = Infinity;
-  let most = Infinity;
+  let limitBytes = Infinity;
   stream.emit = (event: string | symbol, ...given: unknown[]): boolean => {
     if (event === "data") {
       leftBytes -= (given[0] as Buffer).length;
       // Data that arrives after the stream was destroyed is not passed to the decoder.
       if (stream.destroyed) return true;
       if (leftBytes < 0) {
-        stream.destroy(new WireError("too-large", { ...about, maxBytes: most }));
+        stream.destroy(new WireError("too-large", { ...about, maxBytes: limitBytes }));
         return true;
       }
     }
     try {
       return emit(event, ...given);
     } catch (error) {
-      stream.destroy(error instanceof WireError ? error : garbled(error, about));
+      stream.destroy(error instanceof WireError ? error : createGarbledError(error, about));
       return true;
     }
   };
@@ -43,7 +43,7 @@ export function contain(stream: Duplex, about: Service): Contained {
   stream.on("error", () => undefined);
   return {
     await: (maxBytes) => {
-      most = maxBytes;
+      limitBytes = maxBytes;
       leftBytes = maxBytes;
     },
   };
@@ -51,23 +51,23 @@ export function contain(stream: Duplex, about: Service): Contained {
 
 /**
  * Passes incoming data to `read`, and reports any error or close to `end` as a WireError. Returns a function that
- * reports the connection as lost. Call `contain` on the stream first.
+ * reports the connection as lost. Call `guardStream` on the stream first.
  */
-export function listen(
+export function attachStreamListeners(
   stream: Duplex,
-  about: Service,
+  about: ServiceIdentity,
   read: (chunk: Buffer) => void,
   end: (error: WireError) => void,
 ): (problem: string) => void {
-  const lose = (problem: string): void => end(new WireError("connection-lost", { ...about, problem }));
+  const reportLost = (problem: string): void => end(new WireError("connection-lost", { ...about, problem }));
   stream.on("data", read);
-  stream.on("error", (error: Error) => (error instanceof WireError ? end(error) : lose(error.message)));
+  stream.on("error", (error: Error) => (error instanceof WireError ? end(error) : reportLost(error.message)));
   // Also handle "end", because an SSH channel stays half open after the server closes its side.
-  for (const event of ["end", "close"]) stream.on(event, () => lose("the server closed it"));
-  return lose;
+  for (const event of ["end", "close"]) stream.on(event, () => reportLost("the server closed it"));
+  return reportLost;
 }
 
-function garbled(error: unknown, about: Service): WireError {
+function createGarbledError(error: unknown, about: ServiceIdentity): WireError {
   const problem = (error instanceof Error ? error.message : String(error)).slice(0, 200);
   return new WireError("garbled", { ...about, problem }, error);
 }

@@ -3,7 +3,7 @@
  * reads are implemented. Queries use `SELECT JSON`, so the server formats each row as text and no CQL types need
  * decoding.
  */
-export const opcodes = {
+export const cqlOpcodes = {
   error: 0,
   startup: 1,
   ready: 2,
@@ -14,23 +14,23 @@ export const opcodes = {
   authSuccess: 16,
 } as const;
 
-export interface Frame {
+export interface CqlFrame {
   readonly id: number;
   readonly opcode: number;
   readonly body: Buffer;
 }
 
 const headerBytes = 9;
-const hasWarnings = 8;
+const warningsFlag = 8;
 /**
  * Consistency level ONE, not `LOCAL_ONE`: `system_distributed` places replicas without regard to data centres, so a
  * data centre may have no replica of some rows.
  */
-const levelOne = 1;
+const consistencyLevelOne = 1;
 /** The page size, which limits the memory that one response uses on the server. */
 const pageRows = 1_000;
 
-export function requestFrame(id: number, opcode: number, body: Buffer): Buffer {
+export function buildRequestFrame(id: number, opcode: number, body: Buffer): Buffer {
   const header = Buffer.from([4, 0, id >> 8, id & 255, opcode, 0, 0, 0, 0]);
   header.writeInt32BE(body.length, 5);
   return Buffer.concat([header, body]);
@@ -40,7 +40,7 @@ export function requestFrame(id: number, opcode: number, body: Buffer): Buffer {
  * Creates a reader that passes each complete frame to `take`. The reader throws if the data is not a response frame or
  * a frame exceeds `mostBytes`.
  */
-export function createFrameReader(mostBytes: number, take: (frame: Frame) => void): (chunk: Buffer) => void {
+export function createFrameReader(maxBytes: number, take: (frame: CqlFrame) => void): (chunk: Buffer) => void {
   let chunks: Buffer[] = [];
   let unreadBytes = 0;
   let neededBytes = headerBytes;
@@ -53,12 +53,12 @@ export function createFrameReader(mostBytes: number, take: (frame: Frame) => voi
       const all = chunks.length === 1 ? (chunks[0] ?? chunk) : Buffer.concat(chunks);
       chunks = [all];
       const length = all.readInt32BE(5);
-      if ((all[0] ?? 0) < 128 || length < 0 || length > mostBytes)
+      if ((all[0] ?? 0) < 128 || length < 0 || length > maxBytes)
         throw new Error(`a frame of ${length} bytes, version ${all[0] ?? 0}`);
       neededBytes = headerBytes + length;
       if (unreadBytes < neededBytes) return;
       const [id, opcode] = [all.readInt16BE(2), all[4] ?? 0];
-      const body = withoutWarnings(all[1] ?? 0, all.subarray(headerBytes, neededBytes));
+      const body = stripWarnings(all[1] ?? 0, all.subarray(headerBytes, neededBytes));
       const rest = all.subarray(neededBytes);
       chunks = rest.length === 0 ? [] : [rest];
       unreadBytes = rest.length;
@@ -71,39 +71,39 @@ export function createFrameReader(mostBytes: number, take: (frame: Frame) => voi
 /**
  * Skips the warnings that precede a response body, such as those about tombstones or aggregation over all partitions.
  */
-function withoutWarnings(flags: number, body: Buffer): Buffer {
-  if ((flags & hasWarnings) === 0) return body;
+function stripWarnings(flags: number, body: Buffer): Buffer {
+  if ((flags & warningsFlag) === 0) return body;
   let at = 2;
   for (let left = body.readUInt16BE(); left > 0; left -= 1) at += 2 + body.readUInt16BE(at);
   return body.subarray(at);
 }
 
-export function startupBody(): Buffer {
+export function buildStartupBody(): Buffer {
   const options = ["CQL_VERSION", "3.0.0", "DRIVER_NAME", "evenkeel"];
-  return Buffer.concat([short(options.length / 2), ...options.map(text)]);
+  return Buffer.concat([encodeShort(options.length / 2), ...options.map(encodeString)]);
 }
 
 /** Builds a SASL PLAIN response, which every Cassandra password authenticator accepts. */
-export function plainBody(user: string, password: string): Buffer {
-  return bytes(Buffer.from(`\0${user}\0${password}`));
+export function buildSaslPlainBody(user: string, password: string): Buffer {
+  return encodeBytes(Buffer.from(`\0${user}\0${password}`));
 }
 
 /**
  * Builds the body of a QUERY frame. `page` is the paging state of the previous response, or null for the first page.
  */
-export function queryBody(statement: string, page: Buffer | null): Buffer {
+export function buildQueryBody(statement: string, page: Buffer | null): Buffer {
   const withPageSize = 4;
   const withPage = 8;
   return Buffer.concat([
-    bytes(Buffer.from(statement)),
-    short(levelOne),
+    encodeBytes(Buffer.from(statement)),
+    encodeShort(consistencyLevelOne),
     Buffer.from([page === null ? withPageSize : withPageSize | withPage]),
-    int(pageRows),
-    ...(page === null ? [] : [bytes(page)]),
+    encodeInt(pageRows),
+    ...(page === null ? [] : [encodeBytes(page)]),
   ]);
 }
 
-export interface Page {
+export interface CqlResultPage {
   /** Each row is a JSON object, as formatted by the server. */
   readonly rows: readonly string[];
   /** The paging state for the next page, or null on the last page. */
@@ -111,7 +111,7 @@ export interface Page {
 }
 
 /** Parses the result of a `SELECT JSON`, which has a single text column. Throws for any other result. */
-export function pageOf(body: Buffer): Page {
+export function parseResultPage(body: Buffer): CqlResultPage {
   const rows = 2;
   if (body.readInt32BE() !== rows) throw new Error("an answer without rows");
   const [flags, columns] = [body.readInt32BE(4), body.readInt32BE(8)];
@@ -132,20 +132,20 @@ export function pageOf(body: Buffer): Page {
   return { rows: found, next };
 }
 
-export interface CqlProblem {
+export interface CqlServerError {
   readonly code: number;
   readonly message: string;
 }
 
-export function problemOf(body: Buffer): CqlProblem {
+export function parseCqlError(body: Buffer): CqlServerError {
   return { code: body.readInt32BE(), message: body.toString("utf8", 6, 6 + body.readUInt16BE(4)) };
 }
 
-const short = (value: number): Buffer => Buffer.from([value >> 8, value & 255]);
-const int = (value: number): Buffer => {
+const encodeShort = (value: number): Buffer => Buffer.from([value >> 8, value & 255]);
+const encodeInt = (value: number): Buffer => {
   const four = Buffer.alloc(4);
   four.writeInt32BE(value);
   return four;
 };
-const bytes = (value: Buffer): Buffer => Buffer.concat([int(value.length), value]);
-const text = (value: string): Buffer => Buffer.concat([short(Buffer.byteLength(value)), Buffer.from(value)]);
+const encodeBytes = (value: Buffer): Buffer => Buffer.concat([encodeInt(value.length), value]);
+const encodeString = (value: string): Buffer => Buffer.concat([encodeShort(Buffer.byteLength(value)), Buffer.from(value)]);

@@ -3,45 +3,45 @@ import type { NodeAccess } from "../../ssh/access";
 import type { CqlCall, CqlLogin } from "../probe";
 import { WireError } from "../wire-error";
 import { startCallTimer } from "./call-timer";
-import { contain, listen } from "./contain";
+import { guardStream, attachStreamListeners } from "./contain";
 import {
   createFrameReader,
-  opcodes,
-  pageOf,
-  plainBody,
-  problemOf,
-  queryBody,
-  requestFrame,
-  startupBody,
-  type CqlProblem,
-  type Frame,
-  type Page,
+  cqlOpcodes,
+  parseResultPage,
+  buildSaslPlainBody,
+  parseCqlError,
+  buildQueryBody,
+  buildRequestFrame,
+  buildStartupBody,
+  type CqlServerError,
+  type CqlFrame,
+  type CqlResultPage,
 } from "./cql-frames";
 import { withDeadline } from "./deadline";
 import type { PasswordSource } from "./service-login";
 
-export interface CqlWire {
+export interface CqlClient {
   call(access: NodeAccess, call: CqlCall, deadlineMs: number, maxBytes: number): Promise<string>;
   close(): void;
 }
 
 const service = "Cassandra";
 /** Far larger than any result page of the tables that Evenkeel reads. */
-const mostFrameBytes = 16 << 20;
+const maxFrameBytes = 16 << 20;
 /** The default role of a new Cassandra cluster. */
-const firstRole = "cassandra";
+const defaultRole = "cassandra";
 
 interface Session {
   /**
    * Sends a request and resolves with the response frame, which may be a server error. Rejects with WireError if the
    * connection fails or times out.
    */
-  send(opcode: number, body: Buffer, deadlineMs: number): Promise<Frame>;
+  send(opcode: number, body: Buffer, deadlineMs: number): Promise<CqlFrame>;
   readonly isUsable: () => boolean;
   drop(): void;
 }
 
-interface About {
+interface ErrorContext {
   readonly service: string;
   readonly node: string;
   readonly user: string;
@@ -51,10 +51,10 @@ interface About {
  * Creates a CQL client with one persistent connection per host and login. Responses may arrive in any order. All
  * statements are read-only, so a lost one is safe to retry.
  */
-export function createCqlWire(passwords: PasswordSource): CqlWire {
+export function createCqlClient(passwords: PasswordSource): CqlClient {
   const sessions = new Map<string, Promise<Session>>();
 
-  function sessionOf(access: NodeAccess, login: CqlLogin, deadlineMs: number): Promise<Session> {
+  function getOrOpenSession(access: NodeAccess, login: CqlLogin, deadlineMs: number): Promise<Session> {
     const key = JSON.stringify([access.node, login]);
     const existing = sessions.get(key);
     if (existing !== undefined) return existing;
@@ -70,18 +70,18 @@ export function createCqlWire(passwords: PasswordSource): CqlWire {
   return {
     call: async (access, { login, statement }, deadlineMs, maxBytes) => {
       const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
-      const about = aboutOf(access, login);
-      const session = await sessionOf(access, login, deadlineMs);
+      const about = buildErrorContext(access, login);
+      const session = await getOrOpenSession(access, login, deadlineMs);
       if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "it had just ended" });
       const rows: string[] = [];
       let readBytes = 0;
       let page: Buffer | null = null;
       do {
         const leftMs = remainingMs();
-        const answer = answered(await session.send(opcodes.query, queryBody(statement, page), leftMs), about);
+        const answer = unwrapResponse(await session.send(cqlOpcodes.query, buildQueryBody(statement, page), leftMs), about);
         readBytes += answer.length;
         if (readBytes > maxBytes) throw new WireError("too-large", { ...about, maxBytes });
-        const { rows: more, next }: Page = garbledUnless(about, () => pageOf(answer));
+        const { rows: more, next }: CqlResultPage = parseOrThrow(about, () => parseResultPage(answer));
         rows.push(...more);
         page = next;
       } while (page !== null);
@@ -98,8 +98,8 @@ export function createCqlWire(passwords: PasswordSource): CqlWire {
   };
 }
 
-function aboutOf(access: NodeAccess, { user }: CqlLogin): About {
-  return { service, node: access.node, user: user === "" ? firstRole : user };
+function buildErrorContext(access: NodeAccess, { user }: CqlLogin): ErrorContext {
+  return { service, node: access.node, user: user === "" ? defaultRole : user };
 }
 
 async function openSession(
@@ -107,14 +107,14 @@ async function openSession(
   login: CqlLogin,
   deadlineMs: number,
   passwords: PasswordSource,
-  gone: () => void,
+  onClosed: () => void,
 ): Promise<Session> {
-  const about = aboutOf(access, login);
-  const session = speak(await access.dial(login.target, { deadlineMs }), about, gone);
+  const about = buildErrorContext(access, login);
+  const session = createSession(await access.dial(login.target, { deadlineMs }), about, onClosed);
   try {
-    const hello = await session.send(opcodes.startup, startupBody(), deadlineMs);
-    answered(hello, about);
-    if (hello.opcode === opcodes.authenticate) await logIn(session, access, login, deadlineMs, passwords);
+    const hello = await session.send(cqlOpcodes.startup, buildStartupBody(), deadlineMs);
+    unwrapResponse(hello, about);
+    if (hello.opcode === cqlOpcodes.authenticate) await logIn(session, access, login, deadlineMs, passwords);
     return session;
   } catch (error) {
     session.drop();
@@ -129,15 +129,15 @@ async function logIn(
   deadlineMs: number,
   passwords: PasswordSource,
 ): Promise<void> {
-  const about = aboutOf(access, login);
+  const about = buildErrorContext(access, login);
   const tried = await passwords.take(access.node, { service, user: about.user, target: login.target });
   let isRight: boolean | null = null;
   try {
     if (tried.secret === null) throw new WireError("password-missing", { ...about });
-    const said = await session.send(opcodes.authResponse, plainBody(about.user, tried.secret), deadlineMs);
-    if (said.opcode === opcodes.error && isRefusal(garbledUnless(about, () => problemOf(said.body)))) isRight = false;
-    answered(said, about);
-    if (said.opcode !== opcodes.authSuccess)
+    const response = await session.send(cqlOpcodes.authResponse, buildSaslPlainBody(about.user, tried.secret), deadlineMs);
+    if (response.opcode === cqlOpcodes.error && isPasswordRejected(parseOrThrow(about, () => parseCqlError(response.body)))) isRight = false;
+    unwrapResponse(response, about);
+    if (response.opcode !== cqlOpcodes.authSuccess)
       throw new WireError("login-refused", { ...about, problem: "it asks for more than a password" });
     isRight = true;
   } finally {
@@ -151,7 +151,7 @@ const badCredentials = 0x0100;
  * Returns true if the password was rejected. `Unable to perform authentication: Cannot achieve consistency level …` is
  * not a rejection, because the server could not check the password.
  */
-function isRefusal({ code, message }: CqlProblem): boolean {
+function isPasswordRejected({ code, message }: CqlServerError): boolean {
   return code === badCredentials && !message.startsWith("Unable to perform authentication");
 }
 
@@ -159,17 +159,17 @@ function isRefusal({ code, message }: CqlProblem): boolean {
  * Returns the body of a response, or throws a WireError for an error frame. The codes are listed in section 9 of the
  * native protocol v4 specification.
  */
-function answered({ opcode, body }: Frame, about: About): Buffer {
-  if (opcode !== opcodes.error) return body;
-  const problem = garbledUnless(about, () => problemOf(body));
+function unwrapResponse({ opcode, body }: CqlFrame, about: ErrorContext): Buffer {
+  if (opcode !== cqlOpcodes.error) return body;
+  const problem = parseOrThrow(about, () => parseCqlError(body));
   const facts = { ...about, problem: problem.message, code: `0x${problem.code.toString(16).padStart(4, "0")}` };
-  if (isRefusal(problem)) throw new WireError("login-refused", facts);
+  if (isPasswordRejected(problem)) throw new WireError("login-refused", facts);
   if (problem.code === 0x1002) throw new WireError("starting-up", facts);
   if (problem.code === 0x2100) throw new WireError("permission-denied", facts);
   throw new WireError("statement-failed", facts);
 }
 
-function garbledUnless<T>(about: About, read: () => T): T {
+function parseOrThrow<T>(about: ErrorContext, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -177,57 +177,57 @@ function garbledUnless<T>(about: About, read: () => T): T {
   }
 }
 
-interface Waiting {
-  readonly answer: (frame: Frame) => void;
+interface PendingRequest {
+  readonly answer: (frame: CqlFrame) => void;
   readonly lost: (error: WireError) => void;
 }
 
-const mostUnanswered = 100;
+const maxUnanswered = 100;
 
 /**
  * A placeholder that reserves the stream ID of a timed-out request, so that a late response is not matched to another
  * request.
  */
-const givenUp: Waiting = { answer: () => undefined, lost: () => undefined };
+const abandonedRequest: PendingRequest = { answer: () => undefined, lost: () => undefined };
 
-function speak(stream: Duplex, about: About, gone: () => void): Session {
-  const waiting = new Map<number, Waiting>();
+function createSession(stream: Duplex, about: ErrorContext, onClosed: () => void): Session {
+  const waiting = new Map<number, PendingRequest>();
   let usable = true;
   let last = 0;
-  let heard = 0;
+  let receivedCount = 0;
   const end = (error: WireError): void => {
     if (!usable) return;
     usable = false;
-    gone();
+    onClosed();
     stream.destroy();
     for (const one of waiting.values()) one.lost(error);
     waiting.clear();
   };
-  contain(stream, about);
-  const read = createFrameReader(mostFrameBytes, (frame) => {
-    heard += 1;
+  guardStream(stream, about);
+  const read = createFrameReader(maxFrameBytes, (frame) => {
+    receivedCount += 1;
     const one = waiting.get(frame.id);
     waiting.delete(frame.id);
     one?.answer(frame);
   });
-  const lose = listen(stream, about, read, end);
+  const lose = attachStreamListeners(stream, about, read, end);
   return {
     send: (opcode, body, deadlineMs) => {
       do last = (last + 1) % 32_768;
       while (waiting.has(last));
       const id = last;
-      const heardBefore = heard;
-      const answer = new Promise<Frame>((resolve, lost) => {
+      const receivedBefore = receivedCount;
+      const answer = new Promise<CqlFrame>((resolve, lost) => {
         if (!usable) return lost(new WireError("connection-lost", { ...about, problem: "it had just ended" }));
         waiting.set(id, { answer: resolve, lost });
-        stream.write(requestFrame(id, opcode, body));
+        stream.write(buildRequestFrame(id, opcode, body));
       });
       return withDeadline(answer, deadlineMs, about, () => {
-        if (waiting.has(id)) waiting.set(id, givenUp);
-        const unanswered = [...waiting.values()].filter((one) => one === givenUp).length;
+        if (waiting.has(id)) waiting.set(id, abandonedRequest);
+        const unanswered = [...waiting.values()].filter((one) => one === abandonedRequest).length;
         // One slow statement does not affect the others. Close the connection only if the server has sent nothing since
         // this request, or too many requests are unanswered.
-        if (heard === heardBefore || unanswered > mostUnanswered)
+        if (receivedCount === receivedBefore || unanswered > maxUnanswered)
           end(new WireError("silent", { ...about, deadlineMs: Math.round(deadlineMs) }));
       });
     },

@@ -8,12 +8,12 @@ export function withDeadline<T>(
   work: Promise<T>,
   deadlineMs: number,
   about: { readonly service: string; readonly node: string },
-  expired: () => void,
+  onTimeout: () => void,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(
       () => {
-        expired();
+        onTimeout();
         reject(new WireError("silent", { ...about, deadlineMs: Math.round(deadlineMs) }));
       },
       Math.max(0, deadlineMs),

@@ -3,22 +3,22 @@ import type { Duplex } from "node:stream";
 import type { NodeAccess } from "../../ssh/access";
 import type { HadoopCall } from "../probe";
 import { WireError } from "../wire-error";
-import { contain } from "./contain";
+import { guardStream } from "./contain";
 import { withDeadline } from "./deadline";
-import { decodeFields, delimited, encodeFields, takeDelimited, type DecodedFields } from "../parse/protobuf";
-import { OutcomeUnknown } from "./service-login";
+import { decodeProtobufFields, addLengthPrefix, encodeProtobufFields, readLengthPrefixed, type DecodedProtobufFields } from "../parse/protobuf";
+import { OutcomeUnknownError } from "./service-login";
 
 /**
  * The connection header: RPC version 9, default service class and no authentication, so the server trusts the given
  * user name.
  */
-const greeting = Buffer.concat([Buffer.from("hrpc"), Buffer.from([9, 0, 0])]);
+const connectionHeader = Buffer.concat([Buffer.from("hrpc"), Buffer.from([9, 0, 0])]);
 /**
  * Signed integers are zigzag-encoded: call ID -3 (connection context) is written as 5, and retry count -1 (none) as 1.
  */
-const introduction = { callId: 5, retryCount: 1 };
+const connectionContextCall = { callId: 5, retryCount: 1 };
 const firstCall = { callId: 0, retryCount: 0 };
-const protocolBuffers = 2;
+const protobufRpcKind = 2;
 
 /**
  * Sends one RPC call to a Hadoop daemon over a dedicated connection, as `hdfs haadmin` and `dfsadmin` do, but without
@@ -29,48 +29,48 @@ export async function callHadoop(
   call: HadoopCall,
   deadlineMs: number,
   maxBytes: number,
-  mayLeave: () => void,
+  beforeSend: () => void,
 ): Promise<string> {
   const about = { service: call.login.service, node: access.node };
   const stream = await access.dial(call.login.target, { deadlineMs });
-  contain(stream, about).await(maxBytes);
+  guardStream(stream, about).await(maxBytes);
   try {
-    mayLeave();
-    stream.write(requestOf(call));
-    const answered = withDeadline(answerOn(stream, about), deadlineMs, about, () => undefined);
+    beforeSend();
+    stream.write(buildRequest(call));
+    const answered = withDeadline(readResponsePacket(stream, about), deadlineMs, about, () => undefined);
     const packet = await answered.catch((error: unknown) => {
-      throw error instanceof WireError ? new OutcomeUnknown(error) : error;
+      throw error instanceof WireError ? new OutcomeUnknownError(error) : error;
     });
-    return textOf(packet, call, about);
+    return decodeResponse(packet, call, about);
   } finally {
     stream.destroy();
   }
 }
 
-function requestOf({ login, protocol, method, request }: HadoopCall): Buffer {
+function buildRequest({ login, protocol, method, request }: HadoopCall): Buffer {
   // The protocol requires a 16-byte client ID.
   const clientId = randomBytes(8).toString("hex");
   const packet = (header: typeof firstCall, ...parts: readonly Buffer[]): Buffer => {
-    const head = { 1: protocolBuffers, 2: 0, 3: header.callId, 4: clientId, 5: header.retryCount };
-    const body = Buffer.concat([delimited(encodeFields(head)), ...parts.map(delimited)]);
+    const head = { 1: protobufRpcKind, 2: 0, 3: header.callId, 4: clientId, 5: header.retryCount };
+    const body = Buffer.concat([addLengthPrefix(encodeProtobufFields(head)), ...parts.map(addLengthPrefix)]);
     const length = Buffer.alloc(4);
     length.writeUInt32BE(body.length);
     return Buffer.concat([length, body]);
   };
   return Buffer.concat([
-    greeting,
-    packet(introduction, encodeFields({ 2: { 1: login.user }, 3: protocol })),
-    packet(firstCall, encodeFields({ 1: method, 2: protocol, 3: 1 }), encodeFields(request ?? {})),
+    connectionHeader,
+    packet(connectionContextCall, encodeProtobufFields({ 2: { 1: login.user }, 3: protocol })),
+    packet(firstCall, encodeProtobufFields({ 1: method, 2: protocol, 3: 1 }), encodeProtobufFields(request ?? {})),
   ]);
 }
 
-interface About {
+interface ErrorContext {
   readonly service: string;
   readonly node: string;
 }
 
 /** Reads one length-prefixed packet. `contain` converts exceptions in the listeners into stream errors. */
-function answerOn(stream: Duplex, about: About): Promise<Buffer> {
+function readResponsePacket(stream: Duplex, about: ErrorContext): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     let got = Buffer.alloc(0);
     const lost = (error: Error): void =>
@@ -89,35 +89,35 @@ function answerOn(stream: Duplex, about: About): Promise<Buffer> {
 /** The field numbers of the RPC response header. */
 const head = { status: 2, exceptionClass: 4, problem: 5 } as const;
 
-function textOf(packet: Buffer, { login }: HadoopCall, about: About): string {
-  const { inside, after } = readable(about, () => takeDelimited(packet));
-  const answered = readable(about, () => decodeFields(inside));
+function decodeResponse(packet: Buffer, { login }: HadoopCall, about: ErrorContext): string {
+  const { inside, after } = decodeOrThrow(about, () => readLengthPrefixed(packet));
+  const answered = decodeOrThrow(about, () => decodeProtobufFields(inside));
   if ((answered.get(head.status) ?? 0) === 0) {
-    const body = readable(about, () => decodeFields(after.length === 0 ? after : takeDelimited(after).inside));
-    return JSON.stringify(Object.fromEntries([...body].map(([field, value]) => [field, shown(value)])));
+    const body = decodeOrThrow(about, () => decodeProtobufFields(after.length === 0 ? after : readLengthPrefixed(after).inside));
+    return JSON.stringify(Object.fromEntries([...body].map(([field, value]) => [field, toJsonValue(value)])));
   }
-  const thrown = nameOf(answered, head.exceptionClass).split(".").at(-1) ?? "";
+  const thrown = readStringField(answered, head.exceptionClass).split(".").at(-1) ?? "";
   // Keep only the first line, because the rest is a stack trace.
-  const problem = `${thrown}: ${nameOf(answered, head.problem).split("\n")[0] ?? ""}`;
+  const problem = `${thrown}: ${readStringField(answered, head.problem).split("\n")[0] ?? ""}`;
   if (thrown === "AccessControlException" || thrown === "AuthorizationException")
     throw new WireError("permission-denied", { ...about, user: login.user, problem });
   throw new WireError("statement-failed", { ...about, problem });
 }
 
-function readable<T>(about: About, read: () => T): T {
+function decodeOrThrow<T>(about: ErrorContext, read: () => T): T {
   try {
     return read();
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     // The daemon responded, but the response cannot be decoded, so the outcome is unknown.
-    throw new OutcomeUnknown(new WireError("garbled", { ...about, problem: error.message }, error));
+    throw new OutcomeUnknownError(new WireError("garbled", { ...about, problem: error.message }, error));
   }
 }
 
-function shown(value: number | Buffer): number | string {
+function toJsonValue(value: number | Buffer): number | string {
   return typeof value === "number" ? value : value.toString("utf8");
 }
 
-function nameOf(fields: DecodedFields, field: number): string {
-  return String(shown(fields.get(field) ?? Buffer.alloc(0)));
+function readStringField(fields: DecodedProtobufFields, field: number): string {
+  return String(toJsonValue(fields.get(field) ?? Buffer.alloc(0)));
 }

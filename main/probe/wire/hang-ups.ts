@@ -1,31 +1,31 @@
 import type { NodeAccess } from "../../ssh/access";
 import type { ServiceCall } from "../probe";
-import { addressOf, targetName } from "./service-login";
+import { getServiceAddress, formatDialTarget } from "./service-login";
 
 /** The tolerance when comparing idle times, because services check for idle connections about once a second. */
-const playMs = 2_000;
+const idleToleranceMs = 2_000;
 
 /**
  * Calls `hungUp` when a service closes a persistent connection. A crashed server does so immediately, so the crash is
  * noticed without polling. A disconnect proves nothing and only triggers a poll. A disconnect after the same idle time
  * as the previous one is not reported, because the service has an idle timeout or does not keep connections open.
  */
-export function hearHangUps(
-  hungUp: (node: string) => void,
+export function watchDisconnects(
+  onDisconnect: (node: string) => void,
   monotonicMs: () => number,
 ): (access: NodeAccess, call: ServiceCall) => NodeAccess {
   const services = new Map<string, { calledAt: number; lastIdleMs: number }>();
   return (access, call) => {
-    const key = `${access.node} ${targetName(addressOf(call).target)}`;
+    const key = `${access.node} ${formatDialTarget(getServiceAddress(call).target)}`;
     const service = services.get(key) ?? { calledAt: 0, lastIdleMs: -Infinity };
     services.set(key, service);
     service.calledAt = monotonicMs();
-    const ended = (): void => {
+    const handleEnd = (): void => {
       const idleMs = monotonicMs() - service.calledAt;
-      const isUsual = Math.abs(idleMs - service.lastIdleMs) <= playMs;
+      const isIdleTimeout = Math.abs(idleMs - service.lastIdleMs) <= idleToleranceMs;
       service.lastIdleMs = idleMs;
-      if (!isUsual) hungUp(access.node);
+      if (!isIdleTimeout) onDisconnect(access.node);
     };
-    return { ...access, dial: async (target, limits) => (await access.dial(target, limits)).once("end", ended) };
+    return { ...access, dial: async (target, limits) => (await access.dial(target, limits)).once("end", handleEnd) };
   };
 }

@@ -1,10 +1,10 @@
 import type { NodeAccess } from "../../ssh/access";
-import { parseHttpAnswer } from "../parse/http-answer";
+import { parseHttpResponse } from "../parse/http-answer";
 import { parseJsonObject } from "../parse/json";
 import type { HttpCall, HttpLogin } from "../probe";
 import { WireError } from "../wire-error";
-import type { HttpWire } from "./http";
-import { targetName, type PasswordSource } from "./service-login";
+import type { HttpClient } from "./http";
+import { formatDialTarget, type PasswordSource } from "./service-login";
 
 /** The account that an HTTP login authenticates as. */
 type Account = NonNullable<HttpLogin["account"]>;
@@ -13,7 +13,7 @@ type Account = NonNullable<HttpLogin["account"]>;
  * Wraps an HTTP client so that it authenticates requests whose login has an account. Write requests are still sent only
  * once, because they carry credentials on the first attempt.
  */
-export function withAccounts(wire: HttpWire, passwords: PasswordSource): HttpWire {
+export function withHttpAuthentication(wire: HttpClient, passwords: PasswordSource): HttpClient {
   /**
    * Cached etcd auth tokens for read requests. A token is valid for a few minutes. The value is null if etcd has
    * authentication disabled.
@@ -27,7 +27,7 @@ export function withAccounts(wire: HttpWire, passwords: PasswordSource): HttpWir
     { user }: Account,
     use: (password: string) => Promise<{ readonly isRight: boolean; readonly answer: T; readonly said: string }>,
   ): Promise<T> {
-    const about = { ...aboutOf(access, login), user };
+    const about = { ...buildErrorContext(access, login), user };
     const tried = await passwords.take(access.node, { service: login.service, user, target: login.target });
     let isRight: boolean | null = null;
     try {
@@ -41,16 +41,16 @@ export function withAccounts(wire: HttpWire, passwords: PasswordSource): HttpWir
     }
   }
 
-  const basic = (access: NodeAccess, call: HttpCall, account: Account, ...limits: Limits): Promise<string> =>
+  const callWithBasicAuth = (access: NodeAccess, call: HttpCall, account: Account, ...limits: Limits): Promise<string> =>
     withPassword(access, call.login, account, async (password) => {
       const authorization = `Basic ${Buffer.from(`${account.user}:${password}`).toString("base64")}`;
       const answer = await wire.call(access, { ...call, headers: { authorization } }, ...limits);
-      const { status, body } = parseHttpAnswer("an answer", answer);
+      const { status, body } = parseHttpResponse("an answer", answer);
       return { isRight: status !== 401, answer, said: body.trim().slice(0, 200) || "401" };
     });
 
   /** Requests an etcd auth token. See https://etcd.io/docs/v3.4/dev-guide/api_grpc_gateway/ */
-  const tokenFor = (
+  const requestEtcdToken = (
     access: NodeAccess,
     login: HttpLogin,
     account: Account,
@@ -60,29 +60,29 @@ export function withAccounts(wire: HttpWire, passwords: PasswordSource): HttpWir
       const body = JSON.stringify({ name: account.user, password });
       const path = "/v3/auth/authenticate";
       const call: HttpCall = { kind: "http", login, method: "POST", path, body, reads: true };
-      const { status, body: said } = parseHttpAnswer(
+      const { status, body: said } = parseHttpResponse(
         "etcd's answer to a login",
         await wire.call(access, call, ...limits),
       );
       if (status === 200) return { isRight: true, answer: parseJsonObject("etcd's token", said).text("token"), said };
       // etcd's gateway rejects a request that has both a client certificate with a CommonName and a user account.
       if (said.includes("CommonName"))
-        throw new WireError("client-certificate-refused", { ...aboutOf(access, login), problem: said.trim() });
+        throw new WireError("client-certificate-refused", { ...buildErrorContext(access, login), problem: said.trim() });
       const isOff = said.includes("authentication is not enabled");
       return { isRight: isOff, answer: null, said: said.trim().slice(0, 200) };
     });
 
-  async function byToken(access: NodeAccess, call: HttpCall, account: Account, ...limits: Limits): Promise<string> {
-    const key = JSON.stringify([access.node, targetName(call.login.target), account.user]);
+  async function callWithToken(access: NodeAccess, call: HttpCall, account: Account, ...limits: Limits): Promise<string> {
+    const key = JSON.stringify([access.node, formatDialTarget(call.login.target), account.user]);
     const isRead = call.method === "GET" || call.reads === true;
-    const kept = isRead ? tokens.get(key) : undefined;
+    const cachedToken = isRead ? tokens.get(key) : undefined;
     const send = (authorization: string | null): Promise<string> =>
       wire.call(access, authorization === null ? call : { ...call, headers: { authorization } }, ...limits);
-    if (kept !== undefined) {
-      const answer = await send(kept);
+    if (cachedToken !== undefined) {
+      const answer = await send(cachedToken);
       if (!answer.includes("etcdserver: invalid auth token")) return answer;
     }
-    const token = await tokenFor(access, call.login, account, ...limits);
+    const token = await requestEtcdToken(access, call.login, account, ...limits);
     tokens.set(key, token);
     return send(token);
   }
@@ -92,8 +92,8 @@ export function withAccounts(wire: HttpWire, passwords: PasswordSource): HttpWir
       const { account } = call.login;
       if (account === undefined) return wire.call(access, call, ...limits);
       return account.by === "basic"
-        ? basic(access, call, account, ...limits)
-        : byToken(access, call, account, ...limits);
+        ? callWithBasicAuth(access, call, account, ...limits)
+        : callWithToken(access, call, account, ...limits);
     },
     close: () => {
       tokens.clear();
@@ -102,8 +102,8 @@ export function withAccounts(wire: HttpWire, passwords: PasswordSource): HttpWir
   };
 }
 
-function aboutOf(access: NodeAccess, { service }: HttpLogin): { readonly service: string; readonly node: string } {
+function buildErrorContext(access: NodeAccess, { service }: HttpLogin): { readonly service: string; readonly node: string } {
   return { service, node: access.node };
 }
 
-type Limits = Parameters<HttpWire["call"]> extends [NodeAccess, HttpCall, ...infer L] ? L : never;
+type Limits = Parameters<HttpClient["call"]> extends [NodeAccess, HttpCall, ...infer L] ? L : never;

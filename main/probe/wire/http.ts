@@ -4,15 +4,15 @@ import type { NodeAccess } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import type { HttpCall, HttpLogin } from "../probe";
 import { WireError } from "../wire-error";
-import { contain } from "./contain";
+import { guardStream } from "./contain";
 import { withDeadline } from "./deadline";
-import { OutcomeUnknown } from "./service-login";
+import { OutcomeUnknownError } from "./service-login";
 
 /** An HTTP call with its authentication headers. */
-export type SentHttpCall = HttpCall & { readonly headers?: Readonly<Record<string, string>> };
+export type HttpCallWithHeaders = HttpCall & { readonly headers?: Readonly<Record<string, string>> };
 
-export interface HttpWire {
-  call(access: NodeAccess, call: SentHttpCall, deadlineMs: number, maxBytes: number): Promise<string>;
+export interface HttpClient {
+  call(access: NodeAccess, call: HttpCallWithHeaders, deadlineMs: number, maxBytes: number): Promise<string>;
   close(): void;
 }
 
@@ -20,25 +20,25 @@ export interface HttpWire {
  * Creates an HTTP/1.1 client that runs over SSH-forwarded streams. Connections for reads are kept alive. TLS is handled
  * on this computer.
  */
-export function createHttpWire(): HttpWire {
-  const kept = new Map<string, DialAgent>();
+export function createHttpClient(): HttpClient {
+  const agents = new Map<string, DialAgent>();
 
-  function keptAgent(access: NodeAccess, login: HttpLogin): DialAgent {
+  function getKeepAliveAgent(access: NodeAccess, login: HttpLogin): DialAgent {
     const key = JSON.stringify([access.node, login]);
-    const agent = kept.get(key) ?? new DialAgent({ keepAlive: true, maxSockets: 2 });
-    kept.set(key, agent);
+    const agent = agents.get(key) ?? new DialAgent({ keepAlive: true, maxSockets: 2 });
+    agents.set(key, agent);
     return agent;
   }
 
-  async function read(access: NodeAccess, call: SentHttpCall, deadlineMs: number, maxBytes: number): Promise<string> {
-    const agent = keptAgent(access, call.login);
+  async function read(access: NodeAccess, call: HttpCallWithHeaders, deadlineMs: number, maxBytes: number): Promise<string> {
+    const agent = getKeepAliveAgent(access, call.login);
     try {
-      return await exchange(access, call, agent, deadlineMs, maxBytes);
+      return await sendRequest(access, call, agent, deadlineMs, maxBytes);
     } catch (error) {
       // Retry the read once, because the service may just have closed an idle keep-alive connection, which does not
       // indicate a failure.
-      if (!(error instanceof OutcomeUnknown) || error.problem.kind !== "connection-lost") throw error;
-      return exchange(access, call, agent, deadlineMs, maxBytes);
+      if (!(error instanceof OutcomeUnknownError) || error.problem.kind !== "connection-lost") throw error;
+      return sendRequest(access, call, agent, deadlineMs, maxBytes);
     }
   }
 
@@ -47,10 +47,10 @@ export function createHttpWire(): HttpWire {
     call: (access, call, deadlineMs, maxBytes) =>
       call.method === "GET" || call.reads === true
         ? read(access, call, deadlineMs, maxBytes)
-        : exchange(access, call, new DialAgent({ keepAlive: false }), deadlineMs, maxBytes),
+        : sendRequest(access, call, new DialAgent({ keepAlive: false }), deadlineMs, maxBytes),
     close: () => {
-      for (const agent of kept.values()) agent.destroy();
-      kept.clear();
+      for (const agent of agents.values()) agent.destroy();
+      agents.clear();
     },
   };
 }
@@ -71,21 +71,21 @@ class DialAgent extends Agent {
   }
 }
 
-interface About {
+interface ErrorContext {
   readonly service: string;
   readonly node: string;
 }
 
-async function exchange(
+async function sendRequest(
   access: NodeAccess,
-  call: SentHttpCall,
+  call: HttpCallWithHeaders,
   agent: DialAgent,
   deadlineMs: number,
   maxBytes: number,
 ): Promise<string> {
   const { target, service } = call.login;
-  const about: About = { service, node: access.node };
-  agent.dial = () => dialled(access, call.login, about, deadlineMs);
+  const about: ErrorContext = { service, node: access.node };
+  agent.dial = () => openGuardedStream(access, call.login, about, deadlineMs);
   const outgoing = request({
     host: target.kind === "tcp" ? target.host : "localhost",
     port: target.kind === "tcp" ? target.port : 80,
@@ -104,12 +104,12 @@ async function exchange(
   const sending = { hasBegun: false };
   outgoing.once("socket", () => (sending.hasBegun = true));
   try {
-    return await withDeadline(answerOf(outgoing, call.body, about, maxBytes), deadlineMs, about, () =>
+    return await withDeadline(awaitResponse(outgoing, call.body, about, maxBytes), deadlineMs, about, () =>
       outgoing.destroy(),
     );
   } catch (error) {
-    const problem = error instanceof SshError || error instanceof WireError ? error : problemOf(error, about);
-    if (sending.hasBegun) throw new OutcomeUnknown(problem);
+    const problem = error instanceof SshError || error instanceof WireError ? error : toWireError(error, about);
+    if (sending.hasBegun) throw new OutcomeUnknownError(problem);
     throw problem;
   }
 }
@@ -117,7 +117,7 @@ async function exchange(
 /**
  * Converts an HTTP error to a WireError. Node's parser reports invalid HTTP with codes such as HPE_INVALID_CONSTANT.
  */
-function problemOf(error: unknown, about: About): WireError {
+function toWireError(error: unknown, about: ErrorContext): WireError {
   const { message, code } = error as NodeJS.ErrnoException;
   return new WireError(
     code?.startsWith("HPE_") === true ? "garbled" : "connection-lost",
@@ -126,16 +126,16 @@ function problemOf(error: unknown, about: About): WireError {
   );
 }
 
-function answerOf(outgoing: ClientRequest, body: string | undefined, about: About, maxBytes: number): Promise<string> {
+function awaitResponse(outgoing: ClientRequest, body: string | undefined, about: ErrorContext, maxBytes: number): Promise<string> {
   return new Promise((resolve, reject) => {
     // Keep listening after the first error, because an unhandled error event would crash the core process.
     outgoing.on("error", reject);
-    outgoing.once("response", (response) => void readAnswer(response, about, maxBytes).then(resolve, reject));
+    outgoing.once("response", (response) => void readResponse(response, about, maxBytes).then(resolve, reject));
     outgoing.end(body);
   });
 }
 
-function readAnswer(response: IncomingMessage, about: About, maxBytes: number): Promise<string> {
+function readResponse(response: IncomingMessage, about: ErrorContext, maxBytes: number): Promise<string> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let bytes = 0;
@@ -154,8 +154,8 @@ function readAnswer(response: IncomingMessage, about: About, maxBytes: number): 
   });
 }
 
-async function dialled(access: NodeAccess, login: HttpLogin, about: About, deadlineMs: number): Promise<Duplex> {
+async function openGuardedStream(access: NodeAccess, login: HttpLogin, about: ErrorContext, deadlineMs: number): Promise<Duplex> {
   const stream = await access.dial(login.target, { deadlineMs });
-  contain(stream, about);
+  guardStream(stream, about);
   return stream;
 }

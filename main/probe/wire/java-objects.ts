@@ -1,6 +1,6 @@
 /**
  * Decodes Java-serialized objects into plain data (Object Serialization Specification, chapter 6), without loading
- * classes or running code. The format has no length prefix, so the reader throws `CutShort` if it needs more bytes.
+ * classes or running code. The format has no length prefix, so the reader throws `IncompleteInputError` if it needs more bytes.
  */
 export type JavaValue = null | string | number | Buffer | JavaValue[] | JavaObject;
 
@@ -22,9 +22,9 @@ class JavaClass extends JavaObject {
 }
 
 /** Thrown when the input is incomplete and more bytes must be read. */
-export class CutShort extends Error {}
+export class IncompleteInputError extends Error {}
 
-export const tags = {
+export const javaTypeCodes = {
   null: 0x70,
   reference: 0x71,
   class: 0x72,
@@ -36,13 +36,13 @@ export const tags = {
 } as const;
 
 const firstHandle = 0x7e0000;
-const mostAncestors = 32;
+const maxSuperclasses = 32;
 
 /**
  * Encodes a string with Java's two-byte length prefix. Supports only ASCII, for which Java's modified UTF-8 is the same
  * as standard UTF-8.
  */
-export function javaText(text: string): Buffer {
+export function encodeJavaString(text: string): Buffer {
   return Buffer.concat([Buffer.from([text.length >> 8, text.length & 0xff]), Buffer.from(text, "latin1")]);
 }
 
@@ -52,7 +52,7 @@ export class JavaReader {
   constructor(private readonly all: Buffer) {}
 
   bytes(count: number): Buffer {
-    if (this.at + count > this.all.length) throw new CutShort("it ends too soon");
+    if (this.at + count > this.all.length) throw new IncompleteInputError("it ends too soon");
     return this.all.subarray(this.at, (this.at += count));
   }
 
@@ -72,19 +72,19 @@ export class JavaReader {
   value(): JavaValue {
     const tag = this.bytes(1).readUInt8();
     switch (tag) {
-      case tags.null:
+      case javaTypeCodes.null:
         return null;
-      case tags.reference:
+      case javaTypeCodes.reference:
         return this.referred();
-      case tags.class:
+      case javaTypeCodes.class:
         return this.newClass();
-      case tags.object:
+      case javaTypeCodes.object:
         return this.newObject();
-      case tags.text:
+      case javaTypeCodes.text:
         return this.kept(this.text());
-      case tags.array:
+      case javaTypeCodes.array:
         return this.newArray();
-      case tags.bytes:
+      case javaTypeCodes.bytes:
         return this.bytes(this.bytes(1).readUInt8());
       default:
         throw new Error(`a Java value of the kind 0x${tag.toString(16)}`);
@@ -114,7 +114,7 @@ export class JavaReader {
     this.readWritten(made);
     const parent = this.value();
     if (parent instanceof JavaClass) made.ancestors = [...parent.ancestors, parent];
-    if (made.ancestors.length > mostAncestors) throw new Error("a class with ancestors without end");
+    if (made.ancestors.length > maxSuperclasses) throw new Error("a class with ancestors without end");
     return made;
   }
 
@@ -142,7 +142,7 @@ export class JavaReader {
   }
 
   private readWritten({ written }: JavaObject): void {
-    while (this.all[this.at] !== tags.end) written.push(this.value());
+    while (this.all[this.at] !== javaTypeCodes.end) written.push(this.value());
     this.at += 1;
   }
 

@@ -4,20 +4,20 @@ import type { NodeAccess } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import type { PostgresCall, PostgresLogin } from "../probe";
 import { WireError } from "../wire-error";
-import { contain, type Contained } from "./contain";
+import { guardStream, type StreamGuard } from "./contain";
 import { withDeadline } from "./deadline";
-import { OutcomeUnknown, type PasswordSource } from "./service-login";
+import { OutcomeUnknownError, type PasswordSource } from "./service-login";
 
 /** Values stay in PostgreSQL's text format, so that a test recording replays exactly what the server sent. */
-type PostgresRow = Readonly<Record<string, string | null>>;
+type RawRow = Readonly<Record<string, string | null>>;
 
-export interface PostgresWire {
+export interface PostgresClient {
   call(
     access: NodeAccess,
     call: PostgresCall,
     deadlineMs: number,
     maxBytes: number,
-    mayLeave: () => void,
+    beforeSend: () => void,
   ): Promise<string>;
   close(): void;
 }
@@ -25,11 +25,11 @@ export interface PostgresWire {
 const service = "PostgreSQL";
 
 /** The size limit for the server's messages during login. */
-const mostLoginBytes = 64 << 10;
+const maxLoginBytes = 64 << 10;
 
 interface Session {
   readonly client: Client;
-  readonly contained: Contained;
+  readonly contained: StreamGuard;
   /** The most recently queued statement. Statements in one session run sequentially. */
   last: Promise<unknown>;
   isUsable: boolean;
@@ -39,57 +39,57 @@ interface Session {
  * Creates a PostgreSQL client with one session per member. The session stays open unless a call ends it, because every
  * new connection starts a backend process on the host.
  */
-export function createPostgresWire(passwords: PasswordSource): PostgresWire {
+export function createPostgresClient(passwords: PasswordSource): PostgresClient {
   const sessions = new Map<string, Promise<Session>>();
 
   /** Removes a session only if it is still the cached one. Removing its replacement would leak that connection. */
-  function forget(key: string, session: Promise<Session>): void {
+  function evictSession(key: string, session: Promise<Session>): void {
     if (sessions.get(key) === session) sessions.delete(key);
   }
 
-  function sessionOf(key: string, access: NodeAccess, login: PostgresLogin, deadlineMs: number): Promise<Session> {
+  function getOrOpenSession(key: string, access: NodeAccess, login: PostgresLogin, deadlineMs: number): Promise<Session> {
     const existing = sessions.get(key);
     if (existing !== undefined) return existing;
     const made = openSession(access, login, deadlineMs, passwords);
     sessions.set(key, made);
-    made.catch(() => forget(key, made));
+    made.catch(() => evictSession(key, made));
     return made;
   }
 
   return {
-    call: async (access, { login, statement, endsSession }, deadlineMs, maxBytes, mayLeave) => {
+    call: async (access, { login, statement, endsSession }, deadlineMs, maxBytes, beforeSend) => {
       const key = JSON.stringify([access.node, login]);
       for (;;) {
         const opened =
           endsSession === true
             ? openSession(access, login, deadlineMs, passwords)
-            : sessionOf(key, access, login, deadlineMs);
+            : getOrOpenSession(key, access, login, deadlineMs);
         const session = await opened;
         // The statement gets the full timeout, because connecting has its own and may have waited for the operator to
         // enter a password.
         const answer = session.last.then(() => {
-          mayLeave();
-          return ask(session, access.node, statement, deadlineMs, maxBytes);
+          beforeSend();
+          return runStatement(session, access.node, statement, deadlineMs, maxBytes);
         });
         session.last = answer.catch(() => undefined);
         try {
           const rows = await answer;
           if (rows !== null) return JSON.stringify(rows);
-          forget(key, opened);
+          evictSession(key, opened);
         } finally {
-          if (endsSession === true) drop(session);
+          if (endsSession === true) destroySession(session);
         }
       }
     },
     close: () => {
-      for (const session of sessions.values()) session.then(drop, () => undefined);
+      for (const session of sessions.values()) session.then(destroySession, () => undefined);
       sessions.clear();
     },
   };
 }
 
 /** Thrown when the server requests a password and none was supplied. */
-class PasswordWanted extends Error {}
+class PasswordRequiredError extends Error {}
 
 /**
  * Connects without a password first, and reconnects with one if the server requires it. The server would time out while
@@ -104,7 +104,7 @@ async function openSession(
   try {
     return await connectWith(access, login, deadlineMs, null);
   } catch (error) {
-    if (!(error instanceof PasswordWanted)) throw error;
+    if (!(error instanceof PasswordRequiredError)) throw error;
   }
   const tried = await passwords.take(access.node, { service, ...login });
   let isRight: boolean | null = null;
@@ -129,17 +129,17 @@ async function connectWith(
   password: string | null,
 ): Promise<Session> {
   const stream = await access.dial(login.target, { deadlineMs });
-  const contained = contain(stream, { service, node: access.node });
-  contained.await(mostLoginBytes);
+  const contained = guardStream(stream, { service, node: access.node });
+  contained.await(maxLoginBytes);
   let firstBytes = "";
   stream.on("data", (chunk: Buffer) => (firstBytes = (firstBytes + chunk.toString("latin1")).slice(0, 60)));
   const client = new Client({
     user: login.user,
     database: login.database,
     application_name: "evenkeel",
-    stream: () => connected(stream),
+    stream: () => adaptConnectedStream(stream),
     password: () => {
-      if (password === null) throw new PasswordWanted();
+      if (password === null) throw new PasswordRequiredError();
       return password;
     },
     types: { getTypeParser: () => (text: string) => text },
@@ -149,12 +149,12 @@ async function connectWith(
   client.on("error", lost);
   client.on("end", lost);
   stream.on("close", lost);
-  await withDeadline(client.connect(), deadlineMs, { service, node: access.node }, () => drop(session)).catch(
+  await withDeadline(client.connect(), deadlineMs, { service, node: access.node }, () => destroySession(session)).catch(
     (error: unknown) => {
-      drop(session);
-      if (error instanceof PasswordWanted) throw error;
-      const told = toWireError(error, access.node, login);
-      throw unsupportedLogin(told, access.node, login.user) ?? notSilent(told, firstBytes, access.node);
+      destroySession(session);
+      if (error instanceof PasswordRequiredError) throw error;
+      const wireError = toWireError(error, access.node, login);
+      throw detectUnsupportedLogin(wireError, access.node, login.user) ?? detectForeignProtocol(wireError, firstBytes, access.node);
     },
   );
   return session;
@@ -164,15 +164,15 @@ async function connectWith(
  * Matches the start of a PostgreSQL message: a letter and a four-byte length, whose first byte is zero because login
  * messages are under 16 MB.
  */
-const ownLanguage = /^[A-Za-z]\0/;
+const postgresMessagePattern = /^[A-Za-z]\0/;
 
 /**
  * Turns a timeout into a protocol error if the peer sent data that is not PostgreSQL's protocol, which means that
  * another service owns the port. PostgreSQL itself can also stall after starting a login, for example if its database
  * catalog is locked.
  */
-function notSilent(problem: WireError | SshError, firstBytes: string, node: string): WireError | SshError {
-  return problem.kind === "silent" && firstBytes !== "" && !ownLanguage.test(firstBytes)
+function detectForeignProtocol(problem: WireError | SshError, firstBytes: string, node: string): WireError | SshError {
+  return problem.kind === "silent" && firstBytes !== "" && !postgresMessagePattern.test(firstBytes)
     ? new WireError("garbled", { service, node, problem: JSON.stringify(firstBytes) })
     : problem;
 }
@@ -183,7 +183,7 @@ function notSilent(problem: WireError | SshError, firstBytes: string, node: stri
  */
 const unsupportedLogins: Readonly<Record<string, string>> = { "2": "Kerberos", "7": "GSSAPI", "9": "SSPI" };
 
-function unsupportedLogin(problem: WireError | SshError, node: string, user: string): WireError | null {
+function detectUnsupportedLogin(problem: WireError | SshError, node: string, user: string): WireError | null {
   const type = /^Unknown authenticationOk message type (\d+)/.exec(String(problem.facts["problem"]))?.[1];
   if (type === undefined) return null;
   const method = unsupportedLogins[type] ?? `method ${type}`;
@@ -194,7 +194,7 @@ function unsupportedLogin(problem: WireError | SshError, node: string, user: str
  * Adds a no-op connect method. The pg library calls it and waits for the connect event, but a forwarded stream is
  * already connected.
  */
-function connected(stream: Duplex): Duplex {
+function adaptConnectedStream(stream: Duplex): Duplex {
   return Object.assign(stream, { connect: () => void process.nextTick(() => stream.emit("connect")) });
 }
 
@@ -202,29 +202,29 @@ function connected(stream: Duplex): Duplex {
  * Runs a statement. Returns null without sending it if the session has already ended, so that the caller can retry on a
  * new session.
  */
-async function ask(
+async function runStatement(
   session: Session,
   node: string,
   statement: string,
   deadlineMs: number,
   maxBytes: number,
-): Promise<readonly PostgresRow[] | null> {
+): Promise<readonly RawRow[] | null> {
   if (!session.isUsable) return null;
   session.contained.await(maxBytes);
   const sent = session.client.query<Record<string, string | null>>(statement);
   try {
-    const result = await withDeadline(sent, deadlineMs, { service, node }, () => drop(session));
+    const result = await withDeadline(sent, deadlineMs, { service, node }, () => destroySession(session));
     return Array.isArray(result) ? [] : result.rows;
   } catch (error) {
     const problem = toWireError(error, node, null);
     // An error from the server is a definite outcome, unless it is a shutdown (57P). After any other error, it is
     // unknown whether the statement ran.
     if (error instanceof DatabaseError && !error.code?.startsWith("57P")) throw problem;
-    throw new OutcomeUnknown(problem);
+    throw new OutcomeUnknownError(problem);
   }
 }
 
-function drop(session: Session): void {
+function destroySession(session: Session): void {
   session.isUsable = false;
   // Destroy the stream directly, because `end` would wait for a server that may be unresponsive.
   (session.client as unknown as { connection: { stream: Duplex } }).connection.stream.destroy();

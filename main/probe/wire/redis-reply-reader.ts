@@ -1,14 +1,14 @@
 import type { RedisReply } from "../parse/redis-reply";
 
 /** The maximum nesting depth. Real Redis replies are only a few levels deep, and each level uses memory. */
-const deepest = 32;
+const maxNestingDepth = 32;
 
 interface OpenList {
   readonly entries: RedisReply[];
   readonly length: number;
 }
 
-type Next =
+type RespElement =
   | { readonly kind: "reply"; readonly reply: RedisReply; readonly end: number }
   | { readonly kind: "list"; readonly length: number; readonly end: number }
   /** The buffer ends in the middle of an element. `neededBytes` is the buffer length needed to continue. */
@@ -19,21 +19,21 @@ type Next =
  * parsers preallocate an array's declared length, so a corrupt ten-byte reply can crash the process. This one allocates
  * only for data that has arrived.
  */
-export function createReplyReader(take: (reply: RedisReply) => void): (chunk: Buffer) => void {
+export function createRespParser(take: (reply: RedisReply) => void): (chunk: Buffer) => void {
   const open: OpenList[] = [];
   let chunks: Buffer[] = [];
   let unreadBytes = 0;
   let neededBytes = 0;
 
   function add(reply: RedisReply): void {
-    let whole = reply;
+    let completed = reply;
     for (let list = open.at(-1); list !== undefined; list = open.at(-1)) {
-      list.entries.push(whole);
+      list.entries.push(completed);
       if (list.entries.length < list.length) return;
       open.pop();
-      whole = list.entries;
+      completed = list.entries;
     }
-    take(whole);
+    take(completed);
   }
 
   return (chunk) => {
@@ -42,7 +42,7 @@ export function createReplyReader(take: (reply: RedisReply) => void): (chunk: Bu
     if (unreadBytes < neededBytes) return;
     const bytes = Buffer.concat(chunks);
     let at = 0;
-    for (let next = readNext(bytes, at); ; next = readNext(bytes, at)) {
+    for (let next = readElement(bytes, at); ; next = readElement(bytes, at)) {
       if (next.kind === "cut") {
         neededBytes = next.neededBytes - at;
         break;
@@ -50,8 +50,8 @@ export function createReplyReader(take: (reply: RedisReply) => void): (chunk: Bu
       at = next.end;
       if (next.kind === "reply") add(next.reply);
       else if (next.length === 0) add([]);
-      else if (open.push({ entries: [], length: next.length }) > deepest)
-        throw new Error(`lists within lists, more than ${deepest} deep`);
+      else if (open.push({ entries: [], length: next.length }) > maxNestingDepth)
+        throw new Error(`lists within lists, more than ${maxNestingDepth} deep`);
     }
     chunks = [bytes.subarray(at)];
     unreadBytes = bytes.length - at;
@@ -62,7 +62,7 @@ export function createReplyReader(take: (reply: RedisReply) => void): (chunk: Bu
  * Parses one RESP element: `+OK`, `-ERR unknown command`, `:42`, `$5` followed by five bytes, `$-1` for null, or `*2`
  * followed by two elements. Each line ends with CRLF.
  */
-function readNext(bytes: Buffer, at: number): Next {
+function readElement(bytes: Buffer, at: number): RespElement {
   const lineEnd = bytes.indexOf("\r\n", at);
   const type = String.fromCharCode(bytes[at] ?? 0);
   if (at < bytes.length && !"+-:$*".includes(type))

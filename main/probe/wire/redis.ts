@@ -1,27 +1,27 @@
 import type { Duplex } from "node:stream";
 import type { NodeAccess } from "../../ssh/access";
-import { errorOf, type RedisReply } from "../parse/redis-reply";
+import { getRedisError, type RedisReply } from "../parse/redis-reply";
 import type { RedisCall, RedisLogin } from "../probe";
 import { WireError } from "../wire-error";
 import { startCallTimer } from "./call-timer";
-import { contain, listen } from "./contain";
+import { guardStream, attachStreamListeners } from "./contain";
 import { withDeadline } from "./deadline";
-import { createReplyReader } from "./redis-reply-reader";
-import { OutcomeUnknown, type PasswordSource, type ServiceLogin } from "./service-login";
+import { createRespParser } from "./redis-reply-reader";
+import { OutcomeUnknownError, type PasswordSource, type ServiceLogin } from "./service-login";
 
-export interface RedisWire {
+export interface RedisClient {
   call(
     access: NodeAccess,
     call: RedisCall,
     deadlineMs: number,
     maxBytes: number,
-    mayLeave: () => void,
+    beforeSend: () => void,
   ): Promise<string>;
   close(): void;
 }
 
 /** The size limit for replies during login and for unsolicited data. */
-const mostLoginBytes = 64 << 10;
+const maxLoginBytes = 64 << 10;
 
 interface Pending {
   readonly maxBytes: number;
@@ -42,10 +42,10 @@ interface Session {
  * Creates a Redis client with one persistent connection per server and login. No client library is used, because
  * libraries reconnect and resend automatically, and a command that changes state must never be sent twice.
  */
-export function createRedisWire(passwords: PasswordSource): RedisWire {
+export function createRedisClient(passwords: PasswordSource): RedisClient {
   const sessions = new Map<string, Promise<Session>>();
 
-  function sessionOf(access: NodeAccess, login: RedisLogin, deadlineMs: number): Promise<Session> {
+  function getOrOpenSession(access: NodeAccess, login: RedisLogin, deadlineMs: number): Promise<Session> {
     const key = JSON.stringify([access.node, login]);
     const existing = sessions.get(key);
     if (existing !== undefined) return existing;
@@ -56,24 +56,24 @@ export function createRedisWire(passwords: PasswordSource): RedisWire {
   }
 
   return {
-    call: async (access, { login, command, endsSession }, deadlineMs, maxBytes, mayLeave) => {
+    call: async (access, { login, command, endsSession }, deadlineMs, maxBytes, beforeSend) => {
       const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
-      const about = aboutOf(access, login);
+      const about = buildErrorContext(access, login);
       const session = await (endsSession === true
         ? openSession(access, login, deadlineMs, passwords, () => undefined)
-        : sessionOf(access, login, deadlineMs));
+        : getOrOpenSession(access, login, deadlineMs));
       if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "it had just ended" });
       const leftMs = remainingMs();
-      mayLeave();
+      beforeSend();
       const sent = withDeadline(session.send(command, maxBytes), leftMs, about, session.silence);
       // Any reply, including an error reply, is a definite outcome. If no readable reply arrives, the outcome is
       // unknown.
       const reply = await sent
         .catch((error: unknown) => {
-          throw error instanceof WireError ? new OutcomeUnknown(error) : error;
+          throw error instanceof WireError ? new OutcomeUnknownError(error) : error;
         })
         .finally(() => endsSession && session.drop());
-      return JSON.stringify(refusing(reply, about));
+      return JSON.stringify(throwIfAccessDenied(reply, about));
     },
     close: () => {
       for (const session of sessions.values())
@@ -86,13 +86,13 @@ export function createRedisWire(passwords: PasswordSource): RedisWire {
   };
 }
 
-interface About {
+interface ErrorContext {
   readonly service: string;
   readonly node: string;
   readonly user: string;
 }
 
-function aboutOf(access: NodeAccess, login: RedisLogin): About {
+function buildErrorContext(access: NodeAccess, login: RedisLogin): ErrorContext {
   return { service: login.service ?? "Redis", node: access.node, user: login.user === "" ? "default" : login.user };
 }
 
@@ -101,15 +101,15 @@ async function openSession(
   login: RedisLogin,
   deadlineMs: number,
   passwords: PasswordSource,
-  gone: () => void,
+  onClosed: () => void,
 ): Promise<Session> {
   const stream = await access.dial(login.target, { deadlineMs });
-  const about = aboutOf(access, login);
-  const session = speak(stream, about, deadlineMs, gone);
+  const about = buildErrorContext(access, login);
+  const session = createSession(stream, about, deadlineMs, onClosed);
   try {
     // An unauthenticated PING fails with NOAUTH if the server requires a login, and succeeds otherwise.
-    const first = await withDeadline(session.send(["PING"], mostLoginBytes), deadlineMs, about, session.silence);
-    const refusal = errorOf(first) ?? "";
+    const first = await withDeadline(session.send(["PING"], maxLoginBytes), deadlineMs, about, session.silence);
+    const refusal = getRedisError(first) ?? "";
     // The server sends these two errors on connect and then closes the connection.
     if (refusal.startsWith("DENIED")) throw new WireError("login-refused", { ...about, problem: refusal });
     if (/max number of clients/i.test(refusal)) throw new WireError("too-many-clients", { ...about, problem: refusal });
@@ -129,9 +129,9 @@ async function openSession(
  */
 async function hasUser(session: Session, access: NodeAccess, login: RedisLogin, deadlineMs: number): Promise<boolean> {
   if (login.user === "") return false;
-  const asked = session.send(["ACL", "GETUSER", login.user], mostLoginBytes);
-  const reply = await withDeadline(asked, deadlineMs, aboutOf(access, login), session.silence);
-  return reply !== null && !/unknown command/i.test(errorOf(reply) ?? "");
+  const asked = session.send(["ACL", "GETUSER", login.user], maxLoginBytes);
+  const reply = await withDeadline(asked, deadlineMs, buildErrorContext(access, login), session.silence);
+  return reply !== null && !/unknown command/i.test(getRedisError(reply) ?? "");
 }
 
 async function logIn(
@@ -141,15 +141,15 @@ async function logIn(
   deadlineMs: number,
   passwords: PasswordSource,
 ): Promise<void> {
-  const about = aboutOf(access, login);
+  const about = buildErrorContext(access, login);
   const asked: ServiceLogin = { service: about.service, user: about.user, target: login.target };
   const tried = await passwords.take(access.node, asked);
   let isRight: boolean | null = null;
   try {
     if (tried.secret === null) throw new WireError("password-missing", { ...about });
     const words = login.user === "" ? ["AUTH", tried.secret] : ["AUTH", login.user, tried.secret];
-    const reply = await withDeadline(session.send(words, mostLoginBytes), deadlineMs, about, session.silence);
-    const problem = errorOf(reply);
+    const reply = await withDeadline(session.send(words, maxLoginBytes), deadlineMs, about, session.silence);
+    const problem = getRedisError(reply);
     isRight = problem === null;
     if (problem !== null) throw new WireError("login-refused", { ...about, problem });
   } finally {
@@ -157,34 +157,34 @@ async function logIn(
   }
 }
 
-function speak(stream: Duplex, about: About, deadlineMs: number, gone: () => void): Session {
+function createSession(stream: Duplex, about: ErrorContext, deadlineMs: number, onClosed: () => void): Session {
   const waiting: Pending[] = [];
   let usable = true;
   const end = (error: WireError): void => {
     if (!usable) return;
     usable = false;
-    gone();
+    onClosed();
     stream.destroy();
     const [answered, ...others] = waiting.splice(0);
     answered?.lost(error);
     // An unreadable reply belongs to the first pending command. The other commands are reported as interrupted.
-    const isOfOne = error.kind === "garbled" || error.kind === "too-large";
-    for (const pending of others) pending.lost(isOfOne ? new WireError("interrupted", { ...about }) : error);
+    const affectsOnlyFirst = error.kind === "garbled" || error.kind === "too-large";
+    for (const pending of others) pending.lost(affectsOnlyFirst ? new WireError("interrupted", { ...about }) : error);
   };
-  const contained = contain(stream, about);
-  const awaitNext = (): void => contained.await(waiting[0]?.maxBytes ?? mostLoginBytes);
-  const read = createReplyReader((reply) => {
+  const contained = guardStream(stream, about);
+  const awaitNext = (): void => contained.await(waiting[0]?.maxBytes ?? maxLoginBytes);
+  const read = createRespParser((reply) => {
     const answered = waiting.shift();
     awaitNext();
     answered?.answer(reply);
   });
-  const lose = listen(stream, about, read, end);
+  const lose = attachStreamListeners(stream, about, read, end);
   return {
     send: (command, maxBytes) =>
       new Promise((answer, lost) => {
         waiting.push({ maxBytes, answer, lost });
         if (waiting.length === 1) awaitNext();
-        stream.write(encode(command));
+        stream.write(encodeCommand(command));
       }),
     isUsable: () => usable,
     silence: () => end(new WireError("silent", { ...about, deadlineMs: Math.round(deadlineMs) })),
@@ -193,7 +193,7 @@ function speak(stream: Duplex, about: About, deadlineMs: number, gone: () => voi
 }
 
 /** Encodes a command as a RESP array of bulk strings. */
-function encode(command: readonly string[]): string {
+function encodeCommand(command: readonly string[]): string {
   return `*${command.length}\r\n${command.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join("")}`;
 }
 
@@ -201,8 +201,8 @@ function encode(command: readonly string[]): string {
  * Throws for authentication and permission errors, because they say nothing about the cluster's state. Any other reply,
  * including other errors, is returned unchanged.
  */
-function refusing(reply: RedisReply, about: About): RedisReply {
-  const problem = errorOf(reply);
+function throwIfAccessDenied(reply: RedisReply, about: ErrorContext): RedisReply {
+  const problem = getRedisError(reply);
   if (problem === null) return reply;
   if (/^(NOAUTH|WRONGPASS)/.test(problem)) throw new WireError("login-refused", { ...about, problem });
   if (problem.startsWith("NOPERM")) throw new WireError("permission-denied", { ...about, problem });

@@ -1,6 +1,6 @@
 import type { DialTarget } from "../../ssh/access";
 import type { SshError } from "../../ssh/ssh-error";
-import type { ServiceCall, Tls } from "../probe";
+import type { ServiceCall, TlsOptions } from "../probe";
 import type { WireError } from "../wire-error";
 
 /** Identifies the service account for which a password is requested. */
@@ -12,7 +12,7 @@ export interface ServiceLogin {
 }
 
 /** One attempt to log in to a service with a password. */
-export interface PasswordTry {
+export interface PasswordAttempt {
   /** Null if there is no password or no attempts are left. The service may still allow a login without a password. */
   readonly secret: string | null;
   /**
@@ -25,28 +25,28 @@ export interface PasswordTry {
 /** Provides the passwords for service logins. */
 export interface PasswordSource {
   /** Returns a password to try. Waits while an unverified password is being tried on another server. */
-  take(node: string, login: ServiceLogin): Promise<PasswordTry>;
+  take(node: string, login: ServiceLogin): Promise<PasswordAttempt>;
   /** Returns the `performance.now()` time at which `take` last finished waiting for this host. */
   lastWaitEndedAt?(node: string): number | undefined;
 }
 
 /** Thrown when a request was sent but it is unknown whether it took effect. */
-export class OutcomeUnknown extends Error {
+export class OutcomeUnknownError extends Error {
   constructor(readonly problem: WireError | SshError) {
     super(problem.message);
     this.name = "OutcomeUnknown";
   }
 }
 
-export function targetName(target: DialTarget): string {
+export function formatDialTarget(target: DialTarget): string {
   return target.kind === "tcp" ? `${target.host}:${target.port}` : target.path;
 }
 
 /** Returns the display name, address and TLS settings of the service that a call goes to. */
-export function addressOf(call: ServiceCall): {
+export function getServiceAddress(call: ServiceCall): {
   readonly service: string;
   readonly target: DialTarget;
-  readonly tls?: Tls | null;
+  readonly tls?: TlsOptions | null;
 } {
   switch (call.kind) {
     case "postgres":

@@ -1,8 +1,8 @@
-import type { Code } from "../../../contract/i18n/message";
+import type { MessageCode } from "../../../contract/i18n/message";
 import { WireError } from "../wire-error";
 
 /** Describes a TLS handshake that the server aborted. */
-export interface Refused {
+export interface TlsHandshakeFailure {
   /** The alert's OpenSSL or BoringSSL code, such as `ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED`. */
   readonly code: string;
   /** The error text to show if the alert has no message of its own. */
@@ -13,7 +13,7 @@ export interface Refused {
 }
 
 /** Alerts about the client certificate, with their message codes. The first match wins. */
-const ofCertificates: readonly (readonly [RegExp, Code])[] = [
+const certificateAlerts: readonly (readonly [RegExp, MessageCode])[] = [
   [/UNKNOWN_CA/, "wire/alert.unknown-authority"],
   [/CERTIFICATE_EXPIRED/, "wire/alert.expired"],
   [/CERTIFICATE_REVOKED/, "wire/alert.revoked"],
@@ -22,27 +22,27 @@ const ofCertificates: readonly (readonly [RegExp, Code])[] = [
   [/CERTIFICATE|ACCESS_DENIED/, "wire/alert.certificate"],
 ];
 
-const ofHandshakes: readonly (readonly [RegExp, Code])[] = [
+const handshakeAlerts: readonly (readonly [RegExp, MessageCode])[] = [
   [/PROTOCOL_VERSION/, "wire/alert.version"],
   [/HANDSHAKE_FAILURE|INSUFFICIENT_SECURITY/, "wire/alert.cipher"],
   [/UNRECOGNIZED_NAME/, "wire/alert.name"],
 ];
 
 /** Converts a TLS alert to a WireError with a readable message. Returns null if the code is not an alert. */
-export function alertIn(
-  { code, problem, isAgreed, hasShownCertificate }: Refused,
+export function describeTlsAlert(
+  { code, problem, isAgreed, hasShownCertificate }: TlsHandshakeFailure,
   about: { readonly service: string; readonly node: string },
   cause: unknown,
 ): WireError | null {
   if (!code.includes("ALERT")) return null;
-  const wordsIn = (table: typeof ofHandshakes): Code | undefined => table.find(([alert]) => alert.test(code))?.[1];
+  const findMessageCode = (table: typeof handshakeAlerts): MessageCode | undefined => table.find(([alert]) => alert.test(code))?.[1];
   // With TLS 1.2, OpenSSL and Go report a missing client certificate as a handshake failure, the same alert as for a
   // cipher mismatch.
-  const ofCertificate =
-    wordsIn(ofCertificates) ?? (isAgreed && code.includes("HANDSHAKE_FAILURE") ? "wire/alert.certificate" : undefined);
-  if (ofCertificate === undefined)
-    return new WireError("tls-refused", { ...about, problem: wordsIn(ofHandshakes) ?? problem }, cause);
+  const certificateMessageCode =
+    findMessageCode(certificateAlerts) ?? (isAgreed && code.includes("HANDSHAKE_FAILURE") ? "wire/alert.certificate" : undefined);
+  if (certificateMessageCode === undefined)
+    return new WireError("tls-refused", { ...about, problem: findMessageCode(handshakeAlerts) ?? problem }, cause);
   return hasShownCertificate
-    ? new WireError("client-certificate-refused", { ...about, problem: ofCertificate }, cause)
+    ? new WireError("client-certificate-refused", { ...about, problem: certificateMessageCode }, cause)
     : new WireError("client-certificate-missing", { ...about }, cause);
 }

@@ -1,16 +1,16 @@
 import { X509Certificate } from "node:crypto";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
-import { bytesOf } from "../../files/plain-file";
-import type { Certificate, ServicePlace } from "../../../contract/model/certificates";
+import { readFileBytes } from "../../files/plain-file";
+import type { Certificate, ServiceEndpoint } from "../../../contract/model/certificates";
 import type { DialTarget, NodeAccess } from "../../ssh/access";
-import { quote } from "../../ssh/quote";
-import type { ServiceCall, Tls } from "../probe";
+import { quoteShellArgs } from "../../ssh/quote";
+import type { ServiceCall, TlsOptions } from "../probe";
 import { WireError } from "../wire-error";
-import { contain } from "./contain";
+import { guardStream } from "./contain";
 import { withDeadline } from "./deadline";
-import { addressOf, targetName } from "./service-login";
-import { alertIn } from "./tls-alert";
+import { getServiceAddress, formatDialTarget } from "./service-login";
+import { describeTlsAlert } from "./tls-alert";
 
 /** The certificates that services presented on earlier connections. */
 export interface KnownCertificates {
@@ -18,34 +18,34 @@ export interface KnownCertificates {
    * Returns null if the certificate matches the saved one, or is the first seen for this service and is now saved.
    * Otherwise returns the saved certificate.
    */
-  check(place: ServicePlace, shown: Certificate): Certificate | null;
+  check(place: ServiceEndpoint, shown: Certificate): Certificate | null;
 }
 
 /** The address and TLS settings of a service. */
-interface Service {
+interface TlsEndpoint {
   readonly service: string;
   readonly target: DialTarget;
-  readonly tls: Tls;
+  readonly tls: TlsOptions;
   /** True for PostgreSQL, which requires an SSLRequest message before the TLS handshake. */
   readonly isAskedFirst: boolean;
 }
 
-const noFiles: Tls = { serverName: "", caFile: "", certFile: "", keyFile: "" };
-const mostFileBytes = 1 << 20;
+const emptyTlsOptions: TlsOptions = { serverName: "", caFile: "", certFile: "", keyFile: "" };
+const maxFileBytes = 1 << 20;
 
 /**
  * Wraps a host connection so that `dial` uses TLS if the call's login has TLS settings. Otherwise returns `access`
  * unchanged.
  */
-export function throughTls(access: NodeAccess, call: ServiceCall, known: KnownCertificates): NodeAccess {
-  const service = serviceOf(call);
+export function withTls(access: NodeAccess, call: ServiceCall, known: KnownCertificates): NodeAccess {
+  const service = getTlsEndpoint(call);
   if (service === null) return access;
   return {
     ...access,
     dial: async (_target, { deadlineMs }) => {
-      const { stream, shown, vouched } = await handshake(access, service, deadlineMs);
+      const { stream, shown, vouched } = await performHandshake(access, service, deadlineMs);
       try {
-        trust(access.node, service, known, shown, vouched);
+        verifyCertificate(access.node, service, known, shown, vouched);
         return stream;
       } catch (error) {
         stream.destroy();
@@ -56,12 +56,12 @@ export function throughTls(access: NodeAccess, call: ServiceCall, known: KnownCe
 }
 
 /** Returns the certificate that a service presents, whether or not it is trusted. Only the TLS handshake is sent. */
-export async function presentedCertificate(
+export async function fetchServerCertificate(
   access: NodeAccess,
   call: ServiceCall,
   deadlineMs: number,
 ): Promise<Certificate> {
-  const { stream, shown } = await handshake(access, serviceOf(call) ?? withoutFiles(call), deadlineMs);
+  const { stream, shown } = await performHandshake(access, getTlsEndpoint(call) ?? buildDefaultEndpoint(call), deadlineMs);
   stream.destroy();
   return shown;
 }
@@ -70,22 +70,22 @@ export async function presentedCertificate(
  * Returns true if the service supports TLS, even if it demands a client certificate. Used after a plaintext call has
  * failed.
  */
-export async function speaksTls(access: NodeAccess, call: ServiceCall, deadlineMs: number): Promise<boolean> {
+export async function supportsTls(access: NodeAccess, call: ServiceCall, deadlineMs: number): Promise<boolean> {
   try {
-    await presentedCertificate(access, call, deadlineMs);
+    await fetchServerCertificate(access, call, deadlineMs);
     return true;
   } catch (error) {
     return error instanceof WireError && error.kind === "client-certificate-missing";
   }
 }
 
-function withoutFiles(call: ServiceCall): Service {
-  const { service, target } = addressOf(call);
-  return { service, target, tls: noFiles, isAskedFirst: call.kind === "postgres" };
+function buildDefaultEndpoint(call: ServiceCall): TlsEndpoint {
+  const { service, target } = getServiceAddress(call);
+  return { service, target, tls: emptyTlsOptions, isAskedFirst: call.kind === "postgres" };
 }
 
-function serviceOf(call: ServiceCall): Service | null {
-  const { service, target, tls } = addressOf(call);
+function getTlsEndpoint(call: ServiceCall): TlsEndpoint | null {
+  const { service, target, tls } = getServiceAddress(call);
   // TLS is never used on a Unix socket, because the connection is local to the host and no supported service offers TLS
   // there.
   return tls == null || target.kind === "socket"
@@ -98,9 +98,9 @@ function serviceOf(call: ServiceCall): Service | null {
  * certificate is saved, and a different one is rejected until the operator accepts it. No CA is required because the
  * stream ends on the host, whose SSH key has been verified.
  */
-function trust(
+function verifyCertificate(
   node: string,
-  { service, target, tls }: Service,
+  { service, target, tls }: TlsEndpoint,
   known: KnownCertificates,
   shown: Certificate,
   vouched: string | null,
@@ -109,7 +109,7 @@ function trust(
     if (vouched !== null) throw new WireError("tls-refused", { service, node, problem: vouched });
     return;
   }
-  const before = known.check({ node, service, target: targetName(target) }, shown);
+  const before = known.check({ node, service, target: formatDialTarget(target) }, shown);
   if (before === null) return;
   throw new WireError("certificate-changed", {
     service,
@@ -128,18 +128,18 @@ interface Handshake {
   readonly vouched: string | null;
 }
 
-async function handshake(access: NodeAccess, asked: Service, deadlineMs: number): Promise<Handshake> {
-  const about = { service: asked.service, node: access.node };
-  const { serverName, caFile, certFile, keyFile } = asked.tls;
-  const [ca, cert, key] = await Promise.all([caFile, certFile, keyFile].map((path) => fileAt(access, path, about)));
-  const stream = await access.dial(asked.target, { deadlineMs });
+async function performHandshake(access: NodeAccess, endpoint: TlsEndpoint, deadlineMs: number): Promise<Handshake> {
+  const about = { service: endpoint.service, node: access.node };
+  const { serverName, caFile, certFile, keyFile } = endpoint.tls;
+  const [ca, cert, key] = await Promise.all([caFile, certFile, keyFile].map((path) => readTlsFile(access, path, about)));
+  const stream = await access.dial(endpoint.target, { deadlineMs });
   // Exceptions in the TLS layer's listeners must not reach the SSH connection.
-  contain(stream, about);
-  const begun = async (): Promise<Handshake> => {
-    if (asked.isAskedFirst) await askForTls(stream, about);
+  guardStream(stream, about);
+  const negotiate = async (): Promise<Handshake> => {
+    if (endpoint.isAskedFirst) await sendSslRequest(stream, about);
     const secured = connect({
       socket: stream,
-      // `trust` verifies the certificate instead, because it also handles saved certificates that no CA has signed.
+      // `verifyCertificate` verifies the certificate instead, because it also handles saved certificates that no CA has signed.
       rejectUnauthorized: false,
       ...(serverName !== "" && { servername: serverName }),
       ...(serverName === "" && { checkServerIdentity: () => undefined }),
@@ -148,18 +148,18 @@ async function handshake(access: NodeAccess, asked: Service, deadlineMs: number)
       ...(key && { key }),
     });
     secured.once("close", () => stream.destroy());
-    tellInWords(secured, about, certFile !== "");
+    translateTlsErrors(secured, about, certFile !== "");
     await new Promise<void>((resolve, reject) => {
       secured.once("secureConnect", resolve);
       secured.on("error", reject);
       secured.once("close", () => reject(new WireError("tls-refused", { ...about, problem: "it closed" })));
     });
-    const shown = certificateOf(secured);
+    const shown = readPeerCertificate(secured);
     if (shown === null) throw new WireError("tls-refused", { ...about, problem: "it shows no certificate" });
     return { stream: secured, shown, vouched: secured.authorized ? null : String(secured.authorizationError) };
   };
   try {
-    return await withDeadline(begun(), deadlineMs, about, () => stream.destroy());
+    return await withDeadline(negotiate(), deadlineMs, about, () => stream.destroy());
   } catch (error) {
     stream.destroy();
     throw error;
@@ -170,7 +170,7 @@ async function handshake(access: NodeAccess, asked: Service, deadlineMs: number)
  * Converts every error on the TLS socket to a WireError, so that protocol decoders need no TLS handling. With TLS 1.3,
  * a server rejects a client only after the handshake, while a decoder is already reading.
  */
-function tellInWords(
+function translateTlsErrors(
   secured: TLSSocket,
   about: { readonly service: string; readonly node: string },
   hasShown: boolean,
@@ -178,11 +178,11 @@ function tellInWords(
   const emit = secured.emit.bind(secured);
   secured.emit = (event: string | symbol, ...given: unknown[]): boolean =>
     event === "error" && !(given[0] instanceof WireError)
-      ? emit(event, wireErrorOf(given[0] as NodeJS.ErrnoException, about, secured, hasShown))
+      ? emit(event, toWireError(given[0] as NodeJS.ErrnoException, about, secured, hasShown))
       : emit(event, ...given);
 }
 
-function wireErrorOf(
+function toWireError(
   error: NodeJS.ErrnoException & { readonly reason?: string },
   about: { readonly service: string; readonly node: string },
   secured: TLSSocket,
@@ -192,14 +192,14 @@ function wireErrorOf(
   const code = error.code ?? "";
   // Despite Node's type definitions, the cipher is missing until the server has chosen one.
   const isAgreed = (secured.getCipher() as unknown) != null;
-  const alert = alertIn({ code, problem, isAgreed, hasShownCertificate }, about, error);
+  const alert = describeTlsAlert({ code, problem, isAgreed, hasShownCertificate }, about, error);
   return (
     alert ?? new WireError(code.startsWith("ERR_SSL") ? "tls-refused" : "connection-lost", { ...about, problem }, error)
   );
 }
 
 /** Sends PostgreSQL's `SSLRequest`. The response must be exactly one byte. */
-async function askForTls(stream: Duplex, about: { readonly service: string; readonly node: string }): Promise<void> {
+async function sendSslRequest(stream: Duplex, about: { readonly service: string; readonly node: string }): Promise<void> {
   const answered = new Promise<Buffer>((resolve, reject) => {
     stream.once("data", resolve);
     stream.once("error", reject);
@@ -215,42 +215,42 @@ async function askForTls(stream: Duplex, about: { readonly service: string; read
   if (answer !== "S") throw new WireError("garbled", { ...about, problem: JSON.stringify(answer.slice(0, 60)) });
 }
 
-function certificateOf(secured: TLSSocket): Certificate | null {
+function readPeerCertificate(secured: TLSSocket): Certificate | null {
   const { raw } = secured.getPeerCertificate() as { readonly raw?: Buffer };
   if (raw === undefined) return null;
   const { fingerprint256, subject, issuer, validFrom, validTo } = new X509Certificate(raw);
-  const inOneLine = (name: string | undefined): string => (name ?? "").trim().replaceAll("\n", ", ");
+  const toSingleLine = (name: string | undefined): string => (name ?? "").trim().replaceAll("\n", ", ");
   return {
     fingerprint: fingerprint256,
-    subject: inOneLine(subject),
-    issuer: inOneLine(issuer),
+    subject: toSingleLine(subject),
+    issuer: toSingleLine(issuer),
     validFrom: Date.parse(validFrom),
     validUntil: Date.parse(validTo),
   };
 }
 
 /** The path prefix that marks a file on the service's host. */
-const onHost = "host:";
+const hostPathPrefix = "host:";
 
 /**
  * Reads a certificate or key file from this computer or from the host. Data read from the host is kept only in memory.
  */
-async function fileAt(
+async function readTlsFile(
   access: NodeAccess,
   path: string,
   about: { readonly service: string; readonly node: string },
 ): Promise<Buffer | null> {
   if (path === "") return null;
-  const unreadable = (problem: string, cause?: unknown): WireError =>
+  const createUnreadableError = (problem: string, cause?: unknown): WireError =>
     new WireError("certificate-unreadable", { ...about, file: path, problem }, cause);
-  if (!path.startsWith(onHost))
-    return bytesOf(path, mostFileBytes).catch((error: unknown) => {
-      throw unreadable((error as Error).message, error);
+  if (!path.startsWith(hostPathPrefix))
+    return readFileBytes(path, maxFileBytes).catch((error: unknown) => {
+      throw createUnreadableError((error as Error).message, error);
     });
-  const file = quote([path.slice(onHost.length)]);
+  const file = quoteShellArgs([path.slice(hostPathPrefix.length)]);
   const script = `if [ -r ${file} ]; then while IFS= read -r line || [ -n "$line" ]; do printf '%s\\n' "$line"; done <${file}
 else file=${file}; [ ! -e "$file" ] && [ -x "\${file%/*}/" ] || echo closed; fi`;
-  const limits = { deadlineMs: 5_000, maxBytes: mostFileBytes };
+  const limits = { deadlineMs: 5_000, maxBytes: maxFileBytes };
   const read = async (runAs?: string): Promise<string> =>
     (await access.read(script, { ...limits, ...(runAs !== undefined && { runAs }) })).stdout;
   const asLogin = await read();
@@ -258,10 +258,10 @@ else file=${file}; [ ! -e "$file" ] && [ -x "\${file%/*}/" ] || echo closed; fi`
   const text =
     asLogin === "closed\n"
       ? await read("root").catch((error: unknown) => {
-          throw unreadable("it is not there, or this login may not read it", error);
+          throw createUnreadableError("it is not there, or this login may not read it", error);
         })
       : asLogin;
   const stdout = text === "closed\n" ? "" : text;
-  if (stdout === "") throw unreadable("it is not there, or this login may not read it");
+  if (stdout === "") throw createUnreadableError("it is not there, or this login may not read it");
   return Buffer.from(stdout);
 }

@@ -1,33 +1,33 @@
 import type { NodeAccess } from "../../ssh/access";
-import type { WordCall } from "../probe";
+import type { FourLetterWordCall } from "../probe";
 import { WireError } from "../wire-error";
-import { contain } from "./contain";
+import { guardStream } from "./contain";
 import { withDeadline } from "./deadline";
 
 /**
  * Sends a command such as a ZooKeeper four-letter word, and reads until the service closes the connection. Use it only
  * for read-only commands.
  */
-export async function sendWord(
+export async function sendFourLetterWord(
   access: NodeAccess,
-  call: WordCall,
+  call: FourLetterWordCall,
   deadlineMs: number,
   maxBytes: number,
 ): Promise<string> {
-  return (await untilClosed(access, call, call.word, deadlineMs, maxBytes)).toString("utf8");
+  return (await sendAndReadUntilClose(access, call, call.word, deadlineMs, maxBytes)).toString("utf8");
 }
 
 /** Sends one request and returns all data received until the service closes the connection. */
-export async function untilClosed(
+export async function sendAndReadUntilClose(
   access: NodeAccess,
-  call: Pick<WordCall, "service" | "target">,
+  call: Pick<FourLetterWordCall, "service" | "target">,
   request: string | Buffer,
   deadlineMs: number,
   maxBytes: number,
 ): Promise<Buffer> {
   const stream = await access.dial(call.target, { deadlineMs });
   const about = { service: call.service, node: access.node };
-  contain(stream, about).await(maxBytes);
+  guardStream(stream, about).await(maxBytes);
   const chunks: Buffer[] = [];
   let bytes = 0;
   const answered = new Promise<Buffer>((resolve, reject) => {
@@ -50,8 +50,8 @@ export async function untilClosed(
     // If data arrived but the connection stayed open, a different service owns this port. Report a protocol error
     // instead of a timeout.
     if (!(error instanceof WireError) || error.kind !== "silent" || bytes === 0) throw error;
-    const said = Buffer.concat(chunks).toString("utf8").slice(0, 100).trim();
-    throw new WireError("garbled", { ...about, problem: `it said ${JSON.stringify(said)} and did not end` });
+    const received = Buffer.concat(chunks).toString("utf8").slice(0, 100).trim();
+    throw new WireError("garbled", { ...about, problem: `it said ${JSON.stringify(received)} and did not end` });
   } finally {
     stream.destroy();
   }

@@ -1,12 +1,12 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Finding } from "../../../contract/model/health";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 
 /**
  * Records when a failover was last predicted to lose little data. This must be known in advance, because a dead leader
  * cannot report replica lag and even the best replica may be days behind.
  */
-export interface Ready {
+export interface FailoverReadiness {
   readonly seenAt: number;
   /** The leader's role, used to detect in later polls whether a leader is still running. */
   readonly role: string | null;
@@ -21,19 +21,19 @@ export interface Ready {
  * The size of one WAL segment. Patroni allows 1 MiB, but Evenkeel does not query the leader and the replica at the same
  * instant.
  */
-const mostLossBytes = 16 * 2 ** 20;
+const maxLossBytes = 16 * 2 ** 20;
 /**
  * The maximum time between the last poll that showed a safe failover and the first that showed the failure. In a large
  * fleet, polls can be minutes apart.
  */
-const longestGapMs = 10 * 60_000;
+const maxReadinessAgeMs = 10 * 60_000;
 
 /** Returns the failover readiness after a new assessment. */
-export function readyAfter(before: Ready | null, { ifGone, members, takenAt }: Assessment): Ready | null {
+export function updateFailoverReadiness(before: FailoverReadiness | null, { ifGone, members, takenAt }: Assessment): FailoverReadiness | null {
   const roles = new Map(
     members.map(({ member, role }) => [member, role.state === "known" ? String(role.value) : null]),
   );
-  const leader = ifGone.find(({ lossBytes = Infinity }) => lossBytes <= mostLossBytes);
+  const leader = ifGone.find(({ lossBytes = Infinity }) => lossBytes <= maxLossBytes);
   if (leader !== undefined) return { seenAt: takenAt, role: roles.get(leader.member) ?? null, isDoubted: false };
   if (before === null || ![...roles.values()].includes(before.role)) return before;
   return before.isDoubted ? null : { ...before, isDoubted: true };
@@ -43,7 +43,7 @@ export function readyAfter(before: Ready | null, { ifGone, members, takenAt }: A
  * Returns the reason that a failover for this finding needs an operator's decision, or null if it was recently
  * predicted to lose little data.
  */
-export function whyNotReady(ready: Ready | null, { firstSeenAt }: Finding): Sentence | null {
-  const isReady = ready !== null && firstSeenAt - ready.seenAt <= longestGapMs;
-  return isReady ? null : sentence("recovery/held.loss-unknown", { bytes: mostLossBytes });
+export function checkFailoverReadiness(ready: FailoverReadiness | null, { firstSeenAt }: Finding): Message | null {
+  const isReady = ready !== null && firstSeenAt - ready.seenAt <= maxReadinessAgeMs;
+  return isReady ? null : createMessage("recovery/held.loss-unknown", { bytes: maxLossBytes });
 }

@@ -1,15 +1,15 @@
 import type { Assessment, ClusterSummary } from "../../../contract/model/assessment";
-import { automaticKinds, type Allowed, type AutomaticKind, type Upcoming } from "../../../contract/model/automatic";
+import { autoRecoveryKinds, type AutoRecoveryPolicy, type AutoRecoveryKind, type ScheduledRecovery } from "../../../contract/model/automatic";
 import type { Finding } from "../../../contract/model/health";
-import { levelNow } from "../../../contract/logic/level";
+import { getCurrentLevel } from "../../../contract/logic/level";
 import type { RecoveryOffer, RunRecord } from "../../../contract/model/recovery";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { restingOf } from "../plan/guards";
-import { whyNotReady, type Ready } from "./failover-readiness";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { findRunBlocker } from "../plan/guards";
+import { checkFailoverReadiness, type FailoverReadiness } from "./failover-readiness";
 
 /** A recovery to start automatically, with the finding that it resolves. */
-export type Wish = Pick<Upcoming, "action" | "target" | "mode"> & {
-  readonly kind: AutomaticKind;
+export type AutoRecoveryRequest = Pick<ScheduledRecovery, "action" | "target" | "mode"> & {
+  readonly kind: AutoRecoveryKind;
   readonly finding: Finding;
 };
 
@@ -18,27 +18,27 @@ const dayMs = 24 * 3_600_000;
  * The daily limit on automatic recoveries per cluster. A problem that recurs more often has a root cause that an
  * operator must find.
  */
-const mostADay = 3;
+const maxRunsPerDay = 3;
 /** Clusters that fail within this time of each other probably share a cause, such as a network outage. */
-const togetherMs = 10 * 60_000;
+const correlatedFailureMs = 10 * 60_000;
 
 /**
  * Chooses the automatic recovery to run on a cluster now, or returns null if none applies. Enabled recoveries come
  * before dry runs, and those that lose no data come first. Unconfirmed findings and findings seen only once trigger
  * nothing. `isPassedOver` excludes recoveries that have already failed or that need an operator.
  */
-export function wishOf(
+export function chooseAutoRecovery(
   { findings, recoveries }: Assessment,
-  allowed: Allowed,
-  isPassedOver: (action: string, target: string) => boolean = () => false,
-): Wish | null {
+  allowed: AutoRecoveryPolicy,
+  isSkipped: (action: string, target: string) => boolean = () => false,
+): AutoRecoveryRequest | null {
   const certain = findings.filter(({ level }) => level === "critical" || level === "degraded");
   for (const mode of ["on", "dry-run"] as const)
-    for (const kind of automaticKinds.filter((one) => allowed[one] === mode))
+    for (const kind of autoRecoveryKinds.filter((one) => allowed[one] === mode))
       for (const offer of recoveries.filter(({ byItself }) => byItself?.kind === kind))
         for (const finding of certain.filter(({ code }) => offer.byItself?.answers.includes(code))) {
-          const target = targetOf(offer, finding);
-          if (target !== null && !isPassedOver(offer.action, target))
+          const target = chooseTarget(offer, finding);
+          if (target !== null && !isSkipped(offer.action, target))
             return { kind, action: offer.action, target, mode, finding };
         }
   return null;
@@ -48,63 +48,63 @@ export function wishOf(
  * Chooses the recovery's target. A finding about a member can target only that member. A finding about the whole
  * cluster uses the engine's first eligible target.
  */
-function targetOf({ targets, objections, risk }: RecoveryOffer, { subject }: Finding): string | null {
+function chooseTarget({ targets, objections, risk }: RecoveryOffer, { subject }: Finding): string | null {
   if (objections.length > 0 || risk === "R3") return null;
   const possible = targets.filter((one) => one.objections.length === 0).map(({ target }) => target);
   if (subject.kind === "cluster") return possible[0] ?? null;
   return subject.kind === "member" && possible.includes(subject.member) ? subject.member : null;
 }
 
-interface Around {
+interface AutoRecoveryContext {
   readonly assessment: Assessment;
   readonly fleet: readonly ClusterSummary[];
   /** The runs of this cluster. */
   readonly runs: readonly RunRecord[];
-  readonly ready: Ready | null;
+  readonly ready: FailoverReadiness | null;
   readonly nowMs: number;
 }
 
 /** Returns the reason that an applicable automatic recovery must not start now, or null if it may start. */
-export function whyHeld(
-  { kind, finding }: Pick<Wish, "kind" | "finding">,
-  { assessment, fleet, runs, ready, nowMs }: Around,
-): Sentence | null {
+export function findAutoRecoveryBlocker(
+  { kind, finding }: Pick<AutoRecoveryRequest, "kind" | "finding">,
+  { assessment, fleet, runs, ready, nowMs }: AutoRecoveryContext,
+): Message | null {
   const { clusterId, nodes, findings } = assessment;
   const maintained = findings.find(({ code }) => code === "assess/InMaintenance");
-  if (maintained !== undefined) return sentence("recovery/held.maintenance", maintained.facts);
-  const silent = nodes.filter(({ reachability }) => reachability.state !== "reachable").map(({ node }) => node);
-  if (silent.length > 0) return sentence("recovery/held.hosts-silent", { nodes: silent.join(", ") });
+  if (maintained !== undefined) return createMessage("recovery/held.maintenance", maintained.facts);
+  const unreachableNodes = nodes.filter(({ reachability }) => reachability.state !== "reachable").map(({ node }) => node);
+  if (unreachableNodes.length > 0) return createMessage("recovery/held.hosts-silent", { nodes: unreachableNodes.join(", ") });
 
-  const members = stoppedIn(assessment);
-  if (members.length > 1) return sentence("recovery/held.several-down", { members: members.join(", ") });
+  const members = listStoppedMembers(assessment);
+  if (members.length > 1) return createMessage("recovery/held.several-down", { members: members.join(", ") });
 
-  const unready = kind === "fail-over" ? whyNotReady(ready, finding) : null;
+  const unready = kind === "fail-over" ? checkFailoverReadiness(ready, finding) : null;
   if (unready !== null) return unready;
 
   const others = fleet
-    .filter((one) => one.clusterId !== clusterId && wentDownWith(one, finding, nowMs))
+    .filter((one) => one.clusterId !== clusterId && isCorrelatedFailure(one, finding, nowMs))
     .map(({ name }) => name);
-  if (others.length > 0) return sentence("recovery/held.others-down", { clusters: others.join(", ") });
+  if (others.length > 0) return createMessage("recovery/held.others-down", { clusters: others.join(", ") });
 
   const count = runs.filter(
     (run) => run.isAutomatic === true && run.state !== "refused" && nowMs - run.approvedAt < dayMs,
   ).length;
-  return count >= mostADay ? sentence("recovery/held.too-often", { count }) : restingOf(runs, nowMs);
+  return count >= maxRunsPerDay ? createMessage("recovery/held.too-often", { count }) : findRunBlocker(runs, nowMs);
 }
 
 /**
  * Returns true if the finding that triggered a recovery has cleared, and no unreachable host or unknown role could be
  * hiding it.
  */
-export function isCertainlyOver({ findings, setAside, members, nodes }: Assessment, { finding }: Wish): boolean {
-  const isWhole =
+export function isProblemCleared({ findings, setAside, members, nodes }: Assessment, { finding }: AutoRecoveryRequest): boolean {
+  const isFullyObserved =
     nodes.every(({ reachability }) => reachability.state === "reachable") &&
     members.every(({ role }) => role.state === "known");
-  return isWhole && [...findings, ...setAside].every(({ code }) => code !== finding.code);
+  return isFullyObserved && [...findings, ...setAside].every(({ code }) => code !== finding.code);
 }
 
 /** Lists the members that have no running process, which every engine reports as the role `role.stopped`. */
-export function stoppedIn({ members }: Assessment): readonly string[] {
+export function listStoppedMembers({ members }: Assessment): readonly string[] {
   return members
     .filter(({ role }) => role.state === "known" && String(role.value).endsWith("/role.stopped"))
     .map(({ member }) => member);
@@ -113,7 +113,7 @@ export function stoppedIn({ members }: Assessment): readonly string[] {
 /**
  * Returns true if another cluster is still critical and failed at about the same time as the given finding appeared.
  */
-function wentDownWith(row: ClusterSummary, { firstSeenAt }: Finding, nowMs: number): boolean {
+function isCorrelatedFailure(row: ClusterSummary, { firstSeenAt }: Finding, nowMs: number): boolean {
   const since = row.worstFinding?.firstSeenAt ?? -Infinity;
-  return levelNow(row, nowMs) === "critical" && Math.abs(firstSeenAt - since) < togetherMs;
+  return getCurrentLevel(row, nowMs) === "critical" && Math.abs(firstSeenAt - since) < correlatedFailureMs;
 }

@@ -1,28 +1,28 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import type { Performed } from "../ports";
-import type { Command, DurableState, LeaseAsk, NodeAccess } from "../../ssh/access";
+import type { StepOutcome } from "../ports";
+import type { Command, DurableState, LeaseRequest, NodeAccess } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
-import { reasonOf } from "../../probe/run-probes";
+import { describeProbeError } from "../../probe/run-probes";
 
-const keptOutputBytes = 64 << 10;
+const maxOutputBytes = 64 << 10;
 /**
  * After a connection is lost, this is the extra time beyond the command's timeout for reconnecting and fetching the
  * result.
  */
-const patienceMs = 60_000;
+const reconnectGraceMs = 60_000;
 /**
  * The first status check comes quickly, because most connections recover at once. Later checks back off exponentially.
  */
-const firstLookMs = 200;
-const longestLookMs = 2_000;
+const firstPollDelayMs = 200;
+const maxPollDelayMs = 2_000;
 /**
  * A command starts within milliseconds of being claimed. One that stays claimed this long was killed before it started.
  */
-const claimedForMs = 5_000;
+const staleClaimMs = 5_000;
 
-export interface DurableParts {
+export interface DurableCommandDeps {
   readonly access: NodeAccess;
   readonly clock: Clock;
   /** Retries a broken connection immediately, skipping its backoff. */
@@ -33,19 +33,19 @@ export interface DurableParts {
 
 /** Runs a command on its node at most once, and tracks it across reconnects until the node reports how it ended. */
 export async function performDurably(
-  parts: DurableParts,
+  deps: DurableCommandDeps,
   id: string,
   command: Command,
   deadlineMs: number,
-  lease?: Pick<LeaseAsk, "id" | "livesMs">,
-): Promise<Performed> {
-  const until = parts.clock.monotonicMs() + deadlineMs + patienceMs;
+  lease?: Pick<LeaseRequest, "id" | "livesMs">,
+): Promise<StepOutcome> {
+  const until = deps.clock.monotonicMs() + deadlineMs + reconnectGraceMs;
   try {
-    const state = await parts.access.runDurably(id, command, { deadlineMs, maxBytes: keptOutputBytes }, lease);
-    return await follow(parts, id, state, until);
+    const state = await deps.access.runDurably(id, command, { deadlineMs, maxBytes: maxOutputBytes }, lease);
+    return await waitForOutcome(deps, id, state, until);
   } catch (error) {
     // `runDurably` rejects only if nothing was sent.
-    return { kind: "not-sent", reason: reasonOf(error, parts.access.node) };
+    return { kind: "not-sent", reason: describeProbeError(error, deps.access.node) };
   }
 }
 
@@ -53,44 +53,44 @@ export async function performDurably(
  * Fetches the outcome of a command that was sent earlier, possibly before the app was restarted. Sends nothing that
  * changes the cluster.
  */
-export async function recallDurably(parts: DurableParts, id: string, withinMs: number): Promise<Performed> {
-  return follow(parts, id, { kind: "unseen" }, parts.clock.monotonicMs() + withinMs);
+export async function fetchCommandOutcome(deps: DurableCommandDeps, id: string, withinMs: number): Promise<StepOutcome> {
+  return waitForOutcome(deps, id, { kind: "unseen" }, deps.clock.monotonicMs() + withinMs);
 }
 
 /** Polls the node until it reports the command's outcome. The outcome is unknown if the deadline passes first. */
-async function follow(parts: DurableParts, id: string, first: DurableState, until: number): Promise<Performed> {
-  const { node } = parts.access;
+async function waitForOutcome(deps: DurableCommandDeps, id: string, first: DurableState, until: number): Promise<StepOutcome> {
+  const { node } = deps.access;
   let state = first;
   let claimedSinceMs: number | null = null;
-  let lookMs = firstLookMs;
-  let isHurried = false;
+  let pollDelayMs = firstPollDelayMs;
+  let hasSkippedBackoff = false;
   for (;;) {
-    const performed = (parts.reboots ? rebootedBy : performedBy)(node, state);
+    const performed = (deps.reboots ? toRebootOutcome : toCommandOutcome)(node, state);
     if (performed !== null) return performed;
-    const nowMs = parts.clock.monotonicMs();
+    const nowMs = deps.clock.monotonicMs();
     if (nowMs > until)
       return {
         kind: "unknown",
-        reason: parts.reboots ? sentence("recovery/not-rebooted", { node }) : unsettled(node, state),
+        reason: deps.reboots ? createMessage("recovery/not-rebooted", { node }) : describeUnknownOutcome(node, state),
       };
     claimedSinceMs = state.kind === "claimed" ? (claimedSinceMs ?? nowMs) : null;
-    const isStuck = claimedSinceMs !== null && nowMs - claimedSinceMs > claimedForMs;
+    const isStuck = claimedSinceMs !== null && nowMs - claimedSinceMs > staleClaimMs;
     if (state.kind !== "none" && !isStuck) {
-      await pause(lookMs);
-      lookMs = Math.min(longestLookMs, 2 * lookMs);
+      await pause(pollDelayMs);
+      pollDelayMs = Math.min(maxPollDelayMs, 2 * pollDelayMs);
     }
     // Skip the backoff only once. Most connections recover immediately, and repeated fast retries would trigger
     // fail2ban or sshd's rate limits.
-    if (!isHurried) parts.retryNow();
-    isHurried = true;
+    if (!hasSkippedBackoff) deps.retryNow();
+    hasSkippedBackoff = true;
     // The script may still be buffered in a suspended server and arrive later. After the withdrawal it finds its ID
     // taken and does nothing.
     try {
-      state = await (state.kind === "none" || isStuck ? parts.access.withdraw(id) : parts.access.reattach(id));
+      state = await (state.kind === "none" || isStuck ? deps.access.withdraw(id) : deps.access.reattach(id));
     } catch (error) {
       // The connection leads to a different host, which can neither report on the command nor withdraw it.
       if (error instanceof SshError && error.kind === "way-changed")
-        return { kind: "unknown", reason: sentence("probe/end-elsewhere", { node, ...error.facts }) };
+        return { kind: "unknown", reason: createMessage("probe/end-elsewhere", { node, ...error.facts }) };
       // The node is unreachable, so the state is unknown until the next poll.
       state = { kind: "unseen" };
     }
@@ -98,7 +98,7 @@ async function follow(parts: DurableParts, id: string, first: DurableState, unti
 }
 
 /** Converts the node's command state into an outcome, or returns null if the outcome is not known yet. */
-function performedBy(node: string, state: DurableState): Performed | null {
+function toCommandOutcome(node: string, state: DurableState): StepOutcome | null {
   switch (state.kind) {
     case "none":
     case "claimed":
@@ -106,14 +106,14 @@ function performedBy(node: string, state: DurableState): Performed | null {
     case "unseen":
       return null;
     case "refused":
-      return { kind: "not-sent", reason: reasonOf(state.error, node), isRefused: true };
+      return { kind: "not-sent", reason: describeProbeError(state.error, node), isRefused: true };
     case "dead":
       return {
         kind: "unknown",
-        reason: sentence(state.isRebooted ? "probe/end-rebooted" : "probe/end-unknowable", { node }),
+        reason: createMessage(state.isRebooted ? "probe/end-rebooted" : "probe/end-unknowable", { node }),
       };
     case "done":
-      return { kind: "answered", output: state.output, problem: problemOf(node, state) };
+      return { kind: "answered", output: state.output, problem: describeCommandFailure(node, state) };
   }
 }
 
@@ -121,36 +121,36 @@ function performedBy(node: string, state: DurableState): Performed | null {
  * Returns the outcome of a reboot command. A shutdown can kill the command or its supervisor in any way, so only an
  * error from the command itself counts as a failure.
  */
-function rebootedBy(node: string, state: DurableState): Performed | null {
-  if (state.kind !== "dead" && state.kind !== "done") return performedBy(node, state);
+function toRebootOutcome(node: string, state: DurableState): StepOutcome | null {
+  if (state.kind !== "dead" && state.kind !== "done") return toCommandOutcome(node, state);
   if (state.isRebooted === true) return { kind: "answered", output: state.output, problem: null };
-  const hasFailed = state.kind === "done" && state.ending.kind !== "killed" && problemOf(node, state) !== null;
-  return hasFailed ? performedBy(node, state) : null;
+  const hasFailed = state.kind === "done" && state.ending.kind !== "killed" && describeCommandFailure(node, state) !== null;
+  return hasFailed ? toCommandOutcome(node, state) : null;
 }
 
-function unsettled(node: string, state: DurableState): ReturnType<typeof sentence> {
-  return state.kind === "alive" ? sentence("probe/still-running", { node }) : sentence("probe/end-not-seen", { node });
+function describeUnknownOutcome(node: string, state: DurableState): ReturnType<typeof createMessage> {
+  return state.kind === "alive" ? createMessage("probe/still-running", { node }) : createMessage("probe/end-not-seen", { node });
 }
 
-function problemOf(
+function describeCommandFailure(
   node: string,
   { ending, by, output }: DurableState & { kind: "done" },
-): ReturnType<typeof sentence> | null {
-  if (by !== "itself") return sentence(by === "deadline" ? "probe/ended-late" : "probe/ended-by-cancel", { node });
+): ReturnType<typeof createMessage> | null {
+  if (by !== "itself") return createMessage(by === "deadline" ? "probe/ended-late" : "probe/ended-by-cancel", { node });
   switch (ending.kind) {
     case "exited":
       return ending.code === 0
         ? null
-        : sentence("probe/exit-code", { node, code: ending.code, said: lastLine(output) });
+        : createMessage("probe/exit-code", { node, code: ending.code, said: findErrorLine(output) });
     case "killed":
-      return sentence("probe/killed", { node, signal: ending.signal });
+      return createMessage("probe/killed", { node, signal: ending.signal });
     case "start-failed":
-      return sentence("probe/start-failed", { node, said: lastLine(output) });
+      return createMessage("probe/start-failed", { node, said: findErrorLine(output) });
   }
 }
 
 /** Returns the last line that is not part of a stack trace, because Java tools print the error before the trace. */
-function lastLine(text: string): string {
+function findErrorLine(text: string): string {
   const lines = text.trim().split("\n");
   return lines.findLast((line) => !/^\s+at |^\s+\.\.\. \d+ more|^-- StackTrace --/.test(line)) ?? "";
 }

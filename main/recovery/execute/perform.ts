@@ -1,22 +1,22 @@
-import type { Effect, SecretInput, SentCall } from "../../engine/engine";
+import type { StepEffect, SecretInput, StepServiceCall } from "../../engine/engine";
 import { readStartFailure } from "../../engine/shared/control/start-failure";
 import { verifyEffects } from "../../engine/shared/control/verify";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import type { Performed, Performer } from "../ports";
-import type { Access, Command, NodeAccess } from "../../ssh/access";
+import type { StepOutcome, StepPerformer } from "../ports";
+import type { SshAccess, Command, NodeAccess } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
-import { isAlive } from "../lease/lease";
-import { leaseAsk } from "./perform-lease";
-import { performDurably, recallDurably, type DurableParts } from "./perform-durably";
-import { NotThere } from "../../probe/probe";
-import { reasonOf } from "../../probe/run-probes";
+import { isLeaseValid } from "../lease/lease";
+import { buildLeaseRequest } from "./perform-lease";
+import { performDurably, fetchCommandOutcome, type DurableCommandDeps } from "./perform-durably";
+import { ValueUnavailableError } from "../../probe/probe";
+import { describeProbeError } from "../../probe/run-probes";
 import { WireError } from "../../probe/wire-error";
-import { errorOf, parseRedisReply } from "../../probe/parse/redis-reply";
-import { parseHttpAnswer } from "../../probe/parse/http-answer";
-import { recipientOf, showCall } from "../../probe/show-ask";
-import { OutcomeUnknown } from "../../probe/wire/service-login";
-import { type Wire } from "../../probe/wire/wire";
+import { getRedisError, parseRedisReply } from "../../probe/parse/redis-reply";
+import { parseHttpResponse } from "../../probe/parse/http-answer";
+import { formatCallTarget, formatServiceCall } from "../../probe/show-ask";
+import { OutcomeUnknownError } from "../../probe/wire/service-login";
+import { type ServiceClient } from "../../probe/wire/wire";
 
 const secretTimeoutMs = 10_000;
 
@@ -24,25 +24,25 @@ const secretTimeoutMs = 10_000;
  * Creates the performer, which sends each change to its node at most once, exactly as shown in the plan, and reports
  * the outcome.
  */
-export function createPerformer(parts: {
-  readonly access: Access;
-  readonly wire: Wire;
+export function createPerformer(deps: {
+  readonly access: SshAccess;
+  readonly wire: ServiceClient;
   readonly clock: Clock;
-}): Performer {
-  const durable = (access: NodeAccess, reboots: true | undefined): DurableParts => ({
+}): StepPerformer {
+  const buildDurableDeps = (access: NodeAccess, reboots: true | undefined): DurableCommandDeps => ({
     reboots,
     access,
-    clock: parts.clock,
-    retryNow: () => parts.access.retryNow([access.node]),
+    clock: deps.clock,
+    retryNow: () => deps.access.retryNow([access.node]),
   });
 
-  function show(node: string, effect: Effect): string {
+  function show(node: string, effect: StepEffect): string {
     switch (effect.kind) {
       case "run": {
-        const line = parts.access.node(node).shown(effect.command);
+        const line = deps.access.node(node).shown(effect.command);
         const { secretInput } = effect;
         const secret =
-          secretInput === undefined ? "" : `[secret read from ${secretInput.node}: ${recipientOf(secretInput.call)}]\n`;
+          secretInput === undefined ? "" : `[secret read from ${secretInput.node}: ${formatCallTarget(secretInput.call)}]\n`;
         return effect.command.stdin === undefined ? line : `${line} <<'END'\n${secret}${effect.command.stdin}\nEND`;
       }
       case "postgres":
@@ -50,122 +50,122 @@ export function createPerformer(parts: {
       case "http":
       case "kafka":
       case "hadoop":
-        return showCall(effect);
+        return formatServiceCall(effect);
       case "calls":
-        return effect.calls.map(showCall).join(";\n");
+        return effect.calls.map(formatServiceCall).join(";\n");
     }
   }
 
   return {
     show,
     account: (node, effect) => {
-      if (effect.kind === "calls") return recipientOf(effect.calls[0]);
-      if (effect.kind !== "run") return recipientOf(effect);
-      const state = parts.access.node(node).state();
+      if (effect.kind === "calls") return formatCallTarget(effect.calls[0]);
+      if (effect.kind !== "run") return formatCallTarget(effect);
+      const state = deps.access.node(node).state();
       return effect.command.runAs ?? (state.state === "ready" ? state.account : "");
     },
     verify: (node, effects) =>
-      verifyEffects(parts.access.node(node), effects).catch((error: unknown) => [
-        sentence("control/unverified", { node }),
-        reasonOf(error, node),
+      verifyEffects(deps.access.node(node), effects).catch((error: unknown) => [
+        createMessage("control/unverified", { node }),
+        describeProbeError(error, node),
       ]),
     readStartFailure: ({ node, reachedAs }, effect, elapsedMs) =>
-      readStartFailure(parts.access.node(node).by(reachedAs), effect, elapsedMs).catch((error: unknown) => {
+      readStartFailure(deps.access.node(node).by(reachedAs), effect, elapsedMs).catch((error: unknown) => {
         // An unreachable host does not prove that the start failed, so the step keeps waiting for its postconditions.
         if (error instanceof SshError) return null;
         throw error;
       }),
     whyNoRecord: async ({ node, reachedAs }) => {
       try {
-        await parts.access.node(node).by(reachedAs).provideRoom();
+        await deps.access.node(node).by(reachedAs).provideRoom();
         return null;
       } catch (error) {
-        return reasonOf(error, node);
+        return describeProbeError(error, node);
       }
     },
     perform: async (id, { node, reachedAs, shown, deadlineMs, reboots }, effect, leaseId, latestAt) => {
-      const access = parts.access.node(node).by(reachedAs);
+      const access = deps.access.node(node).by(reachedAs);
       let secret = "";
       try {
         await access.ready();
         if (effect.kind === "run" && effect.secretInput !== undefined) secret = await fetchSecret(effect.secretInput);
-        if (show(node, effect) !== shown) return { kind: "not-sent", reason: sentence("probe/not-as-shown", { node }) };
-        refuseLate(node, latestAt);
+        if (show(node, effect) !== shown) return { kind: "not-sent", reason: createMessage("probe/not-as-shown", { node }) };
+        assertNotTooLate(node, latestAt);
       } catch (error) {
-        return { kind: "not-sent", reason: reasonOf(error, node) };
+        return { kind: "not-sent", reason: describeProbeError(error, node) };
       }
       return effect.kind === "run"
         ? performDurably(
-            durable(access, reboots),
+            buildDurableDeps(access, reboots),
             id,
             prependInput(effect.command, secret),
             deadlineMs,
-            leaseAsk("keep", leaseId),
+            buildLeaseRequest("keep", leaseId),
           )
-        : callOn(access, effect, deadlineMs, leaseId, latestAt);
+        : sendServiceCalls(access, effect, deadlineMs, leaseId, latestAt);
     },
     recall: (id, { node, reachedAs, reboots }, withinMs) =>
-      recallDurably(durable(parts.access.node(node).by(reachedAs), reboots), id, withinMs),
+      fetchCommandOutcome(buildDurableDeps(deps.access.node(node).by(reachedAs), reboots), id, withinMs),
   };
 
   async function fetchSecret({ node, call }: SecretInput): Promise<string> {
-    const answer = await parts.wire.call(parts.access.node(node), call, secretTimeoutMs);
+    const answer = await deps.wire.call(deps.access.node(node), call, secretTimeoutMs);
     // Do not throw ParseError here, because it would include the response, which contains the secret.
     const [row] = JSON.parse(answer) as readonly { readonly secret?: string | null }[];
-    if (typeof row?.secret !== "string") throw new NotThere(sentence("probe/secret-missing", { node }));
+    if (typeof row?.secret !== "string") throw new ValueUnavailableError(createMessage("probe/secret-missing", { node }));
     return `${row.secret}\n`;
   }
 
-  function refuseLate(node: string, latestAt: number): void {
-    if (parts.clock.nowMs() > latestAt) throw new SshError("too-late", node);
+  function assertNotTooLate(node: string, latestAt: number): void {
+    if (deps.clock.nowMs() > latestAt) throw new SshError("too-late", node);
   }
 
   /**
    * Renews the lease on the node just before an API call, because services do not check leases. Returns a function to
    * call immediately before sending. It throws if the lease has expired in the meantime, for example during a suspend.
    */
-  async function keptLease(access: NodeAccess, leaseId: string): Promise<() => void> {
-    const asked = { wallMs: parts.clock.nowMs(), monotonicMs: parts.clock.monotonicMs() };
-    const state = await access.lease(leaseAsk("keep", leaseId));
+  async function renewLeaseForCall(access: NodeAccess, leaseId: string): Promise<() => void> {
+    const requestedAt = { wallMs: deps.clock.nowMs(), monotonicMs: deps.clock.monotonicMs() };
+    const state = await access.lease(buildLeaseRequest("keep", leaseId));
     const lost = new SshError("lease-lost", access.node);
     if (state.kind === "unable") throw state.error;
     if (state.kind !== "held") throw lost;
     return () => {
-      if (!isAlive(parts.clock, asked)) throw lost;
+      if (!isLeaseValid(deps.clock, requestedAt)) throw lost;
     };
   }
 
-  async function callOn(
+  async function sendServiceCalls(
     access: NodeAccess,
-    effect: Exclude<Effect, { kind: "run" }>,
+    effect: Exclude<StepEffect, { kind: "run" }>,
     deadlineMs: number,
     leaseId: string,
     latestAt: number,
-  ): Promise<Performed> {
+  ): Promise<StepOutcome> {
     const { node } = access;
-    const answers: string[] = [];
+    const responses: string[] = [];
     try {
       for (const call of effect.kind === "calls" ? effect.calls : [effect]) {
         // Check the SSH route again, because the call may reuse an open service connection and the route may have
         // changed since the previous call.
         await access.ready();
-        const refuseLost = await keptLease(access, leaseId);
-        const output = await parts.wire.call(access, call, deadlineMs, undefined, () => {
-          refuseLost();
-          if (answers.length === 0) refuseLate(node, latestAt);
+        const assertLeaseValid = await renewLeaseForCall(access, leaseId);
+        const output = await deps.wire.call(access, call, deadlineMs, undefined, () => {
+          assertLeaseValid();
+          if (responses.length === 0) assertNotTooLate(node, latestAt);
         });
-        answers.push(output);
-        const problem = problemIn(call, node, output);
-        if (problem !== null) return { kind: "answered", output: answers.join("\n"), problem };
+        responses.push(output);
+        const problem = findResponseError(call, node, output);
+        if (problem !== null) return { kind: "answered", output: responses.join("\n"), problem };
       }
-      return { kind: "answered", output: answers.join("\n"), problem: null };
+      return { kind: "answered", output: responses.join("\n"), problem: null };
     } catch (error) {
-      if (error instanceof OutcomeUnknown) return { kind: "unknown", reason: reasonOf(error, node) };
+      if (error instanceof OutcomeUnknownError) return { kind: "unknown", reason: describeProbeError(error, node) };
       const isAnswer = error instanceof WireError && ["statement-failed", "permission-denied"].includes(error.kind);
       if (isAnswer) return { kind: "answered", output: error.message, problem: error.sentence };
-      if ((error instanceof WireError || error instanceof SshError) && answers.length === 0)
+      if ((error instanceof WireError || error instanceof SshError) && responses.length === 0)
         return { kind: "not-sent", reason: error.sentence };
-      return { kind: "unknown", reason: reasonOf(error, node) };
+      return { kind: "unknown", reason: describeProbeError(error, node) };
     }
   }
 }
@@ -175,24 +175,24 @@ function prependInput(command: Command, text: string): Command {
 }
 
 /** Returns the error reported in a service's response, or null. An error response is still a known outcome. */
-function problemIn(effect: SentCall, node: string, output: string): Sentence | null {
+function findResponseError(effect: StepServiceCall, node: string, output: string): Message | null {
   switch (effect.kind) {
     // These clients throw on errors, so the response never contains one.
     case "postgres":
     case "hadoop":
       return null;
     case "redis": {
-      const problem = errorOf(parseRedisReply("the reply", output));
-      return problem === null ? null : sentence("wire/statement-failed", { service: "Redis", node, problem });
+      const problem = getRedisError(parseRedisReply("the reply", output));
+      return problem === null ? null : createMessage("wire/statement-failed", { service: "Redis", node, problem });
     }
     case "kafka": {
-      const problem = kafkaProblemIn(output);
-      return problem === null ? null : sentence("wire/statement-failed", { service: "Kafka", node, problem });
+      const problem = findKafkaError(output);
+      return problem === null ? null : createMessage("wire/statement-failed", { service: "Kafka", node, problem });
     }
     case "http": {
-      const { status, body } = parseHttpAnswer("the answer", output);
-      const problem = `${status} ${lastLine(body)}`;
-      return status < 400 ? null : sentence("wire/statement-failed", { service: effect.login.service, node, problem });
+      const { status, body } = parseHttpResponse("the answer", output);
+      const problem = `${status} ${getLastLine(body)}`;
+      return status < 400 ? null : createMessage("wire/statement-failed", { service: effect.login.service, node, problem });
     }
   }
 }
@@ -201,20 +201,20 @@ function problemIn(effect: SentCall, node: string, output: string): Sentence | n
  * Kafka error codes that need no action for a partition: no error (0), the preferred leader is not in sync (80) or
  * already leads (84), or there is no reassignment to cancel (85).
  */
-const kafkaNoErrors: readonly unknown[] = [0, 80, 84, 85];
+const benignKafkaErrorCodes: readonly unknown[] = [0, 80, 84, 85];
 
 /** Returns the first error in a Kafka response. Error codes can appear at any depth, each next to its error message. */
-function kafkaProblemIn(output: string): string | null {
+function findKafkaError(output: string): string | null {
   let problem: string | null = null;
   JSON.parse(output, function (this: Readonly<Record<string, unknown>>, name, value: unknown) {
-    const words = this["errorMessage"];
-    if (name === "errorCode" && !kafkaNoErrors.includes(value))
-      problem ??= `${typeof words === "string" ? words : "error"} (${String(value)})`;
+    const errorText = this["errorMessage"];
+    if (name === "errorCode" && !benignKafkaErrorCodes.includes(value))
+      problem ??= `${typeof errorText === "string" ? errorText : "error"} (${String(value)})`;
     return value;
   });
   return problem;
 }
 
-function lastLine(text: string): string {
+function getLastLine(text: string): string {
   return text.trim().split("\n").at(-1) ?? "";
 }

@@ -1,15 +1,15 @@
 import type { PlanStep } from "../../../contract/model/recovery";
 import { redact } from "../../../contract/logic/redact";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import type { Effect } from "../../engine/engine";
-import type { ExecutionParts } from "./live-run";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { StepEffect } from "../../engine/engine";
+import type { ExecutionDeps } from "./live-run";
 
 /** Limits the check rate, because each check starts processes on the host. */
 const checkEveryMs = 1_500;
 const maxSummaryLength = 600;
 
 interface FailedStart {
-  readonly reason: Sentence;
+  readonly reason: Message;
   readonly output: string;
 }
 
@@ -18,10 +18,10 @@ interface FailedStart {
  * `commandOutput` is null if the command's end was not seen. Unless the command itself failed, two checks in a row must agree: a script may
  * return a moment before the server's process exists.
  */
-export function watchStart(
-  { performer, clock }: ExecutionParts,
+export function createStartFailureCheck(
+  { performer, clock }: ExecutionDeps,
   step: PlanStep,
-  effect: Effect,
+  effect: StepEffect,
   sentAt: number | null,
   commandOutput: string | null,
 ): (hasCommandFailed: boolean) => Promise<FailedStart | null> {
@@ -37,16 +37,16 @@ export function watchStart(
     if (read === null || !isConfirmed) return null;
     const first = redact(read).trim();
     const output = commandOutput.includes(first) ? commandOutput : `${commandOutput}${first}\n`;
-    const said = summarize(first === "" ? commandOutput : first);
+    const said = summarizeOutput(first === "" ? commandOutput : first);
     return {
-      reason: sentence(said === "" ? "control/exited-silently" : "control/exited", { node: step.node, said }),
+      reason: createMessage(said === "" ? "control/exited-silently" : "control/exited", { node: step.node, said }),
       output,
     };
   };
 }
 
 /** Picks the lines that name an error, or the first lines if none does. The step shows the whole output. */
-function summarize(output: string): string {
+function summarizeOutput(output: string): string {
   const lines = output
     .split("\n")
     .map((line) => line.trim())

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
 import { runRecordSchema, type RunRecord } from "../../../contract/model/recovery";
-import { beginning, chainStart, readChain, type Chain, type ChainPlace } from "../../files/chained-lines";
-import { currentFormat, readFormat } from "../../files/format-version";
+import { chainStartPosition, initialChainDigest, readChain, type ChainReadResult, type ChainPosition } from "../../files/chained-lines";
+import { currentFormatVersion, readFormatVersion } from "../../files/format-version";
 
 /**
  * Lists the closed segments of a journal, oldest first. A journal is one hash chain that spans its closed segments and
@@ -11,31 +11,31 @@ import { currentFormat, readFormat } from "../../files/format-version";
  * journal-0001.log journal-0002.log journal.log
  * ```
  */
-export function closedParts(path: string): readonly string[] {
+export function listClosedSegments(path: string): readonly string[] {
   const end = extname(path);
   const name = basename(path, end);
-  const numberOf = (file: string): number =>
+  const parseSegmentNumber = (file: string): number =>
     file.startsWith(`${name}-`) && file.endsWith(end)
       ? Number(/^\d{4,}$/.exec(file.slice(name.length + 1, file.length - end.length))?.[0] ?? 0)
       : 0;
   const directory = dirname(path);
   const files = existsSync(directory) ? readdirSync(directory) : [];
   return files
-    .filter((file) => numberOf(file) > 0)
-    .sort((one, other) => numberOf(one) - numberOf(other))
+    .filter((file) => parseSegmentNumber(file) > 0)
+    .sort((one, other) => parseSegmentNumber(one) - parseSegmentNumber(other))
     .map((file) => join(directory, file));
 }
 
 /** Returns the path that `journal.log` is renamed to when it is rotated. */
-export function nextPart(path: string): string {
+export function getNextSegmentPath(path: string): string {
   const end = extname(path);
-  const last = closedParts(path).at(-1);
+  const last = listClosedSegments(path).at(-1);
   const number = last === undefined ? 0 : Number(/-(\d+)$/.exec(basename(last, end))?.[1] ?? 0);
   return join(dirname(path), `${basename(path, end)}-${String(number + 1).padStart(4, "0")}${end}`);
 }
 
 /** The latest record of each run in one journal file, with the position where the file ends. */
-export interface Part extends Chain {
+export interface JournalSegment extends ChainReadResult {
   readonly runs: ReadonlyMap<string, RunRecord>;
   /** The same runs in raw form, including keys that this version does not know. */
   readonly stored: ReadonlyMap<string, unknown>;
@@ -47,19 +47,19 @@ export interface Part extends Chain {
  * Earlier versions let the journal grow without limit. Runs are parsed only from this many bytes at the end of a file,
  * but the whole hash chain is verified.
  */
-const mostRecentBytes = 2 ** 25;
+const maxParsedBytes = 2 ** 25;
 
 /**
  * Reads one journal file from the given position. A missing file is treated as empty. Throws if the file cannot be
  * read.
  */
-export function readPart(path: string, from: ChainPlace = beginning): Part {
+export function readJournalSegment(path: string, from: ChainPosition = chainStartPosition): JournalSegment {
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   const runs = new Map<string, RunRecord>();
   const stored = new Map<string, unknown>();
   if (size === 0)
     return {
-      ...beginning,
+      ...chainStartPosition,
       follows: null,
       damagedLine: null,
       tornBytes: 0,
@@ -75,9 +75,9 @@ export function readPart(path: string, from: ChainPlace = beginning): Part {
   const chain = readChain(path, from, (body) => {
     line += 1;
     read += body.length + 66;
-    if (read < size - mostRecentBytes) return true;
+    if (read < size - maxParsedBytes) return true;
     const { run, format } = parseLine(body);
-    isNewer = format > currentFormat;
+    isNewer = format > currentFormatVersion;
     if (run === null || isNewer) return false;
     latest.set(run.runId, { run, line });
     return true;
@@ -94,15 +94,15 @@ export function readPart(path: string, from: ChainPlace = beginning): Part {
 }
 
 /** Maps the keys that earlier versions used for a step's conditions to the current keys. */
-const formerNames: Readonly<Partial<Record<string, string>>> = {
+const legacyKeyNames: Readonly<Partial<Record<string, string>>> = {
   stillSafe: "preconditions",
   achieved: "postconditions",
 };
 
 /** A JSON reviver that renames the legacy keys of a step. The journal line and its digest are not modified. */
-function named(_key: string, value: unknown): unknown {
+function renameLegacyKeys(_key: string, value: unknown): unknown {
   if (typeof value !== "object" || value === null || !("stillSafe" in value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, own]) => [formerNames[name] ?? name, own]));
+  return Object.fromEntries(Object.entries(value).map(([name, own]) => [legacyKeyNames[name] ?? name, own]));
 }
 
 /**
@@ -111,18 +111,18 @@ function named(_key: string, value: unknown): unknown {
  */
 function parseLine(body: Buffer): { readonly run: { readonly runId: string } | null; readonly format: number } {
   try {
-    const line = JSON.parse(body.toString("utf8"), body.includes('"stillSafe"') ? named : undefined) as {
+    const line = JSON.parse(body.toString("utf8"), body.includes('"stillSafe"') ? renameLegacyKeys : undefined) as {
       readonly run?: { readonly runId?: unknown };
     };
     const run = typeof line.run?.runId === "string" ? (line.run as { readonly runId: string }) : null;
-    return { run, format: readFormat(line) };
+    return { run, format: readFormatVersion(line) };
   } catch (error) {
     if (error instanceof SyntaxError) return { run: null, format: 0 };
     throw error;
   }
 }
 
-export type Verified =
+export type JournalVerification =
   | {
       readonly kind: "whole";
       readonly lineCount: number;
@@ -139,16 +139,16 @@ export type Verified =
  * Verifies the hash chain of a journal and all its closed segments, using bounded memory. Throws if a file cannot be
  * read.
  */
-export function verifyJournal(path: string, kept: string | null): Verified {
-  let [head, lineCount, holdsKept] = [chainStart, 0, kept === chainStart];
-  for (const part of [...closedParts(path), path]) {
-    if (!existsSync(part)) continue;
-    const chain = readChain(part, beginning, (_body, digest) => {
-      holdsKept ||= digest === kept;
+export function verifyJournal(path: string, expectedDigest: string | null): JournalVerification {
+  let [head, lineCount, holdsKept] = [initialChainDigest, 0, expectedDigest === initialChainDigest];
+  for (const segment of [...listClosedSegments(path), path]) {
+    if (!existsSync(segment)) continue;
+    const chain = readChain(segment, chainStartPosition, (_body, digest) => {
+      holdsKept ||= digest === expectedDigest;
       return true;
     });
-    if (chain.damagedLine !== null) return { kind: "damaged", path: part, line: chain.damagedLine };
-    if (chain.follows !== null && chain.follows !== head) return { kind: "gap", path: part };
+    if (chain.damagedLine !== null) return { kind: "damaged", path: segment, line: chain.damagedLine };
+    if (chain.follows !== null && chain.follows !== head) return { kind: "gap", path: segment };
     head = chain.head ?? head;
     lineCount += chain.lineCount;
   }

@@ -11,15 +11,15 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import { chainedLine, chainStart } from "../../files/chained-lines";
-import { currentFormat } from "../../files/format-version";
+import { buildChainedLine, initialChainDigest } from "../../files/chained-lines";
+import { currentFormatVersion } from "../../files/format-version";
 import { restoreUnknownKeys } from "../../files/unknown-keys";
-import { syncDirectory, writeWhole } from "../../files/synced";
-import { closedParts, nextPart, readPart, type Part } from "./journal-parts";
+import { syncDirectory, writeAllBytes } from "../../files/synced";
+import { listClosedSegments, getNextSegmentPath, readJournalSegment, type JournalSegment } from "./journal-parts";
 import { RecoveryError } from "../recovery-error";
-import { isUnsettled } from "./run-state";
+import { isRunUnresolved } from "./run-state";
 
 /** An append-only, hash-chained log of recovery runs. Each change is written to disk before any command is sent. */
 export interface Journal {
@@ -33,20 +33,20 @@ export interface Journal {
   /** Returns the digest of the last line, which covers the whole journal. */
   head(): string;
   /** Returns the reason that `runs` and `head` are incomplete, or null if the whole journal could be read. */
-  problem(): Sentence | null;
+  problem(): Message | null;
   close(): void;
 }
 
 /** The journal file is rotated when it exceeds this size. A switchover of three servers writes about 360 KB. */
-const standardPartBytes = 2 ** 24;
+const defaultSegmentBytes = 2 ** 24;
 
 /**
  * Opens or creates a journal for writing. A last line torn by a crash was never acknowledged, so it is truncated.
  * Corruption anywhere else throws a RecoveryError of kind `journal`, because the lines after it cannot be trusted.
  */
-export function openJournal(path: string, clock: Clock, partBytes = standardPartBytes): Journal {
-  const before = recentBefore(path);
-  const { stored, ...first } = opened(path, before.head);
+export function openJournal(path: string, clock: Clock, segmentBytes = defaultSegmentBytes): Journal {
+  const before = readPreviousSegment(path);
+  const { stored, ...first } = openActiveSegment(path, before.head);
   let { handle, length, head, runs: latest } = first;
   /**
    * The runs as read from disk, so that a later record of the same run preserves the keys that this version does not
@@ -58,9 +58,9 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
   let broken = false;
   let isClosed = false;
 
-  const lineOf = (previous: string, run: RunRecord): ReturnType<typeof chainedLine> =>
-    chainedLine(previous, {
-      format: currentFormat,
+  const buildLine = (previous: string, run: RunRecord): ReturnType<typeof buildChainedLine> =>
+    buildChainedLine(previous, {
+      format: currentFormatVersion,
       wallMs: clock.nowMs(),
       monotonicMs: Math.round(clock.monotonicMs()),
       run: restoreUnknownKeys(found.stored.get(run.runId), found.known.get(run.runId), run),
@@ -70,27 +70,27 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
    * Rotates the journal, copying unresolved runs into the new file. If anything fails, writing continues in the old
    * file and rotation is retried later.
    */
-  function beginPart(): void {
+  function rotateSegment(): void {
     const next = `${path}.next`;
-    const taken = [...new Map([...earlier, ...latest]).values()].filter(isUnsettled);
+    const unresolvedRuns = [...new Map([...earlier, ...latest]).values()].filter(isRunUnresolved);
     let newHandle: number | null = null;
     try {
       rmSync(next, { force: true });
       newHandle = openSync(next, "ax", 0o600);
       let [newHead, newLength] = [head, 0];
-      for (const run of taken) {
-        const { digest, line } = lineOf(newHead, run);
-        writeWhole(newHandle, line);
+      for (const run of unresolvedRuns) {
+        const { digest, line } = buildLine(newHead, run);
+        writeAllBytes(newHandle, line);
         [newHead, newLength] = [digest, newLength + line.length];
       }
       fsyncSync(newHandle);
       // The file is already renamed if an earlier rotation failed between its two renames.
-      if (existsSync(path)) renameSync(path, nextPart(path));
+      if (existsSync(path)) renameSync(path, getNextSegmentPath(path));
       renameSync(next, path);
       syncDirectory(dirname(path));
       closeSync(handle);
       earlier = latest;
-      latest = new Map(taken.map((run) => [run.runId, run]));
+      latest = new Map(unresolvedRuns.map((run) => [run.runId, run]));
       [handle, head, length] = [newHandle, newHead, newLength];
     } catch (error) {
       if (!(error instanceof Error)) throw error;
@@ -99,25 +99,25 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
     }
   }
 
-  if (length > partBytes) beginPart();
+  if (length > segmentBytes) rotateSegment();
   return {
     write: (run) => {
       // A poll can finish after shutdown, and by then the file descriptor may have been reused for another file.
-      if (isClosed) throw unwritable(path, new Error("it is closed"));
-      const { digest, line } = lineOf(head, run);
+      if (isClosed) throw createWriteError(path, new Error("it is closed"));
+      const { digest, line } = buildLine(head, run);
       try {
         if (broken) throw new Error("an earlier write failed");
-        writeWhole(handle, line);
+        writeAllBytes(handle, line);
         fsyncSync(handle);
       } catch (error) {
         broken = true;
-        cutBack(handle, length);
-        throw unwritable(path, error);
+        truncatePartialLine(handle, length);
+        throw createWriteError(path, error);
       }
       length += line.length;
       head = digest;
       latest.set(run.runId, run);
-      if (length > partBytes) beginPart();
+      if (length > segmentBytes) rotateSegment();
     },
     runs: () => [...new Map([...earlier, ...latest]).values()],
     head: () => head,
@@ -129,82 +129,82 @@ export function openJournal(path: string, clock: Clock, partBytes = standardPart
   };
 }
 
-interface Before extends Pick<Part, "runs" | "stored"> {
+interface PreviousSegment extends Pick<JournalSegment, "runs" | "stored"> {
   /** The digest that the first line of the active file must chain to, or null if it is unknown. */
   readonly head: string | null;
-  readonly problem: Sentence | null;
+  readonly problem: Message | null;
 }
 
-const nothingBefore: Before = { runs: new Map(), stored: new Map(), head: chainStart, problem: null };
+const noPreviousSegment: PreviousSegment = { runs: new Map(), stored: new Map(), head: initialChainDigest, problem: null };
 
 /** Reads the most recently closed segment. Corruption there hides old runs but does not block recoveries. */
-function recentBefore(path: string): Before {
-  const last = closedParts(path).at(-1);
-  if (last === undefined) return nothingBefore;
+function readPreviousSegment(path: string): PreviousSegment {
+  const last = listClosedSegments(path).at(-1);
+  if (last === undefined) return noPreviousSegment;
   try {
-    const { runs, stored, head, damagedLine, isNewer } = readPart(last);
+    const { runs, stored, head, damagedLine, isNewer } = readJournalSegment(last);
     if (damagedLine === null) return { runs, stored, head, problem: null };
     const code = isNewer ? "store/journal-newer" : "recovery/journal-part-damaged";
-    return { runs, stored, head: null, problem: sentence(code, { path: last, line: damagedLine }) };
+    return { runs, stored, head: null, problem: createMessage(code, { path: last, line: damagedLine }) };
   } catch (error) {
-    return { ...nothingBefore, head: null, problem: unreadable(last, error) };
+    return { ...noPreviousSegment, head: null, problem: describeReadError(last, error) };
   }
 }
 
-interface Opened extends Pick<Part, "stored"> {
+interface ActiveSegment extends Pick<JournalSegment, "stored"> {
   readonly handle: number;
   readonly length: number;
   readonly head: string;
   readonly runs: Map<string, RunRecord>;
 }
 
-function opened(path: string, follows: string | null): Opened {
+function openActiveSegment(path: string, follows: string | null): ActiveSegment {
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     const handle = openSync(path, "a", 0o600);
     try {
-      let part = readPart(path);
-      if (part.isUnended) {
-        writeWhole(handle, Buffer.from("\n"));
-        part = readPart(path);
+      let segment = readJournalSegment(path);
+      if (segment.isUnended) {
+        writeAllBytes(handle, Buffer.from("\n"));
+        segment = readJournalSegment(path);
       }
-      const problem = problemOf(path, part, follows);
+      const problem = checkSegment(path, segment, follows);
       if (problem !== null) throw new RecoveryError("journal", problem);
-      if (part.tornBytes > 0) ftruncateSync(handle, part.wholeBytes);
+      if (segment.tornBytes > 0) ftruncateSync(handle, segment.wholeBytes);
       return {
         handle,
-        length: part.wholeBytes,
-        head: part.head ?? follows ?? chainStart,
-        runs: new Map(part.runs),
-        stored: part.stored,
+        length: segment.wholeBytes,
+        head: segment.head ?? follows ?? initialChainDigest,
+        runs: new Map(segment.runs),
+        stored: segment.stored,
       };
     } catch (error) {
       closeSync(handle);
       throw error;
     }
   } catch (error) {
-    throw error instanceof RecoveryError ? error : unwritable(path, error);
+    throw error instanceof RecoveryError ? error : createWriteError(path, error);
   }
 }
 
 /** Returns the reason that the active journal file cannot be trusted, or null if it is intact. */
-function problemOf(path: string, part: Part, follows: string | null): Sentence | null {
-  if (part.damagedLine !== null)
-    return sentence(part.isNewer ? "store/journal-newer" : "recovery/journal-damaged", {
+function checkSegment(path: string, segment: JournalSegment, follows: string | null): Message | null {
+  if (segment.damagedLine !== null)
+    return createMessage(segment.isNewer ? "store/journal-newer" : "recovery/journal-damaged", {
       path,
-      line: part.damagedLine,
+      line: segment.damagedLine,
     });
-  const isNext = part.follows === null || follows === null || part.follows === follows;
-  return isNext ? null : sentence("recovery/journal-damaged", { path, line: 1 });
+  const isNext = segment.follows === null || follows === null || segment.follows === follows;
+  return isNext ? null : createMessage("recovery/journal-damaged", { path, line: 1 });
 }
 
-function unreadable(path: string, error: unknown): Sentence {
-  return sentence("recovery/journal-unreadable", { path, problem: (error as Error).message });
+function describeReadError(path: string, error: unknown): Message {
+  return createMessage("recovery/journal-unreadable", { path, problem: (error as Error).message });
 }
 
-function unwritable(path: string, error: unknown): RecoveryError {
+function createWriteError(path: string, error: unknown): RecoveryError {
   const { message } = error as Error;
-  return new RecoveryError("journal", sentence("recovery/journal-unwritable", { path, problem: message }));
+  return new RecoveryError("journal", createMessage("recovery/journal-unwritable", { path, problem: message }));
 }
 
 /**
@@ -213,45 +213,45 @@ function unwritable(path: string, error: unknown): RecoveryError {
  */
 export function readJournal(path: string): Journal {
   let seen = "";
-  let before = nothingBefore;
-  let part: Part | null = null;
+  let before = noPreviousSegment;
+  let segment: JournalSegment | null = null;
   let runs = new Map<string, RunRecord>();
-  let problem: Sentence | null = null;
+  let problem: Message | null = null;
   // Reads the lines that the writer has appended since the last call. A partly written line is ignored.
-  const look = (): void => {
+  const refresh = (): void => {
     try {
       const stat = statSync(path, { throwIfNoEntry: false });
       const now = `${stat?.ino ?? 0}`;
-      if (now === seen && part !== null && part.wholeBytes + part.tornBytes === (stat?.size ?? 0)) return;
-      if (now !== seen || part === null || (stat?.size ?? 0) < part.wholeBytes) {
-        before = recentBefore(path);
-        part = readPart(path);
-        runs = new Map([...before.runs, ...part.runs]);
+      if (now === seen && segment !== null && segment.wholeBytes + segment.tornBytes === (stat?.size ?? 0)) return;
+      if (now !== seen || segment === null || (stat?.size ?? 0) < segment.wholeBytes) {
+        before = readPreviousSegment(path);
+        segment = readJournalSegment(path);
+        runs = new Map([...before.runs, ...segment.runs]);
       } else {
-        const { runs: more, ...chain } = readPart(path, part);
-        part = { ...chain, follows: part.follows ?? chain.follows, runs: more };
+        const { runs: more, ...chain } = readJournalSegment(path, segment);
+        segment = { ...chain, follows: segment.follows ?? chain.follows, runs: more };
         for (const [runId, run] of more) runs.set(runId, run);
       }
       seen = now;
-      problem = problemOf(path, part, before.head) ?? before.problem;
+      problem = checkSegment(path, segment, before.head) ?? before.problem;
     } catch (error) {
-      problem = unreadable(path, error);
+      problem = describeReadError(path, error);
     }
   };
   return {
     write: () => {
-      throw unwritable(path, new Error("it was opened for reading"));
+      throw createWriteError(path, new Error("it was opened for reading"));
     },
     runs: () => {
-      look();
+      refresh();
       return [...runs.values()];
     },
     head: () => {
-      look();
-      return part?.head ?? before.head ?? chainStart;
+      refresh();
+      return segment?.head ?? before.head ?? initialChainDigest;
     },
     problem: () => {
-      look();
+      refresh();
       return problem;
     },
     close: () => undefined,
@@ -259,7 +259,7 @@ export function readJournal(path: string): Journal {
 }
 
 /** Removes a partial line, such as one left by a full disk, so that the rest of the journal stays readable. */
-function cutBack(handle: number, length: number): void {
+function truncatePartialLine(handle: number, length: number): void {
   try {
     ftruncateSync(handle, length);
   } catch (error) {

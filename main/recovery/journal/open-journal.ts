@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 import { openJournal, readJournal, type Journal } from "./journal";
 import { RecoveryError } from "../recovery-error";
-import { takeLock, type Lock } from "../../store/lock";
+import { tryAcquireLock, type LockResult } from "../../store/lock";
 
 /**
  * This process's handle on the journal. If the journal is unavailable, recoveries are blocked but monitoring continues.
@@ -12,7 +12,7 @@ import { takeLock, type Lock } from "../../store/lock";
 export interface CoreJournal {
   readonly journal: Journal;
   /** The reason that this process cannot run recoveries, or null if it can. */
-  readonly barred: Sentence | null;
+  readonly barred: Message | null;
   /** True if this process holds the journal lock, so no other process can be executing a run. */
   readonly isAlone: boolean;
   close(): void;
@@ -21,10 +21,10 @@ export interface CoreJournal {
 export function openCoreJournal(directory: string, mayRecover: boolean, clock: Clock): CoreJournal {
   const path = join(directory, "journal.log");
   const lockPath = join(directory, "journal.lock");
-  const lock = mayRecover ? lockOf(lockPath) : null;
-  const barred = barredBy(lock, lockPath);
+  const lock = mayRecover ? tryLockJournal(lockPath) : null;
+  const barred = findLockBlocker(lock, lockPath);
   const { journal, problem } =
-    barred === null ? writtenOr(path, clock) : { journal: readJournal(path), problem: barred };
+    barred === null ? openWritableOrReadOnly(path, clock) : { journal: readJournal(path), problem: barred };
   return {
     journal,
     barred: problem,
@@ -36,7 +36,7 @@ export function openCoreJournal(directory: string, mayRecover: boolean, clock: C
   };
 }
 
-function writtenOr(path: string, clock: Clock): { readonly journal: Journal; readonly problem: Sentence | null } {
+function openWritableOrReadOnly(path: string, clock: Clock): { readonly journal: Journal; readonly problem: Message | null } {
   try {
     return { journal: openJournal(path, clock), problem: null };
   } catch (error) {
@@ -45,29 +45,29 @@ function writtenOr(path: string, clock: Clock): { readonly journal: Journal; rea
   }
 }
 
-type JournalLock = Lock | { readonly kind: "failed"; readonly problem: string };
+type JournalLock = LockResult | { readonly kind: "failed"; readonly problem: string };
 
 /**
  * Tries to take the journal lock. An I/O error is returned as `failed`, because the journal could not be written to
  * that disk either.
  */
-function lockOf(path: string): JournalLock {
+function tryLockJournal(path: string): JournalLock {
   try {
-    return takeLock(path, randomUUID());
+    return tryAcquireLock(path, randomUUID());
   } catch (error) {
     return { kind: "failed", problem: (error as Error).message };
   }
 }
 
 /** Returns the reason that recoveries are blocked if this process does not hold the journal lock, otherwise null. */
-function barredBy(lock: JournalLock | null, path: string): Sentence | null {
-  if (lock === null) return sentence("recovery/only-reads");
+function findLockBlocker(lock: JournalLock | null, path: string): Message | null {
+  if (lock === null) return createMessage("recovery/only-reads");
   switch (lock.kind) {
     case "held":
       return null;
     case "busy":
-      return sentence("recovery/journal-in-use", { pid: lock.by?.pid ?? "?", host: lock.by?.host ?? "?", path });
+      return createMessage("recovery/journal-in-use", { pid: lock.by?.pid ?? "?", host: lock.by?.host ?? "?", path });
     case "failed":
-      return sentence("recovery/journal-unwritable", { path, problem: lock.problem });
+      return createMessage("recovery/journal-unwritable", { path, problem: lock.problem });
   }
 }

@@ -1,20 +1,20 @@
 import type { RunRecord } from "../../../contract/model/recovery";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import { byHandOf, undoObstacle } from "../plan/guards";
+import { getManualRollback, findUndoBlocker } from "../plan/guards";
 import type { Journal } from "./journal";
 import { RecoveryError } from "../recovery-error";
-import { isUnsettled } from "./run-state";
-import { interrupted } from "../execute/settle";
+import { isRunUnresolved } from "./run-state";
+import { closeInterruptedRuns } from "../execute/settle";
 
-export interface RunBookParts {
+export interface RunStoreDeps {
   readonly clock: Clock;
   readonly journal: Journal;
   readonly announce: (run: RunRecord) => void;
   /**
    * The reason that this process cannot run recoveries, such as another process writing the journal. Null if it can.
    */
-  readonly barred: Sentence | null;
+  readonly barred: Message | null;
   /**
    * True if no other process can be executing a run, so any open run in the journal was left by a process that has
    * exited.
@@ -23,10 +23,10 @@ export interface RunBookParts {
 }
 
 /** Provides access to the runs in the journal. */
-export interface RunBook {
+export interface RunStore {
   /** The runs that a previous process left open when it exited. */
   readonly left: readonly RunRecord[];
-  readonly barred: Sentence | null;
+  readonly barred: Message | null;
   readonly allRuns: () => readonly RunRecord[];
   readonly rawRunsOf: (clusterId: string) => readonly RunRecord[];
   /** Adds the derived fields to a run: the current undo blocker and the manual rollback commands. */
@@ -39,10 +39,10 @@ export interface RunBook {
   readonly openRun: (clusterId: string) => RunRecord | null;
 }
 
-export function openRunBook(parts: RunBookParts): RunBook {
-  const { journal } = parts;
-  const left = parts.isAlone ? interrupted(journal.runs(), parts.clock.nowMs()) : [];
-  const barred = parts.barred ?? problemOf(() => left.forEach((run) => journal.write(run)));
+export function openRunStore(deps: RunStoreDeps): RunStore {
+  const { journal } = deps;
+  const left = deps.isAlone ? closeInterruptedRuns(journal.runs(), deps.clock.nowMs()) : [];
+  const barred = deps.barred ?? tryJournalWrite(() => left.forEach((run) => journal.write(run)));
   /**
    * If the journal is not writable, the updated state of the interrupted runs is held in memory so that it can still be
    * shown.
@@ -53,32 +53,32 @@ export function openRunBook(parts: RunBookParts): RunBook {
   const rawRunsOf = (clusterId: string): readonly RunRecord[] => allRuns().filter((run) => run.clusterId === clusterId);
   const presented = (run: RunRecord): RunRecord => ({
     ...run,
-    undoObstacle: barred ?? undoObstacle(run, rawRunsOf(run.clusterId), parts.clock.nowMs()),
-    byHand: byHandOf(run),
+    undoObstacle: barred ?? findUndoBlocker(run, rawRunsOf(run.clusterId), deps.clock.nowMs()),
+    byHand: getManualRollback(run),
   });
   const runsOf = (clusterId: string): readonly RunRecord[] => rawRunsOf(clusterId).map(presented);
   const write = (run: RunRecord): RunRecord => {
-    const told = presented(run);
-    journal.write(told);
-    parts.announce(told);
-    return told;
+    const record = presented(run);
+    journal.write(record);
+    deps.announce(record);
+    return record;
   };
 
   function runNamed(runId: string): RunRecord {
     const run = allRuns().find((one) => one.runId === runId);
-    if (run === undefined) throw new RecoveryError("not-found", sentence("recovery/run-unknown"));
+    if (run === undefined) throw new RecoveryError("not-found", createMessage("recovery/run-unknown"));
     return run;
   }
 
   function openRun(clusterId: string): RunRecord | null {
-    return runsOf(clusterId).find(isUnsettled) ?? null;
+    return runsOf(clusterId).find(isRunUnresolved) ?? null;
   }
 
   return { left, barred, allRuns, rawRunsOf, presented, runsOf, write, runNamed, openRun };
 }
 
 /** Calls `write` and returns the reason that the journal write failed, or null on success. */
-function problemOf(write: () => void): Sentence | null {
+function tryJournalWrite(write: () => void): Message | null {
   try {
     write();
     return null;

@@ -1,33 +1,33 @@
-import type { Act, RunRecord } from "../../../contract/model/recovery";
+import type { OperatorEvent, RunRecord } from "../../../contract/model/recovery";
 import type { Clock } from "../../clock";
-import { stepsToUndo } from "../plan/guards";
-import { moved } from "../execute/live-run";
-import type { Draft } from "../plan/planning";
+import { listStepsToUndo } from "../plan/guards";
+import { transitionRun } from "../execute/live-run";
+import type { PlanDraft } from "../plan/planning";
 import type { Lease } from "../ports";
-import { waiting } from "./run-state";
+import { initialStepState } from "./run-state";
 
-export interface Signer {
+export interface OperatorContext {
   readonly clock: Clock;
   /** The local account name of the operator. */
   readonly operator: string;
 }
 
-export type Approval = Pick<RunRecord, "reason" | "isAutomatic">;
+export type RunApproval = Pick<RunRecord, "reason" | "isAutomatic">;
 
-export function act(
-  { clock, operator }: Signer,
-  kind: Act["kind"],
+export function createOperatorEvent(
+  { clock, operator }: OperatorContext,
+  kind: OperatorEvent["kind"],
   note: string,
   fingerprint: string | null = null,
-): Act {
+): OperatorEvent {
   return { kind, operator, at: clock.nowMs(), monotonicMs: Math.round(clock.monotonicMs()), fingerprint, note };
 }
 
-export function recordOf(
-  parts: Signer,
-  { plan, cluster }: Pick<Draft, "plan" | "cluster">,
+export function createRunRecord(
+  context: OperatorContext,
+  { plan, cluster }: Pick<PlanDraft, "plan" | "cluster">,
   runId: string,
-  by: Approval,
+  by: RunApproval,
 ): RunRecord {
   return {
     runId,
@@ -39,17 +39,17 @@ export function recordOf(
     state: "approved",
     fingerprint: plan.fingerprint,
     // An automatic run is attributed to Evenkeel, acting on behalf of the operator.
-    operator: by.isAutomatic === true ? `Evenkeel (${parts.operator})` : parts.operator,
+    operator: by.isAutomatic === true ? `Evenkeel (${context.operator})` : context.operator,
     ...by,
-    approvedAt: parts.clock.nowMs(),
+    approvedAt: context.clock.nowMs(),
     endedAt: null,
     lease: null,
     leaseId: null,
     origin: plan.assumptions,
     goal: plan.goal,
     ...(plan.rolling !== undefined && { rolling: plan.rolling }),
-    steps: plan.steps.map((step) => ({ ...waiting, step, undoes: null })),
-    acts: [act(parts, "approved", by.reason, plan.fingerprint)],
+    steps: plan.steps.map((step) => ({ ...initialStepState, step, undoes: null })),
+    acts: [createOperatorEvent(context, "approved", by.reason, plan.fingerprint)],
     verdict: null,
     wayBackEndedBy: null,
     undoObstacle: null,
@@ -59,20 +59,20 @@ export function recordOf(
   };
 }
 
-export function withUndo(
-  parts: Signer,
+export function appendUndoSteps(
+  context: OperatorContext,
   run: RunRecord,
-  { plan }: Draft,
+  { plan }: PlanDraft,
   { reach, id }: Lease,
   reason: string,
 ): RunRecord {
-  const taken = stepsToUndo(run);
-  const steps = plan.steps.map((step, at) => ({ ...waiting, step, undoes: taken[at]?.index ?? null }));
+  const taken = listStepsToUndo(run);
+  const steps = plan.steps.map((step, at) => ({ ...initialStepState, step, undoes: taken[at]?.index ?? null }));
   return {
     ...run,
-    ...moved(run, "undoing"),
+    ...transitionRun(run, "undoing"),
     steps: [...run.steps, ...steps],
-    acts: [...run.acts, act(parts, "undo-approved", reason, plan.fingerprint)],
+    acts: [...run.acts, createOperatorEvent(context, "undo-approved", reason, plan.fingerprint)],
     lease: reach,
     leaseId: id,
     endedAt: null,

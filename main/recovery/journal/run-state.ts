@@ -4,7 +4,7 @@ import type { RunRecord, RunState, RunStep } from "../../../contract/model/recov
  * The allowed state transitions of a run. A run leaves `in-doubt` only on evidence, and a finished run is never
  * executed again.
  */
-const moves: Readonly<Record<RunState, readonly RunState[]>> = {
+const allowedTransitions: Readonly<Record<RunState, readonly RunState[]>> = {
   planned: ["approved", "refused"],
   approved: ["running", "refused"],
   running: ["verifying", "refused", "failed", "stopped", "in-doubt", "undoing"],
@@ -18,24 +18,24 @@ const moves: Readonly<Record<RunState, readonly RunState[]>> = {
   refused: [],
 };
 
-export function canMove(from: RunState, to: RunState): boolean {
-  return moves[from].includes(to);
+export function canTransition(from: RunState, to: RunState): boolean {
+  return allowedTransitions[from].includes(to);
 }
 
 /** Returns true if a run in this state has no final outcome yet. No other run may change its cluster meanwhile. */
-export function isOpen(state: RunState): boolean {
+export function isOpenRunState(state: RunState): boolean {
   return (
     state === "approved" || state === "running" || state === "verifying" || state === "undoing" || state === "in-doubt"
   );
 }
 
 /** Returns true if a run blocks new runs. An acknowledged in-doubt run stays in doubt but no longer blocks them. */
-export function isUnsettled(run: RunRecord): boolean {
-  return isOpen(run.state) && !(run.state === "in-doubt" && run.acknowledgement !== null);
+export function isRunUnresolved(run: RunRecord): boolean {
+  return isOpenRunState(run.state) && !(run.state === "in-doubt" && run.acknowledgement !== null);
 }
 
 /** The initial state of a step that has not started. */
-export const waiting: Omit<RunStep, "step" | "undoes"> = {
+export const initialStepState: Omit<RunStep, "step" | "undoes"> = {
   state: "waiting",
   wasSo: false,
   startedAt: null,
@@ -57,7 +57,7 @@ export function isUndoing(run: RunRecord): boolean {
  * Returns the final state of a run that is no longer being executed. A step that was sent but not verified leaves the
  * run in doubt.
  */
-export function abandonedState(run: RunRecord): RunState {
+export function getAbandonedRunState(run: RunRecord): RunState {
   if (run.steps.some(({ state }) => state === "sent" || state === "unknown")) return "in-doubt";
   if (run.state === "verifying") return "in-doubt";
   if (run.state === "undoing" && run.steps.every(({ state }) => state !== "waiting" && state !== "checking"))
@@ -66,17 +66,17 @@ export function abandonedState(run: RunRecord): RunState {
 }
 
 /** Marks all steps that were not sent as skipped. */
-export function unsentSkipped(steps: readonly RunStep[]): RunStep[] {
+export function skipUnsentSteps(steps: readonly RunStep[]): RunStep[] {
   return steps.map((step) =>
     step.state === "waiting" || step.state === "checking" ? { ...step, state: "skipped" as const } : step,
   );
 }
 
-export function isAtWork({ state }: RunStep): boolean {
+export function isStepInFlight({ state }: RunStep): boolean {
   return state === "sent" || state === "unknown";
 }
 
 /** Lists the hosts on which a command of the run may still be running. */
-export function stillAtWork(steps: readonly RunStep[]): readonly string[] {
-  return steps.filter(isAtWork).map(({ step }) => step.node);
+export function listBusyNodes(steps: readonly RunStep[]): readonly string[] {
+  return steps.filter(isStepInFlight).map(({ step }) => step.node);
 }

@@ -1,27 +1,27 @@
-import { sentence, type Code } from "../../../contract/i18n/message";
+import { createMessage, type MessageCode } from "../../../contract/i18n/message";
 import type { Condition } from "../../engine/engine";
-import { differenceOf, type Draft, type Drafted } from "./planning";
-import type { Performer } from "../ports";
+import { describePlanChange, type PlanDraft, type PlanDraftResult } from "./planning";
+import type { StepPerformer } from "../ports";
 import { RecoveryError } from "../recovery-error";
 
 /**
  * The fingerprint of the plan that was reviewed and the confirmation text, supplied by the user or by automatic
  * recovery.
  */
-export interface Confirmed {
+export interface PlanConfirmation {
   readonly fingerprint: string;
   readonly typed: string;
 }
 
-export interface Kept {
-  readonly draft: Draft;
+export interface PendingPlan {
+  readonly draft: PlanDraft;
   /** Plans again from fresh readings. The assumptions of the reviewed plan must still be true. */
-  readonly again: (restsOn: readonly Condition[]) => Promise<Drafted>;
+  readonly again: (restsOn: readonly Condition[]) => Promise<PlanDraftResult>;
 }
 
-export function refuseUnconfirmed({ plan }: Draft, { fingerprint, typed }: Confirmed, nowMs: number): void {
-  const refuse = (code: Code): never => {
-    throw new RecoveryError("refused", sentence(code));
+export function assertPlanConfirmed({ plan }: PlanDraft, { fingerprint, typed }: PlanConfirmation, nowMs: number): void {
+  const refuse = (code: MessageCode): never => {
+    throw new RecoveryError("refused", createMessage(code));
   };
   if (plan.fingerprint !== fingerprint) refuse("recovery/not-this-plan");
   if (nowMs > plan.expiresAt || nowMs < plan.madeAt) refuse("recovery/plan-expired");
@@ -32,9 +32,9 @@ export function refuseUnconfirmed({ plan }: Draft, { fingerprint, typed }: Confi
  * Throws if a node cannot record commands, because that node would refuse to run them. This is checked before the first
  * step, so that the run does not stop halfway.
  */
-export async function refuseUnrecorded(performer: Performer, { plan }: Draft): Promise<void> {
-  const remembered = new Map(plan.steps.filter(({ isRemembered }) => isRemembered).map((step) => [step.node, step]));
-  const reasons = await Promise.all([...remembered.values()].map((step) => performer.whyNoRecord(step)));
+export async function assertCommandsRecordable(performer: StepPerformer, { plan }: PlanDraft): Promise<void> {
+  const recordedSteps = new Map(plan.steps.filter(({ isRemembered }) => isRemembered).map((step) => [step.node, step]));
+  const reasons = await Promise.all([...recordedSteps.values()].map((step) => performer.whyNoRecord(step)));
   const reason = reasons.find((one) => one !== null);
   if (reason !== undefined) throw new RecoveryError("refused", reason);
 }
@@ -43,12 +43,12 @@ export async function refuseUnrecorded(performer: Performer, { plan }: Draft): P
  * Rebuilds the plan from fresh readings. Throws RecoveryError, describing the difference, if it no longer matches the
  * reviewed plan.
  */
-export async function freshDraft(kept: Kept): Promise<Draft> {
-  const { plan } = kept.draft;
-  const fresh = await kept.again(plan.assumptions);
+export async function revalidatePlan(pending: PendingPlan): Promise<PlanDraft> {
+  const { plan } = pending.draft;
+  const fresh = await pending.again(plan.assumptions);
   if ("objections" in fresh)
-    throw new RecoveryError("refused", fresh.objections[0] ?? sentence("recovery/nothing-to-do"));
-  const difference = differenceOf(plan, fresh.draft.plan);
+    throw new RecoveryError("refused", fresh.objections[0] ?? createMessage("recovery/nothing-to-do"));
+  const difference = describePlanChange(plan, fresh.draft.plan);
   if (difference !== null) throw new RecoveryError("refused", difference);
   return fresh.draft;
 }

@@ -1,9 +1,9 @@
 import type { PlanUndo, RunRecord, RunStep } from "../../../contract/model/recovery";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Condition } from "../../engine/engine";
-import type { Look } from "../execute/look";
-import { isOwnCommand } from "./own-command";
-import { isUnsettled, wasSent } from "../journal/run-state";
+import type { ClusterObservation } from "../execute/look";
+import { isCustomCommand } from "./own-command";
+import { isRunUnresolved, wasSent } from "../journal/run-state";
 
 /** After a run changes a cluster, no other run may start for this long, unless an operator acknowledges the run. */
 const cooldownMs = 3_600_000;
@@ -13,17 +13,17 @@ const dayMs = 24 * 3_600_000;
  * Returns the reason that no new run may start on a cluster (an unresolved run or the cooldown), or null if one may
  * start.
  */
-export function restingOf(runs: readonly RunRecord[], nowMs: number): Sentence | null {
-  if (runs.some(isUnsettled)) return sentence("recovery/another-run");
+export function findRunBlocker(runs: readonly RunRecord[], nowMs: number): Message | null {
+  if (runs.some(isRunUnresolved)) return createMessage("recovery/another-run");
   const recent = runs.find((run) => run.needsAcknowledgement && nowMs - (run.endedAt ?? run.approvedAt) < cooldownMs);
-  return recent === undefined ? null : sentence("recovery/cooldown", { action: recent.action });
+  return recent === undefined ? null : createMessage("recovery/cooldown", { action: recent.action });
 }
 
 /**
  * Returns the time a member was fenced by one of the given actions. Returns null if it was never fenced or a later
  * recovery has completed on it.
  */
-export function fencedAt(runs: readonly RunRecord[], fences: readonly string[], member: string): number | null {
+export function findFenceTime(runs: readonly RunRecord[], fences: readonly string[], member: string): number | null {
   const last = runs.findLast(
     ({ action, target, state, steps }) =>
       target === member && (fences.includes(action) ? steps.some(wasSent) : state === "done"),
@@ -32,7 +32,7 @@ export function fencedAt(runs: readonly RunRecord[], fences: readonly string[], 
 }
 
 /** Lists the runs of an action on a target that sent at least one command in the last 24 hours. */
-export function recentOn(
+export function listRecentRuns(
   runs: readonly RunRecord[],
   action: string,
   target: string,
@@ -48,7 +48,7 @@ export function recentOn(
  * Returns true if a step was sent and cannot be undone, which also makes all earlier steps irreversible. The exception
  * is a step whose output proves that it did nothing.
  */
-function isFinal(one: RunStep): boolean {
+function isIrreversible(one: RunStep): boolean {
   const { undo } = one.step;
   if (one.undoes !== null || undo.kind !== "none" || !wasSent(one)) return false;
   return undo.unlessSaid === null || one.output?.includes(undo.unlessSaid) !== true;
@@ -57,11 +57,11 @@ function isFinal(one: RunStep): boolean {
 /**
  * Returns true if a step is irreversible and its effect was observed, so it cannot later turn out to have been unsent.
  */
-function isSeenFinal(one: RunStep): boolean {
-  return isFinal(one) && one.state === "kept";
+function isConfirmedIrreversible(one: RunStep): boolean {
+  return isIrreversible(one) && one.state === "kept";
 }
 
-interface Taken {
+interface UndoableStep {
   readonly index: number;
   readonly undo: PlanUndo & { kind: "by" };
 }
@@ -70,7 +70,7 @@ interface Taken {
  * Lists the steps that an undo would reverse, last step first. These are the steps after the last irreversible one that
  * took effect, even partly, and have not been undone yet.
  */
-export function stepsToUndo(run: RunRecord, isPast: (one: RunStep) => boolean = isFinal): readonly Taken[] {
+export function listStepsToUndo(run: RunRecord, isPast: (one: RunStep) => boolean = isIrreversible): readonly UndoableStep[] {
   const past = run.steps.findLastIndex(isPast);
   const undone = new Set(
     run.steps
@@ -89,7 +89,7 @@ export function stepsToUndo(run: RunRecord, isPast: (one: RunStep) => boolean = 
 }
 
 /** Returns the preconditions for an immediate rollback, or for an undo that the operator attests is safe. */
-export function atOnceOf({ atOnce, preconditions }: Taken["undo"]): Condition[] {
+export function getRollbackPreconditions({ atOnce, preconditions }: UndoableStep["undo"]): Condition[] {
   return atOnce ?? preconditions;
 }
 
@@ -97,17 +97,17 @@ export function atOnceOf({ atOnce, preconditions }: Taken["undo"]): Condition[] 
  * Lists the steps to roll back immediately if this step fails. The list is empty if the plan approved no rollback here,
  * or if the stopped server must stay down.
  */
-export function stepsTakenBack(run: RunRecord, index: number): readonly Taken[] {
-  return run.steps[index]?.step.takesBack === true && !mustStayDown(run) ? stepsToUndo(run) : [];
+export function listRollbackSteps(run: RunRecord, index: number): readonly UndoableStep[] {
+  return run.steps[index]?.step.takesBack === true && !mustStayDown(run) ? listStepsToUndo(run) : [];
 }
 
 /**
  * Returns the observed condition that makes it unsafe to restart the server that the run stopped, such as another
  * server having taken over. Returns null if there is none.
  */
-export function endOfWayBack(run: RunRecord, look: Look): Condition | null {
-  const claims = stepsToUndo(run, isSeenFinal).flatMap(({ undo }) => undo.endedBy);
-  return claims.find((claim) => look.missing([claim]) === null) ?? null;
+export function findRollbackBlocker(run: RunRecord, look: ClusterObservation): Condition | null {
+  const conditions = listStepsToUndo(run, isConfirmedIrreversible).flatMap(({ undo }) => undo.endedBy);
+  return conditions.find((condition) => look.missing([condition]) === null) ?? null;
 }
 
 /**
@@ -115,15 +115,15 @@ export function endOfWayBack(run: RunRecord, look: Look): Condition | null {
  * this run.
  */
 export function mustStayDown(run: RunRecord): boolean {
-  return run.wayBackEndedBy !== null && stepsToUndo(run, isSeenFinal).some(({ undo }) => undo.endedBy.length > 0);
+  return run.wayBackEndedBy !== null && listStepsToUndo(run, isConfirmedIrreversible).some(({ undo }) => undo.endedBy.length > 0);
 }
 
 /**
  * Returns the final state of a run after rollback. It is `failed` if an irreversible change remains, such as the
  * restart of an earlier server or a custom command.
  */
-export function stateTakenBack(run: RunRecord): "undone" | "failed" {
-  const stays = run.steps.some((one) => isSeenFinal(one) || (isOwnCommand(one.step) && wasSent(one)));
+export function getStateAfterRollback(run: RunRecord): "undone" | "failed" {
+  const stays = run.steps.some((one) => isConfirmedIrreversible(one) || (isCustomCommand(one.step) && wasSent(one)));
   return stays ? "failed" : "undone";
 }
 
@@ -132,11 +132,11 @@ export function stateTakenBack(run: RunRecord): "undone" | "failed" {
  * none are needed or the irreversible step succeeded. `isUnsent` means that the irreversible step was never sent, so
  * this run cannot have promoted another server.
  */
-export function byHandOf(run: RunRecord): RunRecord["byHand"] {
+export function getManualRollback(run: RunRecord): RunRecord["byHand"] {
   const hasEnded = run.state === "failed" || run.state === "stopped" || run.state === "in-doubt";
   const final = run.steps.find(({ step, state }) => step.takesBack && step.undo.kind === "none" && state !== "kept");
   if (!hasEnded || run.acknowledgement !== null || final === undefined || mustStayDown(run)) return null;
-  const commands = stepsToUndo(run, isSeenFinal)
+  const commands = listStepsToUndo(run, isConfirmedIrreversible)
     // Omit undo commands with no observable effect, because what they reverse expires on its own. Also omit the start
     // command of a restart, which is the failed step itself.
     .filter(({ undo }) => undo.postconditions.length > 0 && undo.shown !== final.step.shown)
@@ -148,33 +148,33 @@ export function byHandOf(run: RunRecord): RunRecord["byHand"] {
  * Returns the index of the step at which a run ended halfway, if its earlier steps should be rolled back. Returns null
  * otherwise, or if an operator has stopped or acknowledged the run.
  */
-export function leftMidway(run: RunRecord): number | null {
+export function findInterruptedStep(run: RunRecord): number | null {
   const at = run.steps.findIndex(({ step, state }) => step.takesBack && (state === "skipped" || state === "broken"));
   const approvedAt = run.acts.findLastIndex(({ kind }) => kind === "approved" || kind === "undo-approved");
-  const isStopAsked = run.acts.slice(approvedAt + 1).some(({ kind }) => kind === "stop-asked");
+  const isStopRequested = run.acts.slice(approvedAt + 1).some(({ kind }) => kind === "stop-asked");
   // A run that failed because a server was slow to stop is rolled back. A server that failed to start is left to an
   // operator.
   const isMidway = run.state === "stopped" || (run.state === "failed" && run.steps.findLast(wasSent)?.step.takesBack);
-  const isLeft = isMidway === true && run.acknowledgement === null && !isStopAsked;
-  return isLeft && stepsTakenBack(run, at).length > 0 ? at : null;
+  const isLeft = isMidway === true && run.acknowledgement === null && !isStopRequested;
+  return isLeft && listRollbackSteps(run, at).length > 0 ? at : null;
 }
 
 /**
  * Returns the reason, based on the journal alone, that a run cannot be undone. Returns null if the decision depends on
  * fresh readings.
  */
-export function undoObstacle(run: RunRecord, runs: readonly RunRecord[], nowMs: number): Sentence | null {
-  if (run.state === "undone") return sentence("recovery/undone-already");
-  if (run.state === "refused") return sentence("recovery/undo-nothing");
+export function findUndoBlocker(run: RunRecord, runs: readonly RunRecord[], nowMs: number): Message | null {
+  if (run.state === "undone") return createMessage("recovery/undone-already");
+  if (run.state === "refused") return createMessage("recovery/undo-nothing");
   if (run.state !== "done" && run.state !== "failed" && run.state !== "stopped")
-    return sentence("recovery/undo-unsettled");
-  const final = run.steps.find(isFinal)?.step.undo;
+    return createMessage("recovery/undo-unsettled");
+  const final = run.steps.find(isIrreversible)?.step.undo;
   if (final?.kind === "none") return final.reason;
-  if (mustStayDown(run)) return sentence("recovery/way-back-ended");
-  if (stepsToUndo(run).length === 0) return sentence("recovery/undo-nothing");
+  if (mustStayDown(run)) return createMessage("recovery/way-back-ended");
+  if (listStepsToUndo(run).length === 0) return createMessage("recovery/undo-nothing");
   // A server that has been down for over a day may need data that the others have discarded. The separate start
   // recovery checks for that.
-  if (nowMs - (run.endedAt ?? run.approvedAt) > dayMs) return sentence("recovery/undo-too-late");
+  if (nowMs - (run.endedAt ?? run.approvedAt) > dayMs) return createMessage("recovery/undo-too-late");
   const later = runs.find((other) => other.approvedAt > run.approvedAt && other.steps.some(wasSent));
-  return later === undefined ? null : sentence("recovery/undo-later-run", { action: later.action });
+  return later === undefined ? null : createMessage("recovery/undo-later-run", { action: later.action });
 }

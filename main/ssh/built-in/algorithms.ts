@@ -5,23 +5,23 @@ import type { Algorithms, CipherAlgorithm, KexAlgorithm, MacAlgorithm } from "ss
  * The algorithms that the runtime's crypto library supports. Offering an unsupported one throws before the handshake,
  * and Electron supports fewer than Node.
  */
-export interface CryptoAbilities {
+export interface CryptoCapabilities {
   readonly ciphers: ReadonlySet<string>;
   readonly curves: ReadonlySet<string>;
   readonly x25519: boolean;
   readonly group14: boolean;
 }
 
-export function readCryptoAbilities(): CryptoAbilities {
+export function readCryptoCapabilities(): CryptoCapabilities {
   return {
     ciphers: new Set(getCiphers()),
     curves: new Set(getCurves()),
-    x25519: canDo(() => generateKeyPairSync("x25519")),
-    group14: canDo(() => createDiffieHellmanGroup("modp14")),
+    x25519: isSupported(() => generateKeyPairSync("x25519")),
+    group14: isSupported(() => createDiffieHellmanGroup("modp14")),
   };
 }
 
-function canDo(work: () => unknown): boolean {
+function isSupported(work: () => unknown): boolean {
   try {
     work();
     return true;
@@ -36,8 +36,8 @@ function canDo(work: () => unknown): boolean {
  * are omitted, because they block the event loop for seconds. SHA-1, CBC and DSA are omitted as insecure. ChaCha20 and
  * encrypt-then-MAC come last, because without strict key exchange they allow a prefix truncation attack.
  */
-export function allowedAlgorithms(
-  can: CryptoAbilities,
+export function listAllowedAlgorithms(
+  can: CryptoCapabilities,
 ): Required<Pick<Algorithms, "kex" | "cipher" | "hmac">> & { readonly kex: KexAlgorithm[] } {
   const kex: readonly (readonly [boolean, KexAlgorithm])[] = [
     [can.x25519, "curve25519-sha256"],
@@ -61,10 +61,10 @@ export function allowedAlgorithms(
     "hmac-sha2-256-etm@openssh.com",
     "hmac-sha2-512-etm@openssh.com",
   ];
-  return { kex: named(kex), cipher: named(cipher), hmac };
+  return { kex: filterSupported(kex), cipher: filterSupported(cipher), hmac };
 }
 
-function named<T>(list: readonly (readonly [boolean, T])[]): T[] {
+function filterSupported<T>(list: readonly (readonly [boolean, T])[]): T[] {
   return list.filter(([isAble]) => isAble).map(([, name]) => name);
 }
 
@@ -72,7 +72,7 @@ function named<T>(list: readonly (readonly [boolean, T])[]): T[] {
  * Returns the negotiated algorithm that makes the connection vulnerable to prefix truncation (Terrapin,
  * CVE-2023-48795), or null if there is none.
  */
-export function openToPrefixTruncation(agreed: {
+export function findTerrapinWeakness(agreed: {
   readonly cipher: string;
   readonly mac: string;
   readonly isStrict: boolean;

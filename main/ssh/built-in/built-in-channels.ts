@@ -1,17 +1,17 @@
 import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
 import type { DialTarget } from "../access";
-import { launcher } from "../shell/launch";
+import { shellLauncherCommand } from "../shell/launch";
 import { SshError } from "../ssh-error";
-import { channelOpenMs, whileLinked, type Connection, type ShellChannel } from "../transport";
+import { channelOpenTimeoutMs, awaitWhileConnected, type SshConnection, type ShellChannel } from "../transport";
 import { TunnelSocket } from "./tunnel";
 
 /** Opens an ssh2 session channel and starts the shell launcher on it. */
-export function openShellOf(client: Client, node: string, onLost: Connection["onLost"]): Promise<ShellChannel> {
-  const silent = { ms: channelOpenMs, error: () => new SshError("silent", node, { stage: "ssh/stage.channel" }) };
+export function openShellChannel(client: Client, node: string, onLost: SshConnection["onLost"]): Promise<ShellChannel> {
+  const openTimeout = { ms: channelOpenTimeoutMs, error: () => new SshError("silent", node, { stage: "ssh/stage.channel" }) };
   const discard = (late: ShellChannel): void => late.close();
-  return whileLinked(onLost, silent, discard, (resolve, reject) => {
-    client.exec(launcher, (error, channel) => {
+  return awaitWhileConnected(onLost, openTimeout, discard, (resolve, reject) => {
+    client.exec(shellLauncherCommand, (error, channel) => {
       if (error) reject(new SshError("channel-refused", node, { problem: error.message }));
       else resolve(channel);
     });
@@ -19,18 +19,18 @@ export function openShellOf(client: Client, node: string, onLost: Connection["on
 }
 
 /** Opens a forwarded TCP or Unix socket stream from the node. The address is resolved on the node. */
-export function dialBy(
+export function openForwardedStream(
   client: Client,
   target: DialTarget,
   deadlineMs: number,
   node: string,
-  onLost: Connection["onLost"],
+  onLost: SshConnection["onLost"],
 ): Promise<Duplex> {
   const discard = (stream: Duplex): void => void stream.destroy();
   const late = { ms: deadlineMs, error: () => new SshError("deadline", node, { deadlineMs }) };
-  return whileLinked(onLost, late, discard, (resolve, reject) => {
+  return awaitWhileConnected(onLost, late, discard, (resolve, reject) => {
     const opened = (error: Error | undefined, channel: ClientChannel): void => {
-      if (error) reject(new SshError("dial-refused", node, { target: wordsOf(target), problem: error.message }));
+      if (error) reject(new SshError("dial-refused", node, { target: formatDialTarget(target), problem: error.message }));
       else {
         const socket: TunnelSocket = new TunnelSocket(channel, () => stopListening());
         const stopListening = onLost((lost) => socket.lose(lost));
@@ -42,6 +42,6 @@ export function dialBy(
   });
 }
 
-export function wordsOf(target: DialTarget): string {
+export function formatDialTarget(target: DialTarget): string {
   return target.kind === "tcp" ? `${target.host}:${target.port}` : target.path;
 }

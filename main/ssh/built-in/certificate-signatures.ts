@@ -1,7 +1,7 @@
 import type { Client } from "ssh2";
 import { isCertificateType } from "../keys/public-key";
-import { baseTypeOf } from "../keys/user-certificate";
-import { WireReader, wireString } from "../keys/wire-form";
+import { getBaseKeyType } from "../keys/user-certificate";
+import { WireReader, encodeSshString } from "../keys/wire-form";
 
 const userAuthRequest = 50;
 
@@ -17,15 +17,15 @@ interface PacketWriter {
  * type in the signature, but OpenSSH expects the plain key type, so that packet is rewritten before encryption. Call
  * this after the handshake, because ssh2 switches to a new packet writer then.
  */
-export function allowCertificates(client: Client): void {
-  const inside = client as unknown as {
+export function enableUserCertificates(client: Client): void {
+  const internals = client as unknown as {
     readonly _protocol?: { readonly _packetRW?: { readonly write?: PacketWriter } };
   };
-  const writer = inside._protocol?._packetRW?.write;
+  const writer = internals._protocol?._packetRW?.write;
   if (writer === undefined) throw new TypeError("ssh2 keeps its packet writer elsewhere; user certificates need it");
   const finalize = writer.finalize.bind(writer);
   writer.finalize = (packet, force) => {
-    const payload = force === true ? null : withPlainSignature(packet.subarray(writer.allocStart));
+    const payload = force === true ? null : rewriteSignatureType(packet.subarray(writer.allocStart));
     if (payload === null) return finalize(packet, force);
     const laidOut = writer.alloc(payload.length);
     laidOut.set(payload, writer.allocStart);
@@ -41,7 +41,7 @@ export function allowCertificates(client: Client): void {
  * string { string algorithm, string signature }
  * ```
  */
-function withPlainSignature(packet: Buffer): Buffer | null {
+function rewriteSignatureType(packet: Buffer): Buffer | null {
   if (packet[0] !== userAuthRequest) return null;
   const reader = new WireReader(packet.subarray(1));
   const [user, service, method] = [reader.string(), reader.string(), reader.text()];
@@ -52,10 +52,10 @@ function withPlainSignature(packet: Buffer): Buffer | null {
   signature.string();
   return Buffer.concat([
     Buffer.from([userAuthRequest]),
-    ...[user, service, method].map((one) => wireString(one)),
+    ...[user, service, method].map((one) => encodeSshString(one)),
     Buffer.from([1]),
-    wireString(algorithm),
-    wireString(key),
-    wireString(Buffer.concat([wireString(baseTypeOf(algorithm)), wireString(signature.string())])),
+    encodeSshString(algorithm),
+    encodeSshString(key),
+    encodeSshString(Buffer.concat([encodeSshString(getBaseKeyType(algorithm)), encodeSshString(signature.string())])),
   ]);
 }

@@ -7,26 +7,26 @@ import {
   type ServerHostKeyAlgorithm,
 } from "ssh2";
 import type { Clock } from "../../clock";
-import { allowedAlgorithms, openToPrefixTruncation, readCryptoAbilities } from "./algorithms";
+import { listAllowedAlgorithms, findTerrapinWeakness, readCryptoCapabilities } from "./algorithms";
 import type { Prompter } from "../prompter";
-import { dialBy, openShellOf } from "./built-in-channels";
-import { allowCertificates } from "./certificate-signatures";
+import { openForwardedStream, openShellChannel } from "./built-in-channels";
+import { enableUserCertificates } from "./certificate-signatures";
 import type { LoginLimiter } from "../login-limiter";
 import { createHandshakeLog, stopLogging, type HandshakeLog } from "./handshake-log";
 import type { HostKeyCheck } from "../host-keys/host-key-check";
 import { createHostVerifier } from "../host-keys/host-verifier";
-import { hearPackets, keepaliveAmong, watchSilence } from "./keepalive";
-import { hearLoginAnswers } from "./login-answers";
+import { listenForPackets, getKeepaliveOptions, startFailureDetector } from "./keepalive";
+import { interceptAuthResponses } from "./login-answers";
 import { createLoginAttempts, type LoginAttempts } from "./login-attempts";
 import { createPausableTimeout, type PausableTimeout } from "./pausable-timeout";
 import { isCertificateType } from "../keys/public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
-import { createServerWords } from "./server-words";
+import { createBannerBuffer } from "./server-words";
 import type { SessionSecrets } from "../session-secrets";
 import { SshError } from "../ssh-error";
-import { createLoss, loseWhenUnwanted, needShownBy, type Connection, type Loss } from "../transport";
+import { createLossNotifier, closeOnAbort, inferSystemSshNeed, type SshConnection, type ConnectionLossNotifier } from "../transport";
 
-export interface ConnectionParts {
+export interface ConnectionDeps {
   readonly clock: Clock;
   readonly prompter: Prompter;
   readonly hostKeys: HostKeyCheck;
@@ -46,73 +46,73 @@ export interface ConnectionParts {
   readonly hasTicket?: () => Promise<boolean>;
 }
 
-const stageMs = 15_000;
+const stageTimeoutMs = 15_000;
 
-const algorithms = allowedAlgorithms(readCryptoAbilities());
+const algorithms = listAllowedAlgorithms(readCryptoCapabilities());
 
 /**
  * Connects to the target through its jump hosts with ssh2. Each hop has its own login and host key check. Throws
  * SshError.
  */
-export async function connect(login: ResolvedLogin, parts: ConnectionParts): Promise<Connection> {
+export async function connect(login: ResolvedLogin, deps: ConnectionDeps): Promise<SshConnection> {
   const clients: Client[] = [];
   const certifiedUntil: number[] = [];
-  const loss = createLoss();
+  const loss = createLossNotifier();
   const close = (): void => {
     // Close the innermost client first, because closing an outer client does not notify the clients tunnelled through
     // it.
     for (const client of [...clients].reverse()) client.destroy();
   };
   loss.listen(close);
-  if (parts.unwanted !== undefined) loseWhenUnwanted(loss, login.host, parts.unwanted);
+  if (deps.unwanted !== undefined) closeOnAbort(loss, login.host, deps.unwanted);
   try {
     for (const hop of [...login.jumps, login]) {
-      const below = clients[clients.length - 1];
-      await parts.gateOf(hop).through(async () => {
-        const stream = below === undefined ? null : await dialThrough(below, hop, loss);
+      const previousHop = clients[clients.length - 1];
+      await deps.gateOf(hop).through(async () => {
+        const stream = previousHop === undefined ? null : await dialThrough(previousHop, hop, loss);
         const client = new Client();
         clients.push(client);
         let isGreeted = false;
         client.once("handshake", () => (isGreeted = true));
         client.on("error", (error: Error & { level?: string }) => {
           // Ignore a signing error. ssh2 treats the key as rejected and tries the next one.
-          if (error.level !== "agent") loss.lose(lostError(hop, error, isGreeted));
+          if (error.level !== "agent") loss.lose(toConnectionError(hop, error, isGreeted));
         });
         client.on("close", () => loss.lose(new SshError("link-lost", hop.host, { problem: "ssh/connection-closed" })));
-        const until = await logIn(client, hop, stream, parts, loss);
+        const until = await logIn(client, hop, stream, deps, loss);
         if (until !== null) certifiedUntil.push(until);
-        loseWhenSilent(loss, client, hop.host, parts);
+        closeWhenUnresponsive(loss, client, hop.host, deps);
       });
     }
   } catch (error) {
     close();
-    throw error instanceof SshError ? ofTarget(error, login.host) : error;
+    throw error instanceof SshError ? attributeToTarget(error, login.host) : error;
   }
   const client = clients[clients.length - 1];
   if (client === undefined) throw new SshError("closed", login.host);
   return {
     login,
     certifiedUntil: certifiedUntil.length === 0 ? null : Math.min(...certifiedUntil),
-    openShell: () => openShellOf(client, login.host, loss.listen),
-    dial: (target, deadlineMs) => dialBy(client, target, deadlineMs, login.host, loss.listen),
+    openShell: () => openShellChannel(client, login.host, loss.listen),
+    dial: (target, deadlineMs) => openForwardedStream(client, target, deadlineMs, login.host, loss.listen),
     onLost: loss.listen,
     close: () => loss.lose(new SshError("closed", login.host)),
   };
 }
 
-function loseWhenSilent(loss: Loss, client: Client, host: string, { hostCount = 1, clock }: ConnectionParts): void {
+function closeWhenUnresponsive(loss: ConnectionLossNotifier, client: Client, host: string, { hostCount = 1, clock }: ConnectionDeps): void {
   const giveUp = (): void => loss.lose(new SshError("silent", host, { stage: "ssh/stage.keepalive" }));
-  const { heard, end } = watchSilence(keepaliveAmong(hostCount).keepaliveInterval, clock, giveUp);
+  const { heard, end } = startFailureDetector(getKeepaliveOptions(hostCount).keepaliveInterval, clock, giveUp);
   loss.listen(end);
-  hearPackets(client, heard);
+  listenForPackets(client, heard);
 }
 
 /**
  * Attributes an error that may call for a different SSH client to the target host, because the client is chosen per
  * target. The failing hop is added as a parameter.
  */
-function ofTarget(error: SshError, target: string): SshError {
-  if (needShownBy(error) === null && error.kind !== "no-common-algorithm") return error;
+function attributeToTarget(error: SshError, target: string): SshError {
+  if (inferSystemSshNeed(error) === null && error.kind !== "no-common-algorithm") return error;
   return new SshError(error.kind, target, { ...error.facts, hop: error.node }, error);
 }
 
@@ -120,10 +120,10 @@ function ofTarget(error: SshError, target: string): SshError {
  * Opens the stream to the next hop. The stream closes immediately when destroyed; on a raw ssh2 channel, the tunnelled
  * client would wait forever.
  */
-async function dialThrough(below: Client, hop: ResolvedLogin, loss: Loss): Promise<Duplex> {
+async function dialThrough(previousHop: Client, hop: ResolvedLogin, loss: ConnectionLossNotifier): Promise<Duplex> {
   const target = { kind: "tcp", host: hop.hostName, port: hop.port } as const;
   try {
-    return await dialBy(below, target, stageMs, hop.host, loss.listen);
+    return await openForwardedStream(previousHop, target, stageTimeoutMs, hop.host, loss.listen);
   } catch (error) {
     if (!(error instanceof SshError)) throw error;
     if (error.kind === "deadline") throw new SshError("silent", hop.host, { stage: "ssh/stage.jump" }, error);
@@ -138,28 +138,28 @@ async function logIn(
   client: Client,
   hop: ResolvedLogin,
   stream: Duplex | null,
-  parts: ConnectionParts,
-  loss: Loss,
+  deps: ConnectionDeps,
+  loss: ConnectionLossNotifier,
 ): Promise<number | null> {
-  const serverHostKey = await parts.hostKeys.offerOrder(hop);
+  const serverHostKey = await deps.hostKeys.offerOrder(hop);
   const handshake = createHandshakeLog();
   let refusal: SshError | null = null;
   return new Promise<number | null>((resolve, reject) => {
-    const timeout = createPausableTimeout(hop.connectTimeoutMs + stageMs, () =>
+    const timeout = createPausableTimeout(hop.connectTimeoutMs + stageTimeoutMs, () =>
       reject(new SshError("silent", hop.host, { stage: "ssh/stage.login" })),
     );
-    const prompter = withdrawnWith(loss, parts.prompter);
-    const words = createServerWords();
-    client.on("banner", words.note);
+    const prompter = cancelPromptsOnLoss(loss, deps.prompter);
+    const serverBanner = createBannerBuffer();
+    client.on("banner", serverBanner.note);
     const attempts = createLoginAttempts(hop, {
       prompter,
-      secrets: parts.secrets,
+      secrets: deps.secrets,
       timeout,
-      nowMs: () => parts.clock.nowMs(),
-      banner: words.said,
+      nowMs: () => deps.clock.nowMs(),
+      banner: serverBanner.said,
       giveUp: loss.lose,
-      isLeaving: parts.isLeaving ?? false,
-      hasTicket: parts.hasTicket ?? (() => Promise.resolve(false)),
+      isLeaving: deps.isLeaving ?? false,
+      hasTicket: deps.hasTicket ?? (() => Promise.resolve(false)),
     });
     const settle = (error: SshError | null): void => {
       timeout.stop();
@@ -176,23 +176,23 @@ async function logIn(
     client.on("change password", () => loss.lose(new SshError("password-expired", hop.host)));
     loss.listen((error) => {
       if (ready) return;
-      const isVerdict = agreed && ["link-lost", "unreachable", "dropped", "login-refused"].includes(error.kind);
-      attempts.over(isVerdict);
-      const told = { user: hop.user, methods: attempts.methods(), said: words.said() || "–" };
+      const isEndedByServer = agreed && ["link-lost", "unreachable", "dropped", "login-refused"].includes(error.kind);
+      attempts.over(isEndedByServer);
+      const loginDetails = { user: hop.user, methods: attempts.methods(), said: serverBanner.said() || "–" };
       const ended =
         error.kind === "login-refused"
-          ? new SshError("login-refused", hop.host, told, error)
-          : isVerdict
-            ? new SshError("login-ended", hop.host, { ...told, problem: String(error.facts.problem) }, error)
+          ? new SshError("login-refused", hop.host, loginDetails, error)
+          : isEndedByServer
+            ? new SshError("login-ended", hop.host, { ...loginDetails, problem: String(error.facts.problem) }, error)
             : error;
-      settle(refusal ?? attempts.failure() ?? disagreed(hop, handshake) ?? ended);
+      settle(refusal ?? attempts.failure() ?? findNegotiationError(hop, handshake) ?? ended);
     });
     client.once("handshake", (algorithmsAgreed) => {
       agreed = true;
       stopLogging(client);
-      allowCertificates(client);
-      hearLoginAnswers(client, { refused: attempts.refused, told: words.note });
-      refusal ??= unsafeHandshake(hop, algorithmsAgreed, handshake);
+      enableUserCertificates(client);
+      interceptAuthResponses(client, { refused: attempts.refused, told: serverBanner.note });
+      refusal ??= checkHandshakeSafety(hop, algorithmsAgreed, handshake);
       if (refusal !== null) loss.lose(refusal);
     });
     client.connect({
@@ -201,10 +201,10 @@ async function logIn(
       readyTimeout: 0,
       // Servers other than OpenSSH may also support Unix socket forwarding, and they return an error if they do not.
       strictVendor: false,
-      ...keepaliveAmong(parts.hostCount ?? 1),
+      ...getKeepaliveOptions(deps.hostCount ?? 1),
       algorithms: { ...algorithms, serverHostKey: [...serverHostKey] as ServerHostKeyAlgorithm[] },
-      hostVerifier: createHostVerifier(hop, parts.hostKeys, patiently(timeout, prompter), (error) => (refusal = error)),
-      authHandler: authHandlerOf(attempts),
+      hostVerifier: createHostVerifier(hop, deps.hostKeys, pauseTimeoutWhilePrompting(timeout, prompter), (error) => (refusal = error)),
+      authHandler: createAuthHandler(attempts),
       debug: handshake.note,
     });
     // Disable Nagle's algorithm, which would delay small writes by 40 ms. A tunnelled hop has no socket of its own to
@@ -217,14 +217,14 @@ async function logIn(
  * Wraps a prompter so that prompts are cancelled when the connection is lost. Passphrase prompts are not, because other
  * hosts may be waiting for the same key.
  */
-function withdrawnWith(loss: Loss, prompter: Prompter): Prompter {
-  const gone = new AbortController();
-  loss.listen(() => gone.abort());
-  return { ask: (question) => prompter.ask(question, question.kind === "passphrase" ? undefined : gone.signal) };
+function cancelPromptsOnLoss(loss: ConnectionLossNotifier, prompter: Prompter): Prompter {
+  const cancellation = new AbortController();
+  loss.listen(() => cancellation.abort());
+  return { ask: (question) => prompter.ask(question, question.kind === "passphrase" ? undefined : cancellation.signal) };
 }
 
 /** Wraps a prompter so that the login timeout is paused while waiting for the user. */
-function patiently(timeout: PausableTimeout, prompter: Prompter): Prompter {
+function pauseTimeoutWhilePrompting(timeout: PausableTimeout, prompter: Prompter): Prompter {
   return {
     ask: async (question) => {
       timeout.pause();
@@ -238,7 +238,7 @@ function patiently(timeout: PausableTimeout, prompter: Prompter): Prompter {
 }
 
 /** Maps ssh2's names for the negotiated algorithm categories to message codes. */
-const offers: Readonly<Record<string, string>> = {
+const algorithmCategoryCodes: Readonly<Record<string, string>> = {
   "KEX method": "ssh/offer.exchange",
   "Host key format": "ssh/offer.host-key",
   "C->S cipher": "ssh/offer.cipher",
@@ -247,24 +247,24 @@ const offers: Readonly<Record<string, string>> = {
   "S->C MAC": "ssh/offer.mac",
 };
 
-function disagreed(hop: ResolvedLogin, handshake: HandshakeLog): SshError | null {
+function findNegotiationError(hop: ResolvedLogin, handshake: HandshakeLog): SshError | null {
   const found = handshake.disagreement();
   if (found === null) return null;
   const { what, ours, theirs } = found;
   const names = theirs.split(",");
   if (what === "Host key format" && names.every((name) => isCertificateType(name)))
     return new SshError("host-certificate-needed", hop.host, { where: `${hop.hostName}:${hop.port}` });
-  return new SshError("no-common-algorithm", hop.host, { what: offers[what] ?? what, ours, theirs });
+  return new SshError("no-common-algorithm", hop.host, { what: algorithmCategoryCodes[what] ?? what, ours, theirs });
 }
 
-function unsafeHandshake(hop: ResolvedLogin, agreed: NegotiatedAlgorithms, handshake: HandshakeLog): SshError | null {
+function checkHandshakeSafety(hop: ResolvedLogin, agreed: NegotiatedAlgorithms, handshake: HandshakeLog): SshError | null {
   const isStrict = handshake.isStrict();
   const { cipher, mac } = agreed.cs;
-  const algorithm = openToPrefixTruncation({ cipher, mac, isStrict });
+  const algorithm = findTerrapinWeakness({ cipher, mac, isStrict });
   return algorithm === null ? null : new SshError("handshake-unsafe", hop.host, { algorithm });
 }
 
-function authHandlerOf(attempts: LoginAttempts): NonNullable<ConnectConfig["authHandler"]> {
+function createAuthHandler(attempts: LoginAttempts): NonNullable<ConnectConfig["authHandler"]> {
   return (_methodsLeft, _isPartial, next) => {
     // ssh2's type definitions omit `false`, which means that there are no more methods to try.
     const answer = next as (method: AnyAuthMethod | false) => void;
@@ -273,7 +273,7 @@ function authHandlerOf(attempts: LoginAttempts): NonNullable<ConnectConfig["auth
 }
 
 /** Converts an ssh2 error into an SshError, based on its `level`, code and message text. */
-function lostError(
+function toConnectionError(
   hop: ResolvedLogin,
   error: Error & { level?: string; code?: string | number },
   isGreeted: boolean,

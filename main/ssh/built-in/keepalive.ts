@@ -6,26 +6,26 @@ const intervalBoundsMs = { least: 5_000, most: 30_000 };
  * The target spacing between keepalives across all connections. At one every five seconds, keepalives for 2,000 hosts
  * would cost more than polling them.
  */
-const apartMs = 15;
+const keepaliveSpacingMs = 15;
 /** The minimum time that a keepalive must go unanswered before the connection is closed. */
-const patienceMs = 15_000;
+const minUnansweredMs = 15_000;
 /** ssh2 closes a connection that has answered no keepalive for this long, regardless of its earlier response times. */
-const longestMs = 60_000;
+const maxUnansweredMs = 60_000;
 /** The phi threshold. At 8, only one healthy connection in 100 million would be unresponsive for that long. */
-const mostSuspicion = 8;
+const phiThreshold = 8;
 /**
  * The minimum standard deviation. A TCP retransmission can take seconds, even on a connection that has never stalled.
  */
-const leastDeviationMs = 2_400;
-const keptGaps = 20;
+const minDeviationMs = 2_400;
+const gapSampleCount = 20;
 
 /** Returns ssh2's keepalive options, scaled to the number of hosts. */
-export function keepaliveAmong(hostCount: number): {
+export function getKeepaliveOptions(hostCount: number): {
   readonly keepaliveInterval: number;
   readonly keepaliveCountMax: number;
 } {
-  const intervalMs = Math.min(intervalBoundsMs.most, Math.max(intervalBoundsMs.least, hostCount * apartMs));
-  return { keepaliveInterval: intervalMs, keepaliveCountMax: Math.floor(longestMs / intervalMs) - 1 };
+  const intervalMs = Math.min(intervalBoundsMs.most, Math.max(intervalBoundsMs.least, hostCount * keepaliveSpacingMs));
+  return { keepaliveInterval: intervalMs, keepaliveCountMax: Math.floor(maxUnansweredMs / intervalMs) - 1 };
 }
 
 /**
@@ -33,11 +33,11 @@ export function keepaliveAmong(hostCount: number): {
  * probability that a connection with these packet gaps stays idle this long. The normal distribution is approximated as
  * in Bowling et al., 2009.
  */
-function suspicion(gapsMs: readonly number[], silentMs: number): number {
-  const meanOf = (values: readonly number[]): number => values.reduce((sum, one) => sum + one) / values.length;
-  const meanMs = meanOf(gapsMs);
-  const deviationMs = Math.sqrt(meanOf(gapsMs.map((one) => (one - meanMs) ** 2)));
-  const z = (silentMs - meanMs) / Math.max(leastDeviationMs, deviationMs);
+function computePhi(gapsMs: readonly number[], idleMs: number): number {
+  const computeMean = (values: readonly number[]): number => values.reduce((sum, one) => sum + one) / values.length;
+  const meanMs = computeMean(gapsMs);
+  const deviationMs = Math.sqrt(computeMean(gapsMs.map((one) => (one - meanMs) ** 2)));
+  const z = (idleMs - meanMs) / Math.max(minDeviationMs, deviationMs);
   return Math.log10(1 + Math.exp(1.5976 * z + 0.07056 * z ** 3));
 }
 
@@ -46,25 +46,25 @@ function suspicion(gapsMs: readonly number[], silentMs: number): number {
  * a steady connection with 5-second keepalives. Idle time is counted in timer ticks, so that suspending this computer
  * causes no false alarms.
  */
-export function watchSilence(
+export function startFailureDetector(
   intervalMs: number,
   clock: Clock,
   giveUp: () => void,
 ): { readonly heard: () => void; readonly end: () => void } {
-  let gapsMs = Array.from({ length: keptGaps }, () => intervalMs);
-  let silentMs = 0;
+  let gapsMs = Array.from({ length: gapSampleCount }, () => intervalMs);
+  let idleMs = 0;
   let notedAt = clock.monotonicMs();
   const timer = setInterval(() => {
-    silentMs += intervalMs;
-    if (silentMs >= intervalMs + patienceMs && suspicion(gapsMs, silentMs) > mostSuspicion) giveUp();
+    idleMs += intervalMs;
+    if (idleMs >= intervalMs + minUnansweredMs && computePhi(gapsMs, idleMs) > phiThreshold) giveUp();
   }, intervalMs).unref();
   const heard = (): void => {
     // Packets arrive in bursts, so record at most one gap per keepalive interval.
     if (clock.monotonicMs() - notedAt >= intervalMs) {
-      gapsMs = [...gapsMs.slice(1), Math.max(intervalMs, silentMs)];
+      gapsMs = [...gapsMs.slice(1), Math.max(intervalMs, idleMs)];
       notedAt = clock.monotonicMs();
     }
-    silentMs = 0;
+    idleMs = 0;
     timer.refresh();
   };
   return { heard, end: () => clearInterval(timer) };
@@ -74,7 +74,7 @@ export function watchSilence(
  * Calls `heard` for each complete packet, using an ssh2 internal because there is no public event. Raw bytes do not
  * count, because a connection that only trickles bytes is unusable.
  */
-export function hearPackets(client: Client, heard: () => void): void {
+export function listenForPackets(client: Client, heard: () => void): void {
   const { _protocol: protocol } = client as unknown as { readonly _protocol?: { _onPacket?: () => void } };
   if (protocol?._onPacket === undefined)
     throw new TypeError("ssh2 tells of its packets elsewhere; a silent link is known by them");

@@ -1,15 +1,15 @@
 import type { AnyAuthMethod, AuthenticationType } from "ssh2";
-import { dateOf } from "../../../contract/i18n/format";
+import { toValidDate } from "../../../contract/i18n/format";
 import type { Prompter } from "../prompter";
 import { gatherIdentities } from "../keys/identities";
-import { IdentityAgent, type Identity } from "../keys/identity";
-import { openLockedKey } from "../keys/open-locked-key";
+import { IdentityAgent, type SshIdentity } from "../keys/identity";
+import { unlockPrivateKey } from "../keys/open-locked-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 import type { KnownPassword, SessionSecrets } from "../session-secrets";
-import { problemOf, SshError } from "../ssh-error";
-import { certificateProblem } from "../keys/user-certificate";
+import { getErrorText, SshError } from "../ssh-error";
+import { findCertificateProblem } from "../keys/user-certificate";
 
-export interface LoginParts {
+export interface LoginDeps {
   readonly prompter: Prompter;
   readonly secrets: SessionSecrets;
   /** The login timeout, which is paused while waiting for the user or for another login's password attempt. */
@@ -50,51 +50,51 @@ export interface LoginAttempts {
    * Called when the connection closes. `isVerdict` means that the server closed it, so a password that was just sent
    * counts as wrong.
    */
-  over(isVerdict: boolean): void;
+  over(isEndedByServer: boolean): void;
 }
 
-type Result = { readonly left: readonly AuthenticationType[] | null; readonly isPartial: boolean };
-type Attempts = AsyncGenerator<AnyAuthMethod, Result, Result>;
+type AuthResult = { readonly left: readonly AuthenticationType[] | null; readonly isPartial: boolean };
+type AuthAttempts = AsyncGenerator<AnyAuthMethod, AuthResult, AuthResult>;
 
 /** The login is abandoned after this many wrong responses to prompts other than the password prompt. */
-const mostPromptFailures = 2;
+const maxPromptFailures = 2;
 /** The maximum rounds of prompts in one attempt. Real servers use three at most. */
-const mostRounds = 12;
-const longestPrompt = 1_000;
-const mostPrompts = 8;
+const maxPromptRounds = 12;
+const maxPromptLength = 1_000;
+const maxPromptsPerRound = 8;
 
 /** Only a prompt that matches this is answered with a password. Any other prompt is shown to the user verbatim. */
 const passwordPrompt = /^(?:\([^)]*\) )?(?:\S+@\S+'s )?password(?: for \S+)?: ?$/i;
 
 /** Tries authentication methods in OpenSSH's order: certificates and keys first, then the interactive methods. */
-export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): LoginAttempts {
-  const { secrets } = parts;
+export function createLoginAttempts(login: ResolvedLogin, deps: LoginDeps): LoginAttempts {
+  const { secrets } = deps;
   const host = `${login.hostName}:${login.port}`;
   const facts = { user: login.user };
   let failure: SshError | null = null;
   let problem: SshError | null = null;
-  let answered: Result = { left: null, isPartial: false };
+  let lastResult: AuthResult = { left: null, isPartial: false };
   let turn: Awaited<ReturnType<SessionSecrets["turn"]>> | null = null;
   /** The password that has been sent and is awaiting the server's response. */
   let tried: KnownPassword | null = null;
   let isOver = false;
   let promptFailures = 0;
-  const steps = attempts();
+  const steps = generateAttempts();
 
-  async function* attempts(): AsyncGenerator<AnyAuthMethod, void, Result> {
-    let result: Result = yield { type: "none", username: login.user };
+  async function* generateAttempts(): AsyncGenerator<AnyAuthMethod, void, AuthResult> {
+    let result: AuthResult = yield { type: "none", username: login.user };
     const exhausted = new Set<AuthenticationType>();
     for (;;) {
       const method = (["publickey", "keyboard-interactive", "password"] as const).find(
         (one) => !exhausted.has(one) && (result.left === null || result.left.includes(one)),
       );
-      const untried = method === "publickey" ? null : await leftToSystemSsh(result.left);
-      if (parts.isLeaving) failure ??= untried;
+      const untried = method === "publickey" ? null : await findSystemOnlyMethod(result.left);
+      if (deps.isLeaving) failure ??= untried;
       problem ??= untried;
       if (method === undefined || failure !== null) return;
       exhausted.add(method);
-      if (method === "publickey") result = yield* byKeys(result);
-      else result = yield* byPassword(method, result);
+      if (method === "publickey") result = yield* tryKeys(result);
+      else result = yield* tryPasswords(method, result);
       // After a partial success the server lists the methods that it still requires, which may include ones already
       // tried.
       if (result.isPartial) exhausted.clear();
@@ -103,48 +103,48 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
 
   let certifiedUntilMs = Number.POSITIVE_INFINITY;
   /** The key that has been offered and is awaiting the server's response. */
-  let underJudgement: Identity | null = null;
-  function noteTaken(): void {
-    certifiedUntilMs = Math.min(certifiedUntilMs, underJudgement?.certificate?.validBefore ?? Number.POSITIVE_INFINITY);
-    underJudgement = null;
+  let pendingIdentity: SshIdentity | null = null;
+  function recordAcceptedKey(): void {
+    certifiedUntilMs = Math.min(certifiedUntilMs, pendingIdentity?.certificate?.validBefore ?? Number.POSITIVE_INFINITY);
+    pendingIdentity = null;
   }
 
   /**
    * Returns an error for a security key or Kerberos ticket that OpenSSH would try before prompting but the built-in
    * client cannot use. Returns null if there is none.
    */
-  async function leftToSystemSsh(left: readonly string[] | null): Promise<SshError | null> {
+  async function findSystemOnlyMethod(left: readonly string[] | null): Promise<SshError | null> {
     if (deviceKey !== null && left?.includes("publickey") === true) return deviceKey;
-    const mayTry = login.mayUseTicket && left?.includes("gssapi-with-mic") === true && (await parts.hasTicket());
+    const mayTry = login.mayUseTicket && left?.includes("gssapi-with-mic") === true && (await deps.hasTicket());
     return mayTry ? new SshError("ticket-needs-system-ssh", login.host, facts) : null;
   }
 
-  const offered = new Set<Identity>();
-  let known: readonly Identity[] | null = null;
+  const offered = new Set<SshIdentity>();
+  let known: readonly SshIdentity[] | null = null;
   /** Set if a hardware security key was found, which the built-in client cannot use. */
   let deviceKey: SshError | null = null;
 
-  async function* byKeys(before: Result): Attempts {
+  async function* tryKeys(before: AuthResult): AuthAttempts {
     if (known === null) {
-      const found = await gatherIdentities(login, (file, text) => openLockedKey(login.host, file, text, parts));
+      const found = await gatherIdentities(login, (file, text) => unlockPrivateKey(login.host, file, text, deps));
       problem ??= found.problems[0] ?? null;
       deviceKey = found.problems.find(({ kind }) => kind === "key-needs-system-ssh") ?? null;
       known = found.identities;
     }
-    let result: Result = { ...before, isPartial: false };
+    let result: AuthResult = { ...before, isPartial: false };
     for (const identity of known) {
       if (offered.has(identity) || result.left?.includes("publickey") === false) continue;
       offered.add(identity);
-      const shown = await revealed(identity);
+      const shown = await prepareIdentity(identity);
       if (shown === null) continue;
-      underJudgement = identity;
+      pendingIdentity = identity;
       result = yield { type: "agent", username: login.user, agent: new IdentityAgent(shown) };
       if (result.isPartial) {
-        noteTaken();
+        recordAcceptedKey();
         return result;
       }
-      underJudgement = null;
-      noteCertificate(identity);
+      pendingIdentity = null;
+      recordCertificateProblem(identity);
     }
     return result;
   }
@@ -153,51 +153,51 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
    * Prepares an identity to be offered. A key that cannot be unlocked is skipped, and reported only if no other method
    * succeeds.
    */
-  async function revealed(identity: Identity): Promise<Identity | null> {
-    const sign: Identity["sign"] = async (data, hash) => {
+  async function prepareIdentity(identity: SshIdentity): Promise<SshIdentity | null> {
+    const sign: SshIdentity["sign"] = async (data, hash) => {
       try {
-        return await paused(() => identity.sign(data, hash));
+        return await runWithTimeoutPaused(() => identity.sign(data, hash));
       } catch (error) {
-        problem ??= keyProblem(identity, error);
+        problem ??= toKeyError(identity, error);
         throw error;
       }
     };
     try {
-      const publicKey = identity.reveal === undefined ? identity.publicKey : await paused(identity.reveal);
+      const publicKey = identity.reveal === undefined ? identity.publicKey : await runWithTimeoutPaused(identity.reveal);
       return { ...identity, publicKey, sign };
     } catch (error) {
-      problem ??= keyProblem(identity, error);
+      problem ??= toKeyError(identity, error);
       return null;
     }
   }
 
-  function keyProblem({ from }: Identity, error: unknown): SshError {
+  function toKeyError({ from }: SshIdentity, error: unknown): SshError {
     if (error instanceof SshError) return error;
     return new SshError("key-unreadable", login.host, { file: from, problem: (error as Error).message });
   }
 
-  function noteCertificate({ from, certificate }: Identity): void {
-    const why = certificate === null ? null : certificateProblem(certificate, login.user, parts.nowMs());
+  function recordCertificateProblem({ from, certificate }: SshIdentity): void {
+    const why = certificate === null ? null : findCertificateProblem(certificate, login.user, deps.nowMs());
     if (certificate === null || why === null) return;
-    const until = dateOf(certificate.validBefore)?.toISOString() ?? "";
+    const until = toValidDate(certificate.validBefore)?.toISOString() ?? "";
     const { keyId, principals } = certificate;
     const certificateFacts = { file: from, keyId, user: login.user, until, principals: principals.join(", ") };
     problem ??= new SshError(`certificate-${why}`, login.host, certificateFacts);
   }
 
-  async function* byPassword(method: "keyboard-interactive" | "password", before: Result): Attempts {
-    let result: Result = { ...before, isPartial: false };
-    while (failure === null && result.left?.includes(method) !== false && promptFailures < mostPromptFailures) {
+  async function* tryPasswords(method: "keyboard-interactive" | "password", before: AuthResult): AuthAttempts {
+    let result: AuthResult = { ...before, isPartial: false };
+    while (failure === null && result.left?.includes(method) !== false && promptFailures < maxPromptFailures) {
       if (method === "password") {
-        const password = await nextPassword();
+        const password = await getNextPassword();
         if (password === null) return result;
         result = yield { type: "password", username: login.user, password: password.toString("utf8") };
       } else {
         rounds = 0;
         result = yield { type: method, username: login.user, prompt: (...asked) => void askPrompts(...asked) };
-        if (tried === null && !result.isPartial) promptFailures += rounds === 0 ? mostPromptFailures : 1;
+        if (tried === null && !result.isPartial) promptFailures += rounds === 0 ? maxPromptFailures : 1;
       }
-      settlePassword(result.isPartial ? "accepted" : "refused");
+      recordPasswordResult(result.isPartial ? "accepted" : "refused");
       if (result.isPartial) return result;
     }
     return result;
@@ -207,8 +207,8 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
    * Returns the next password to try, from the cache or a prompt, or null if no more attempts are allowed. The
    * account's password lock is held until the server responds.
    */
-  async function nextPassword(): Promise<Buffer | null> {
-    const mine = turn ?? (await paused(() => secrets.turn(login.user, host)));
+  async function getNextPassword(): Promise<Buffer | null> {
+    const mine = turn ?? (await runWithTimeoutPaused(() => secrets.turn(login.user, host)));
     if (isOver) {
       mine.done();
       return null;
@@ -221,9 +221,9 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
     }
     if (remembered === null) {
       const attempt = 1 + secrets.refusals(login.user);
-      const banner = parts.banner();
-      const answer = await paused(() =>
-        parts.prompter.ask({
+      const banner = deps.banner();
+      const answer = await runWithTimeoutPaused(() =>
+        deps.prompter.ask({
           kind: "password",
           node: login.host,
           user: login.user,
@@ -243,7 +243,7 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
     return tried?.bytes ?? null;
   }
 
-  function settlePassword(verdict: "accepted" | "refused" | "unknown"): void {
+  function recordPasswordResult(verdict: "accepted" | "refused" | "unknown"): void {
     if (tried !== null && verdict === "accepted") secrets.accepted(login.user, tried);
     if (tried !== null && verdict === "refused") secrets.refused(login.user, host, tried);
     tried = null;
@@ -261,33 +261,33 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
     finish: (replies: string[]) => void,
   ): Promise<void> {
     rounds += 1;
-    if (rounds > mostRounds || prompts.length > mostPrompts)
-      return parts.giveUp(
+    if (rounds > maxPromptRounds || prompts.length > maxPromptsPerRound)
+      return deps.giveUp(
         new SshError("login-ended", login.host, { ...facts, problem: "ssh/asks-without-end", said: "–" }),
       );
     const [first] = prompts;
     const isPassword = prompts.length === 1 && first?.echo !== true && passwordPrompt.test(first?.prompt ?? "");
     const replies =
-      isPassword && tried === null ? await passwordReply() : await promptReplies(title, instruction, prompts);
-    if (replies === null) parts.giveUp(failure ?? new SshError("login-cancelled", login.host, facts));
+      isPassword && tried === null ? await getPasswordReply() : await getPromptReplies(title, instruction, prompts);
+    if (replies === null) deps.giveUp(failure ?? new SshError("login-cancelled", login.host, facts));
     else finish(replies);
   }
 
-  async function passwordReply(): Promise<string[] | null> {
-    const password = await nextPassword();
+  async function getPasswordReply(): Promise<string[] | null> {
+    const password = await getNextPassword();
     return password === null ? null : [password.toString("utf8")];
   }
 
-  async function promptReplies(
+  async function getPromptReplies(
     title: string,
     instruction: string,
     prompts: readonly { prompt: string; echo?: boolean }[],
   ): Promise<string[] | null> {
-    const cut = (text: string): string => text.slice(0, longestPrompt);
+    const cut = (text: string): string => text.slice(0, maxPromptLength);
     const shown = prompts.map((one) => ({ text: cut(one.prompt), echo: one.echo ?? false }));
-    const banner = parts.banner();
-    const answer = await paused(() =>
-      parts.prompter.ask({
+    const banner = deps.banner();
+    const answer = await runWithTimeoutPaused(() =>
+      deps.prompter.ask({
         kind: "prompts",
         node: login.host,
         title: cut(title),
@@ -301,39 +301,39 @@ export function createLoginAttempts(login: ResolvedLogin, parts: LoginParts): Lo
     return null;
   }
 
-  async function paused<T>(work: () => Promise<T>): Promise<T> {
-    parts.timeout.pause();
+  async function runWithTimeoutPaused<T>(work: () => Promise<T>): Promise<T> {
+    deps.timeout.pause();
     try {
       return await work();
     } finally {
-      parts.timeout.resume();
+      deps.timeout.resume();
     }
   }
 
   return {
-    refused: (left, isPartial) => (answered = { left, isPartial }),
+    refused: (left, isPartial) => (lastResult = { left, isPartial }),
     next: async () => {
       try {
-        const step = await steps.next(answered);
+        const step = await steps.next(lastResult);
         return step.done === true ? false : step.value;
       } catch (error) {
         failure ??=
           error instanceof SshError
             ? error
-            : new SshError("key-unreadable", login.host, { file: "", problem: problemOf(error) });
+            : new SshError("key-unreadable", login.host, { file: "", problem: getErrorText(error) });
         return false;
       }
     },
     failure: () => failure ?? problem,
-    methods: () => answered.left?.join(", ") ?? "–",
+    methods: () => lastResult.left?.join(", ") ?? "–",
     succeeded: () => {
-      noteTaken();
-      settlePassword("accepted");
+      recordAcceptedKey();
+      recordPasswordResult("accepted");
     },
     certifiedUntil: () => (Number.isFinite(certifiedUntilMs) ? certifiedUntilMs : null),
-    over: (isVerdict) => {
+    over: (isEndedByServer) => {
       isOver = true;
-      settlePassword(isVerdict ? "refused" : "unknown");
+      recordPasswordResult(isEndedByServer ? "refused" : "unknown");
     },
   };
 }

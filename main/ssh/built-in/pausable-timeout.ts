@@ -6,10 +6,10 @@ export interface PausableTimeout {
 }
 
 /** Calls `spent` after `limitMs`, not counting the time spent paused. */
-export function createPausableTimeout(limitMs: number, spent: () => void): PausableTimeout {
+export function createPausableTimeout(limitMs: number, onTimeout: () => void): PausableTimeout {
   let leftMs = limitMs;
   let startedAt = performance.now();
-  let timer: NodeJS.Timeout | null = setTimeout(spent, leftMs);
+  let timer: NodeJS.Timeout | null = setTimeout(onTimeout, leftMs);
   let stopped = false;
 
   const halt = (): void => {
@@ -23,7 +23,7 @@ export function createPausableTimeout(limitMs: number, spent: () => void): Pausa
     resume: () => {
       if (timer !== null || stopped) return;
       startedAt = performance.now();
-      timer = setTimeout(spent, leftMs);
+      timer = setTimeout(onTimeout, leftMs);
     },
     stop: () => {
       stopped = true;

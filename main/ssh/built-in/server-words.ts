@@ -1,18 +1,18 @@
-import { visible } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
 
 /** The maximum length of the pre-login banner. It fits any legal notice but limits a flood of text. */
-const mostCharacters = 16_384;
+const maxBannerLength = 16_384;
 
 /**
  * Collects the server's pre-login banner, truncated and with control characters escaped. The text is only displayed,
  * never parsed.
  */
-export function createServerWords(): { note(text: string): void; said(): string } {
-  let words = "";
+export function createBannerBuffer(): { note(text: string): void; said(): string } {
+  let banner = "";
   return {
     note: (text) => {
-      words = (words + text.slice(0, mostCharacters)).slice(0, mostCharacters);
+      banner = (banner + text.slice(0, maxBannerLength)).slice(0, maxBannerLength);
     },
-    said: () => visible(words.replaceAll("\r\n", "\n").trim()).slice(0, mostCharacters),
+    said: () => escapeInvisibleChars(banner.replaceAll("\r\n", "\n").trim()).slice(0, maxBannerLength),
   };
 }

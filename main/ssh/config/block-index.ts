@@ -1,5 +1,5 @@
 // An index of config blocks by host name. Without it, resolving every host in a config would take quadratic time.
-import type { Block } from "./ssh-config";
+import type { ConfigBlock } from "./ssh-config";
 
 interface BlockIndex {
   /** Positions of the `Host` blocks that list only literal names, by name in lower case. */
@@ -9,9 +9,9 @@ interface BlockIndex {
   readonly hasFinalMatch: boolean;
 }
 
-const indexes = new WeakMap<readonly Block[], BlockIndex>();
+const indexes = new WeakMap<readonly ConfigBlock[], BlockIndex>();
 
-function getIndex(blocks: readonly Block[]): BlockIndex {
+function getIndex(blocks: readonly ConfigBlock[]): BlockIndex {
   const known = indexes.get(blocks);
   if (known !== undefined) return known;
   const byName = new Map<string, number[]>();
@@ -24,7 +24,7 @@ function getIndex(blocks: readonly Block[]): BlockIndex {
       for (const name of new Set(condition.patterns.map((pattern) => pattern.toLowerCase())))
         if (byName.get(name)?.push(position) === undefined) byName.set(name, [position]);
     hasFinalMatch ||= condition.kind === "match" && condition.criteria.some(({ name }) => name === "final");
-    hasFinalMatch ||= entries.some((entry) => entry.kind === "include" && asksForFinalPass(entry.blocks));
+    hasFinalMatch ||= entries.some((entry) => entry.kind === "include" && needsFinalPass(entry.blocks));
   }
   const index = { byName, general, hasFinalMatch };
   indexes.set(blocks, index);
@@ -32,12 +32,12 @@ function getIndex(blocks: readonly Block[]): BlockIndex {
 }
 
 /** Returns, in their order, the blocks that can apply to a host of this name. */
-export function selectBlocks(blocks: readonly Block[], name: string): readonly Block[] {
+export function selectBlocks(blocks: readonly ConfigBlock[], name: string): readonly ConfigBlock[] {
   const { byName, general } = getIndex(blocks);
   const positions = [...general, ...(byName.get(name.toLowerCase()) ?? [])].sort((one, other) => one - other);
   return positions.flatMap((position) => blocks[position] ?? []);
 }
 
-export function asksForFinalPass(blocks: readonly Block[]): boolean {
+export function needsFinalPass(blocks: readonly ConfigBlock[]): boolean {
   return getIndex(blocks).hasFinalMatch;
 }

@@ -12,21 +12,21 @@ export interface ConfigLine {
  * Parses a line such as `Keyword value`, `Keyword=value` or `Keyword "a b" c # why`. Returns null for an empty line or
  * a comment.
  */
-export function lineOf(raw: string): ConfigLine | null {
+export function parseConfigLine(raw: string): ConfigLine | null {
   // Trim trailing whitespace, but never the line's first character.
   const line = raw.slice(0, 1) + raw.slice(1).replace(/[ \t\r\n\f]+$/, "");
-  const first = delimited(line);
-  const found = first?.word === "" ? delimited(first.rest) : first;
+  const first = splitFirstToken(line);
+  const found = first?.word === "" ? splitFirstToken(first.rest) : first;
   if (found === null || found.word === "" || found.word.startsWith("#")) return null;
   const rest = found.rest.replace(/^[ \t\r\n]+/, "");
-  return { keyword: found.word.toLowerCase(), rest, words: wordsOf(rest) };
+  return { keyword: found.word.toLowerCase(), rest, words: splitArguments(rest) };
 }
 
 /**
  * Splits off the first token, like OpenSSH's `strdelim`: up to whitespace, one `=` or the closing quote. Returns null
  * if a quote is not closed.
  */
-export function delimited(text: string): { readonly word: string; readonly rest: string } | null {
+export function splitFirstToken(text: string): { readonly word: string; readonly rest: string } | null {
   const skipBlanks = (behind: string): string => behind.replace(/^[ \t\r\n]+/, "");
   const end = text.search(/[ \t\r\n"=]/);
   if (end < 0) return { word: text, rest: "" };
@@ -44,7 +44,7 @@ export function delimited(text: string): { readonly word: string; readonly rest:
  * Splits arguments like OpenSSH's `argv_split`: a quote may appear anywhere in a word, and `#` starts a comment only at
  * the beginning of a word.
  */
-function wordsOf(text: string): readonly string[] | null {
+function splitArguments(text: string): readonly string[] | null {
   const words: string[] = [];
   let word: string | null = null;
   let quote: string | null = null;

@@ -7,14 +7,14 @@ import type { Login } from "../../../contract/model/inventory";
  * ops@bastion:2222,ssh://inner,[2001:db8::1]:22 # a comment
  * ```
  */
-export function hopsOf(value: string): readonly Login[] | null {
+export function parseProxyJump(value: string): readonly Login[] | null {
   const [written = ""] = value.split("#", 1);
   if (written.trim().toLowerCase() === "none") return [];
-  const hops = written.trim().split(",").map(hopOf);
+  const hops = written.trim().split(",").map(parseJumpHop);
   return hops.every((hop) => hop !== null) ? hops : null;
 }
 
-function hopOf(hop: string): Login | null {
+function parseJumpHop(hop: string): Login | null {
   const parts = /^(?:ssh:\/\/)?(?:(.+)@)?(?:\[([^\]]+)\]|([^:@/[\]]+))(?::([^:@/]*))?$/.exec(hop);
   const host = parts?.[2] ?? parts?.[3];
   if (host === undefined) return null;
@@ -22,12 +22,12 @@ function hopOf(hop: string): Login | null {
   // These names are passed on a command line, so reject shell metacharacters as ssh does.
   if (host.startsWith("-") || /[\s\p{Cc}'"`$\\;&<>|(){},]/u.test(host)) return null;
   if (user.startsWith("-") || /[\p{Cc}'"`;&<>|(){}]/u.test(user)) return null;
-  if (port !== "" && portOf(port) === null) return null;
-  return { host, ...(user && { user }), ...(port !== "" && { port: portOf(port) ?? 22 }) };
+  if (port !== "" && parseSshPort(port) === null) return null;
+  return { host, ...(user && { user }), ...(port !== "" && { port: parseSshPort(port) ?? 22 }) };
 }
 
 /** Parses a port number. OpenSSH also accepts names from /etc/services, but only `ssh` is supported here. */
-export function portOf(word: string): number | null {
+export function parseSshPort(word: string): number | null {
   const port = word === "ssh" ? 22 : /^\+?\d+$/.test(word) ? Number(word) : 0;
   return port >= 1 && port <= 65_535 ? port : null;
 }

@@ -1,9 +1,9 @@
 import { matchesPattern } from "../host-keys/known-hosts";
-import { delimited } from "./config-line";
+import { splitFirstToken } from "./config-line";
 import type { SystemSshKeyword } from "./resolved-login";
 import type { SettingProblem } from "./setting-problem";
 
-export interface Criterion {
+export interface MatchCriterion {
   /** The criterion name, in lower case. */
   readonly name: string;
   readonly isNegated: boolean;
@@ -12,11 +12,11 @@ export interface Criterion {
 }
 
 /** Parses the criteria after `Match`, or returns the reason that ssh would reject them. */
-export function criteriaOf(rest: string): readonly Criterion[] | SettingProblem {
-  const criteria: Criterion[] = [];
+export function parseMatchCriteria(rest: string): readonly MatchCriterion[] | SettingProblem {
+  const criteria: MatchCriterion[] = [];
   const wrong: SettingProblem = { problem: "ssh/config.match-wrong", facts: { criteria: rest.slice(0, 200) } };
   for (let left = rest; ;) {
-    const found = delimited(left);
+    const found = splitFirstToken(left);
     if (found === null) return wrong;
     if (found.word === "" || found.word.startsWith("#")) return criteria.length === 0 ? wrong : criteria;
     const isNegated = found.word.startsWith("!");
@@ -29,7 +29,7 @@ export function criteriaOf(rest: string): readonly Criterion[] | SettingProblem 
     }
     if (name === "final" || name === "canonical") criteria.push({ name, isNegated, value: null });
     else {
-      const value = delimited(left);
+      const value = splitFirstToken(left);
       if (value === null || value.word === "" || value.word.startsWith("#")) return wrong;
       criteria.push({ name, isNegated, value: value.word });
       left = value.rest;
@@ -37,7 +37,7 @@ export function criteriaOf(rest: string): readonly Criterion[] | SettingProblem 
   }
 }
 
-export interface Candidate {
+export interface MatchContext {
   readonly original: string;
   readonly hostName: string;
   readonly user: string;
@@ -50,11 +50,11 @@ export interface Candidate {
  * Evaluates `Match` criteria. Returns a criterion's name if only ssh itself can evaluate it and all the other criteria
  * match.
  */
-export function criteriaHold(criteria: readonly Criterion[], candidate: Candidate): boolean | SystemSshKeyword {
+export function evaluateMatchCriteria(criteria: readonly MatchCriterion[], candidate: MatchContext): boolean | SystemSshKeyword {
   let undecided: SystemSshKeyword | null = null;
   for (const { name, isNegated, value } of criteria) {
     const held =
-      value === null ? name === "all" || candidate.isFinal : criterionHolds(name, value.split(","), candidate);
+      value === null ? name === "all" || candidate.isFinal : evaluateCriterion(name, value.split(","), candidate);
     if (held === null) undecided ??= `Match ${name}`;
     else if (held === isNegated) return false;
   }
@@ -65,16 +65,16 @@ export function criteriaHold(criteria: readonly Criterion[], candidate: Candidat
  * Evaluates one criterion. Returns null if only ssh itself can evaluate it: `exec`, which runs an arbitrary program, or
  * a criterion from a newer version.
  */
-function criterionHolds(name: string, patterns: readonly string[], candidate: Candidate): boolean | null {
+function evaluateCriterion(name: string, patterns: readonly string[], candidate: MatchContext): boolean | null {
   switch (name) {
     case "host":
       return matchesHost(patterns, candidate.hostName);
     case "originalhost":
       return matchesHost(patterns, candidate.original);
     case "user":
-      return matchesList(patterns, candidate.user);
+      return matchesPatternList(patterns, candidate.user);
     case "localuser":
-      return matchesList(patterns, candidate.localUser);
+      return matchesPatternList(patterns, candidate.localUser);
     default:
       return null;
   }
@@ -82,13 +82,13 @@ function criterionHolds(name: string, patterns: readonly string[], candidate: Ca
 
 /** Unlike `Host`, `Match` compares host names case-insensitively. */
 function matchesHost(patterns: readonly string[], name: string): boolean {
-  return matchesList(
+  return matchesPatternList(
     patterns.map((pattern) => pattern.toLowerCase()),
     name.toLowerCase(),
   );
 }
 
-export function matchesList(patterns: readonly string[], text: string): boolean {
+export function matchesPatternList(patterns: readonly string[], text: string): boolean {
   if (patterns.some((pattern) => pattern.startsWith("!") && matchesPattern(pattern.slice(1), text))) return false;
   return patterns.some((pattern) => !pattern.startsWith("!") && matchesPattern(pattern, text));
 }

@@ -1,23 +1,23 @@
 import type { KnownHost, Login } from "../../../contract/model/inventory";
-import { visible } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
 import { SshError } from "../ssh-error";
-import { asksForFinalPass, selectBlocks } from "./block-index";
-import { hopsOf, portOf } from "./jump-hops";
-import { criteriaHold, matchesList, type Candidate } from "./match-criteria";
-import type { ResolvedLogin, SystemSshKeyword, SystemSshNeed } from "./resolved-login";
-import { secondsOf } from "./setting-problem";
+import { needsFinalPass, selectBlocks } from "./block-index";
+import { parseProxyJump, parseSshPort } from "./jump-hops";
+import { evaluateMatchCriteria, matchesPatternList, type MatchContext } from "./match-criteria";
+import type { ResolvedLogin, SystemSshKeyword, SystemSshRequirement } from "./resolved-login";
+import { parseSshSeconds } from "./setting-problem";
 import {
   expandHome,
-  refused,
-  type Block,
-  type Broken,
-  type Condition,
-  type Desktop,
-  type Place,
-  type Setting,
+  createConfigError,
+  type ConfigBlock,
+  type InvalidConfigEntry,
+  type BlockCondition,
+  type LocalEnvironment,
+  type ConfigLocation,
+  type ConfigSetting,
   type SshConfig,
 } from "./ssh-config";
-import { deciding } from "../transport";
+import { pickDecisiveNeed } from "../transport";
 
 /**
  * Lists every host alias in the config, excluding wildcard patterns. An alias that ssh could not use includes the
@@ -25,18 +25,18 @@ import { deciding } from "../transport";
  */
 export function listHosts(config: SshConfig): readonly KnownHost[] {
   const aliases = new Set(
-    everyBlock(config.blocks)
+    flattenBlocks(config.blocks)
       .flatMap(({ condition }) => (condition.kind === "host" ? condition.patterns : []))
       .filter((name) => !/[*?!]/.test(name)),
   );
-  return [...aliases].map((alias) => knownHost(config, alias, { host: alias }));
+  return [...aliases].map((alias) => resolveKnownHost(config, alias, { host: alias }));
 }
 
 /**
  * Resolves a host for display. A bad config line or jump host is reported as a problem of the affected host only,
  * instead of being thrown.
  */
-export function knownHost(config: SshConfig, alias: string, login: Login): KnownHost {
+export function resolveKnownHost(config: SshConfig, alias: string, login: Login): KnownHost {
   try {
     const { hostName, user, port } = resolveLogin(config, login);
     return { alias, hostName, user, port };
@@ -48,8 +48,8 @@ export function knownHost(config: SshConfig, alias: string, login: Login): Known
 }
 
 /** Lists all config lines that ssh would reject, in file order, regardless of which hosts they apply to. */
-export function brokenLines({ blocks }: SshConfig): readonly Broken[] {
-  const all = everyBlock(blocks);
+export function listInvalidLines({ blocks }: SshConfig): readonly InvalidConfigEntry[] {
+  const all = flattenBlocks(blocks);
   const ignored = all.flatMap(({ entries }) =>
     entries.flatMap((entry) => (entry.kind === "setting" && entry.keyword === "ignoreunknown" ? entry.words : [])),
   );
@@ -58,22 +58,22 @@ export function brokenLines({ blocks }: SshConfig): readonly Broken[] {
   );
 }
 
-function isIgnored({ unknown }: Broken, ignored: readonly string[]): boolean {
+function isIgnored({ unknown }: InvalidConfigEntry, ignored: readonly string[]): boolean {
   const patterns = ignored.flatMap((list) => list.toLowerCase().split(","));
-  return unknown !== null && matchesList(patterns, unknown);
+  return unknown !== null && matchesPatternList(patterns, unknown);
 }
 
-const deepestJump = 8;
+const maxJumpDepth = 8;
 
 /**
  * Resolves a login to the settings that OpenSSH would use (`ssh -G`). Fields set on the login override the config.
  * Throws SshError.
  */
 export function resolveLogin(config: SshConfig, login: Login): ResolvedLogin {
-  return resolveHop(config, login, { below: [writtenAs(login)], isCarried: false });
+  return resolveHop(config, login, { below: [getLoginKey(login)], isCarried: false });
 }
 
-interface Route {
+interface JumpContext {
   /** The target and hops that are currently being resolved, as written. Used to detect ProxyJump loops. */
   readonly below: readonly string[];
   /**
@@ -83,26 +83,26 @@ interface Route {
   readonly isCarried: boolean;
 }
 
-function resolveHop(config: SshConfig, login: Login, way: Route): ResolvedLogin {
+function resolveHop(config: SshConfig, login: Login, context: JumpContext): ResolvedLogin {
   const { desktop } = config;
-  const { found, undecided } = collect(config, login);
+  const { found, undecided } = collectSettings(config, login);
   const one = (keyword: string): string | null => found.get(keyword)?.[0]?.words[0] ?? null;
   const user = login.user ?? one("user") ?? desktop.user;
-  const hostName = hostNameIn(found, login);
-  const port = login.port ?? portOf(one("port") ?? "") ?? 22;
+  const hostName = resolveHostName(found, login);
+  const port = login.port ?? parseSshPort(one("port") ?? "") ?? 22;
   // An earlier ProxyCommand disables ProxyJump even if it is `none`. An earlier `ProxyJump none` does not disable
   // ProxyCommand.
   const firstProxy = [...found.keys()].find((keyword) => keyword === "proxyjump" || keyword === "proxycommand");
   const jump = login.jump ?? (firstProxy === "proxyjump" ? one("proxyjump") : null);
-  const isDirect = way.isCarried || jump === null || jump.toLowerCase() === "none";
-  const hasCommand = isDirect && !way.isCarried && (one("proxycommand") ?? "none").toLowerCase() !== "none";
+  const isDirect = context.isCarried || jump === null || jump.toLowerCase() === "none";
+  const hasCommand = isDirect && !context.isCarried && (one("proxycommand") ?? "none").toLowerCase() !== "none";
   const expand = (path: string): string =>
     expandTokens(path, { desktop, host: hostName, original: login.host, user, port });
-  const files = (keyword: string, standard: readonly string[]): readonly string[] => {
+  const files = (keyword: string, defaults: readonly string[]): readonly string[] => {
     const given = found.get(keyword)?.[0]?.words;
-    return (given === undefined ? standard : given.filter((word) => word.toLowerCase() !== "none")).map(expand);
+    return (given === undefined ? defaults : given.filter((word) => word.toLowerCase() !== "none")).map(expand);
   };
-  const standardKeys = ["id_rsa", "id_ecdsa", "id_ecdsa_sk", "id_ed25519", "id_ed25519_sk"].map(
+  const defaultKeys = ["id_rsa", "id_ecdsa", "id_ecdsa_sk", "id_ed25519", "id_ed25519_sk"].map(
     (name) => `~/.ssh/${name}`,
   );
   const namedBy = (keyword: string): readonly string[] =>
@@ -113,9 +113,9 @@ function resolveHop(config: SshConfig, login: Login, way: Route): ResolvedLogin 
       ? [login.identityFile]
       : areIdentitiesNamed
         ? namedBy("identityfile")
-        : standardKeys;
+        : defaultKeys;
   const jumpAt = login.jump === undefined ? (found.get("proxyjump")?.[0]?.at ?? null) : null;
-  const jumps = isDirect ? [] : jumpsOf(config, jump, jumpAt, way.below);
+  const jumps = isDirect ? [] : resolveJumpHosts(config, jump, jumpAt, context.below);
   return {
     host: login.host,
     hostName,
@@ -125,19 +125,19 @@ function resolveHop(config: SshConfig, login: Login, way: Route): ResolvedLogin 
     areIdentitiesNamed,
     certificateFiles: namedBy("certificatefile").map(expand),
     identitiesOnly: login.identityFile !== undefined || isOn(one("identitiesonly")),
-    identityAgent: agentOf(one("identityagent"), desktop, expand),
+    identityAgent: resolveAgentSocket(one("identityagent"), desktop, expand),
     userKnownHostsFiles: files("userknownhostsfile", ["~/.ssh/known_hosts", "~/.ssh/known_hosts2"]),
     globalKnownHostsFiles: files("globalknownhostsfile", ["/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_hosts2"]),
     hostKeyAlias: one("hostkeyalias"),
-    strictHostKeyChecking: strictness(one("stricthostkeychecking")),
+    strictHostKeyChecking: parseStrictHostKeyChecking(one("stricthostkeychecking")),
     revokedHostKeysFiles: files("revokedhostkeys", []),
     hashKnownHosts: isOn(one("hashknownhosts")),
     mayUseTicket: isOn(one("gssapiauthentication")),
-    connectTimeoutMs: timeoutMs(one("connecttimeout")),
+    connectTimeoutMs: parseConnectTimeoutMs(one("connecttimeout")),
     jumps,
-    needsSystemSsh: deciding([
-      hasCommand ? needAt("ProxyCommand", found) : undecided,
-      ...needsIn(found),
+    needsSystemSsh: pickDecisiveNeed([
+      hasCommand ? buildSystemSshNeed("ProxyCommand", found) : undecided,
+      ...listSystemSshNeeds(found),
       ...jumps.map((hop) => hop.needsSystemSsh),
     ]),
   };
@@ -148,7 +148,7 @@ function resolveHop(config: SshConfig, login: Login, way: Route): ResolvedLogin 
  * default ssh_config sets it for every host. Nor does `SecurityKeyProvider`, which only selects how a security key is
  * accessed.
  */
-function needsIn(found: Collected["found"]): readonly (SystemSshNeed | null)[] {
+function listSystemSshNeeds(found: CollectedSettings["found"]): readonly (SystemSshRequirement | null)[] {
   const one = (keyword: string): string => found.get(keyword)?.[0]?.words[0] ?? "";
   const isGiven = (keyword: string): boolean => !["", "none"].includes(one(keyword).toLowerCase());
   const exchanges = one("kexalgorithms");
@@ -159,17 +159,17 @@ function needsIn(found: Collected["found"]): readonly (SystemSshNeed | null)[] {
   const isKerberosFirst = methods[0]?.startsWith("gssapi-") === true && isOn(one("gssapiauthentication"));
   const hasOtherWays = methods.some((method) => builtInMethods.includes(method));
   return [
-    isGiven("pkcs11provider") ? needAt("PKCS11Provider", found, true) : null,
-    isGiven("knownhostscommand") ? needAt("KnownHostsCommand", found) : null,
-    isPostQuantum ? needAt("KexAlgorithms", found) : null,
-    isKerberosFirst ? needAt("PreferredAuthentications", found, hasOtherWays) : null,
+    isGiven("pkcs11provider") ? buildSystemSshNeed("PKCS11Provider", found, true) : null,
+    isGiven("knownhostscommand") ? buildSystemSshNeed("KnownHostsCommand", found) : null,
+    isPostQuantum ? buildSystemSshNeed("KexAlgorithms", found) : null,
+    isKerberosFirst ? buildSystemSshNeed("PreferredAuthentications", found, hasOtherWays) : null,
   ];
 }
 
 const builtInMethods: readonly string[] = ["publickey", "keyboard-interactive", "password"];
 
 /** Builds the record of a setting that requires the system ssh client, with its file and line. */
-function needAt(keyword: SystemSshKeyword, found: Collected["found"], hasOtherWays = false): SystemSshNeed | null {
+function buildSystemSshNeed(keyword: SystemSshKeyword, found: CollectedSettings["found"], hasOtherWays = false): SystemSshRequirement | null {
   const at = found.get(keyword.toLowerCase())?.[0]?.at;
   return at === undefined ? null : { kind: "setting", keyword, ...at, hasOtherWays };
 }
@@ -178,30 +178,30 @@ function isOn(value: string | null): boolean {
   return /^(?:yes|true)$/i.test(value ?? "");
 }
 
-function strictness(value: string | null): ResolvedLogin["strictHostKeyChecking"] {
+function parseStrictHostKeyChecking(value: string | null): ResolvedLogin["strictHostKeyChecking"] {
   return isOn(value) ? "yes" : value?.toLowerCase() === "accept-new" ? "accept-new" : "ask";
 }
 
-const standardTimeoutMs = 10_000;
+const defaultConnectTimeoutMs = 10_000;
 /** Caps the timeout, because Node timers longer than about 24 days fire immediately. */
-const longestTimeoutMs = 86_400_000;
+const maxConnectTimeoutMs = 86_400_000;
 
 /**
  * Parses ConnectTimeout. For `none` or `0`, ssh waits for the system's TCP timeout, but Evenkeel uses a default so that
  * an unresponsive host is reported.
  */
-function timeoutMs(value: string | null): number {
-  const seconds = secondsOf(value ?? "") ?? 0;
-  return seconds === 0 ? standardTimeoutMs : Math.min(seconds * 1000, longestTimeoutMs);
+function parseConnectTimeoutMs(value: string | null): number {
+  const seconds = parseSshSeconds(value ?? "") ?? 0;
+  return seconds === 0 ? defaultConnectTimeoutMs : Math.min(seconds * 1000, maxConnectTimeoutMs);
 }
 
-function agentOf(value: string | null, desktop: Desktop, expand: (path: string) => string): string | null {
+function resolveAgentSocket(value: string | null, desktop: LocalEnvironment, expand: (path: string) => string): string | null {
   if (value === null || value === "SSH_AUTH_SOCK") return desktop.environment.SSH_AUTH_SOCK ?? null;
   if (value === "none") return null;
   return value.startsWith("$") ? (desktop.environment[value.slice(1)] ?? null) : expand(value);
 }
 
-function writtenAs({ host, user = "", port = 0 }: Login): string {
+function getLoginKey({ host, user = "", port = 0 }: Login): string {
   return JSON.stringify([host, user, port]);
 }
 
@@ -209,30 +209,30 @@ function writtenAs({ host, user = "", port = 0 }: Login): string {
  * Resolves the jump hosts of a login. Throws SshError on invalid input, including a host that jumps through itself,
  * which would make ssh recurse forever.
  */
-function jumpsOf(
+function resolveJumpHosts(
   config: SshConfig,
   value: string,
-  at: Place | null,
+  at: ConfigLocation | null,
   below: readonly string[],
 ): readonly ResolvedLogin[] {
   const place = at ?? { file: "ProxyJump", line: null };
-  if (below.length > deepestJump) throw refused(place, "ssh/config.jumps-deep", { most: deepestJump });
-  const hops = hopsOf(value);
-  if (hops === null) throw refused(place, "ssh/config.jump-broken", { jump: visible(value) });
+  if (below.length > maxJumpDepth) throw createConfigError(place, "ssh/config.jumps-deep", { most: maxJumpDepth });
+  const hops = parseProxyJump(value);
+  if (hops === null) throw createConfigError(place, "ssh/config.jump-broken", { jump: escapeInvisibleChars(value) });
   return hops.flatMap((hop, index) => {
-    const written = writtenAs(hop);
-    if (below.includes(written)) throw refused(place, "ssh/config.jump-loop", { jump: visible(hop.host) });
+    const written = getLoginKey(hop);
+    if (below.includes(written)) throw createConfigError(place, "ssh/config.jump-loop", { jump: escapeInvisibleChars(hop.host) });
     const resolved = resolveHop(config, hop, { below: [...below, written], isCarried: index > 0 });
     return [...resolved.jumps, { ...resolved, jumps: [] }];
   });
 }
 
-type Found = Pick<Setting, "words" | "at">;
+type SettingOccurrence = Pick<ConfigSetting, "words" | "at">;
 
-interface Collected {
-  readonly found: ReadonlyMap<string, readonly Found[]>;
+interface CollectedSettings {
+  readonly found: ReadonlyMap<string, readonly SettingOccurrence[]>;
   /** A setting that only ssh itself can evaluate, or null if there is none. */
-  readonly undecided: SystemSshNeed | null;
+  readonly undecided: SystemSshRequirement | null;
 }
 
 /**
@@ -240,27 +240,27 @@ interface Collected {
  * CertificateFile accumulate. `Match final` triggers a second pass over the config. Throws SshError at a line that ssh
  * would reject.
  */
-function collect(config: SshConfig, login: Login): Collected {
-  const found = new Map<string, Found[]>();
-  let undecided: SystemSshNeed | null = null;
-  const take = (blocks: readonly Block[], isFinal: boolean): void => {
+function collectSettings(config: SshConfig, login: Login): CollectedSettings {
+  const found = new Map<string, SettingOccurrence[]>();
+  let undecided: SystemSshRequirement | null = null;
+  const applyBlocks = (blocks: readonly ConfigBlock[], isFinal: boolean): void => {
     const name = isFinal ? (found.get("hostname")?.[0]?.words[0] ?? login.host) : login.host;
     for (const { condition, at, entries } of selectBlocks(blocks, name)) {
       const hostName = found.get("hostname")?.[0]?.words[0]?.replaceAll("%h", login.host) ?? login.host;
       const user = login.user ?? found.get("user")?.[0]?.words[0] ?? config.desktop.user;
       // A block's condition is evaluated once, at its start. Settings inside the block do not affect it.
       const candidate = { original: login.host, hostName, user, localUser: config.desktop.user, isFinal };
-      const held = holds(condition, candidate);
+      const held = evaluateBlockCondition(condition, candidate);
       if (typeof held === "string") undecided ??= { kind: "setting", keyword: held, ...at, hasOtherWays: false };
       if (held !== true) continue;
       for (const entry of entries) {
         if (entry.kind === "include") {
-          take(entry.blocks, isFinal);
+          applyBlocks(entry.blocks, isFinal);
           continue;
         }
         if (entry.kind === "broken") {
           if (isIgnored(entry, found.get("ignoreunknown")?.[0]?.words ?? [])) continue;
-          throw refused(entry.at, entry.problem, entry.facts);
+          throw createConfigError(entry.at, entry.problem, entry.facts);
         }
         const { keyword, words } = entry;
         const earlier = found.get(keyword);
@@ -273,27 +273,27 @@ function collect(config: SshConfig, login: Login): Collected {
       }
     }
   };
-  take(config.blocks, false);
-  if (asksForFinalPass(config.blocks)) {
+  applyBlocks(config.blocks, false);
+  if (needsFinalPass(config.blocks)) {
     // The host name is fixed after the first pass, even if no HostName was set (see ssh.c in OpenSSH 9.2).
     const at = found.get("hostname")?.[0]?.at ?? { file: "", line: 0 };
-    found.set("hostname", [{ words: [hostNameIn(found, login)], at }]);
-    take(config.blocks, true);
+    found.set("hostname", [{ words: [resolveHostName(found, login)], at }]);
+    applyBlocks(config.blocks, true);
   }
   const canonical = found.get("canonicalizehostname")?.[0]?.words[0]?.toLowerCase() ?? "no";
-  if (canonical !== "no" && canonical !== "false") undecided ??= needAt("CanonicalizeHostname", found);
+  if (canonical !== "no" && canonical !== "false") undecided ??= buildSystemSshNeed("CanonicalizeHostname", found);
   return { found, undecided };
 }
 
-function hostNameIn(found: Collected["found"], login: Login): string {
+function resolveHostName(found: CollectedSettings["found"], login: Login): string {
   const given = found.get("hostname")?.[0]?.words[0] ?? login.host;
   return given.replaceAll("%h", login.host).replaceAll("%%", "%").toLowerCase();
 }
 
-function everyBlock(blocks: readonly Block[]): readonly Block[] {
+function flattenBlocks(blocks: readonly ConfigBlock[]): readonly ConfigBlock[] {
   return blocks.flatMap((block) => [
     block,
-    ...block.entries.flatMap((entry) => (entry.kind === "include" ? everyBlock(entry.blocks) : [])),
+    ...block.entries.flatMap((entry) => (entry.kind === "include" ? flattenBlocks(entry.blocks) : [])),
   ]);
 }
 
@@ -301,22 +301,22 @@ function everyBlock(blocks: readonly Block[]): readonly Block[] {
  * Evaluates a block's condition. Returns a criterion's name if only ssh itself can evaluate it and the rest of the
  * condition matches.
  */
-function holds(condition: Condition, candidate: Candidate): boolean | SystemSshKeyword {
+function evaluateBlockCondition(condition: BlockCondition, candidate: MatchContext): boolean | SystemSshKeyword {
   switch (condition.kind) {
     case "always":
       return true;
     case "host":
       // In the final pass, `Host` patterns are matched against the resolved host name.
-      return matchesList(condition.patterns, candidate.isFinal ? candidate.hostName : candidate.original);
+      return matchesPatternList(condition.patterns, candidate.isFinal ? candidate.hostName : candidate.original);
     case "match":
-      return criteriaHold(condition.criteria, candidate);
+      return evaluateMatchCriteria(condition.criteria, candidate);
   }
 }
 
 function expandTokens(
   path: string,
   about: {
-    readonly desktop: Desktop;
+    readonly desktop: LocalEnvironment;
     readonly host: string;
     readonly original: string;
     readonly user: string;

@@ -13,7 +13,7 @@ export type SystemSshKeyword =
   | "PreferredAuthentications";
 
 /** The reason that a login requires the system ssh client. */
-export type SystemSshNeed =
+export type SystemSshRequirement =
   | {
       readonly kind: "setting";
       readonly keyword: SystemSshKeyword;
@@ -64,5 +64,5 @@ export interface ResolvedLogin {
   /** The jump hosts, starting with the one nearest to this computer. */
   readonly jumps: readonly ResolvedLogin[];
   /** The feature of this host or a jump host that ssh2 does not support, or null if the built-in client can be used. */
-  readonly needsSystemSsh: SystemSshNeed | null;
+  readonly needsSystemSsh: SystemSshRequirement | null;
 }

@@ -1,13 +1,13 @@
 import type { Prompter } from "../prompter";
 import type { HostKeyCheck, HostKeyVerdict } from "./host-key-check";
-import { addKnownHost, filedName, namesHost, readKnownHosts, type KnownHostLine } from "./known-hosts";
-import { revokedIn } from "./revoked-keys";
-import { fingerprintOf, keyTypeOf } from "../keys/public-key";
+import { addKnownHost, formatKnownHostName, lineMatchesHost, readKnownHosts, type KnownHostLine } from "./known-hosts";
+import { findRevokingFile } from "./revoked-keys";
+import { computeKeyFingerprint, getKeyType } from "../keys/public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError } from "../ssh-error";
 
 /** The supported host key algorithms for each key type, in order of preference. */
-const algorithmsOf: Readonly<Record<string, readonly string[]>> = {
+const algorithmsByKeyType: Readonly<Record<string, readonly string[]>> = {
   "ssh-ed25519": ["ssh-ed25519"],
   "ecdsa-sha2-nistp256": ["ecdsa-sha2-nistp256"],
   "ecdsa-sha2-nistp384": ["ecdsa-sha2-nistp384"],
@@ -21,63 +21,63 @@ const algorithmsOf: Readonly<Record<string, readonly string[]>> = {
  */
 export const hostKeyCheck: HostKeyCheck = {
   async offerOrder(login) {
-    const known = new Set((await offeredLines(login)).map((line) => line.keyType));
-    const types = Object.keys(algorithmsOf);
+    const known = new Set((await readPreferredLines(login)).map((line) => line.keyType));
+    const types = Object.keys(algorithmsByKeyType);
     return [...types.filter((type) => known.has(type)), ...types.filter((type) => !known.has(type))].flatMap(
-      (type) => algorithmsOf[type] ?? [],
+      (type) => algorithmsByKeyType[type] ?? [],
     );
   },
 
   async verify(login, key, prompter) {
     try {
-      const where = await revokedIn(login.revokedHostKeysFiles, key);
-      if (where !== null) return { kind: "revoked", fingerprint: fingerprintOf(key), where };
-      const verdict = judge(await linesOf(login), key);
-      return verdict.kind === "unknown" ? await admit(login, key, verdict, prompter) : verdict;
+      const where = await findRevokingFile(login.revokedHostKeysFiles, key);
+      if (where !== null) return { kind: "revoked", fingerprint: computeKeyFingerprint(key), where };
+      const verdict = evaluateHostKey(await readHostLines(login), key);
+      return verdict.kind === "unknown" ? await handleUnknownKey(login, key, verdict, prompter) : verdict;
     } catch (error) {
-      return { kind: "unreadable", file: fileOf(error, login), problem: (error as Error).message };
+      return { kind: "unreadable", file: getErrorPath(error, login), problem: (error as Error).message };
     }
   },
 };
 
 /** The host key algorithms grouped by key type, in the order offered to an unknown host. */
-export const hostKeyAlgorithms: readonly (readonly string[])[] = Object.values(algorithmsOf);
+export const hostKeyAlgorithms: readonly (readonly string[])[] = Object.values(algorithmsByKeyType);
 
 /**
  * Returns the host's own known_hosts lines, excluding @revoked and @cert-authority lines. Throws SshError if a file
  * cannot be read.
  */
-export async function knownKeysOf(login: ResolvedLogin): Promise<readonly KnownHostLine[]> {
-  return (await readableLines(login)).own.filter((line) => line.marker === "plain");
+export async function readKnownKeys(login: ResolvedLogin): Promise<readonly KnownHostLine[]> {
+  return (await readHostLinesOrThrow(login)).own.filter((line) => line.marker === "plain");
 }
 
 /** Returns true if a host key has been revoked. Throws SshError if a file cannot be read. */
-export async function isRevoked(login: ResolvedLogin, key: Buffer): Promise<boolean> {
-  const isListed = (await orUnusable(login, () => revokedIn(login.revokedHostKeysFiles, key))) !== null;
-  return isListed || judge(await readableLines(login), key).kind === "revoked";
+export async function isHostKeyRevoked(login: ResolvedLogin, key: Buffer): Promise<boolean> {
+  const isListed = (await wrapReadError(login, () => findRevokingFile(login.revokedHostKeysFiles, key))) !== null;
+  return isListed || evaluateHostKey(await readHostLinesOrThrow(login), key).kind === "revoked";
 }
 
-async function offeredLines(login: ResolvedLogin): Promise<readonly KnownHostLine[]> {
-  const { own, portless } = await readableLines(login);
+async function readPreferredLines(login: ResolvedLogin): Promise<readonly KnownHostLine[]> {
+  const { own, portless } = await readHostLinesOrThrow(login);
   const plain = (lines: readonly KnownHostLine[]): readonly KnownHostLine[] =>
     lines.filter((line) => line.marker === "plain");
   return plain(own).length > 0 ? plain(own) : plain(portless);
 }
 
-function readableLines(login: ResolvedLogin): Promise<HostLines> {
-  return orUnusable(login, () => linesOf(login));
+function readHostLinesOrThrow(login: ResolvedLogin): Promise<HostLines> {
+  return wrapReadError(login, () => readHostLines(login));
 }
 
-async function orUnusable<T>(login: ResolvedLogin, read: () => Promise<T>): Promise<T> {
+async function wrapReadError<T>(login: ResolvedLogin, read: () => Promise<T>): Promise<T> {
   try {
     return await read();
   } catch (error) {
     const problem = (error as Error).message;
-    throw new SshError("known-hosts-unusable", login.host, { file: fileOf(error, login), problem }, error);
+    throw new SshError("known-hosts-unusable", login.host, { file: getErrorPath(error, login), problem }, error);
   }
 }
 
-function fileOf(error: unknown, login: ResolvedLogin): string {
+function getErrorPath(error: unknown, login: ResolvedLogin): string {
   return (error as NodeJS.ErrnoException).path ?? login.userKnownHostsFiles[0] ?? "";
 }
 
@@ -96,30 +96,30 @@ interface HostLines {
  * known, the key counts as changed even if its type is new, because an attacker without the old key would present a new
  * type.
  */
-function judge({ own, portless }: HostLines, key: Buffer): HostKeyVerdict {
+function evaluateHostKey({ own, portless }: HostLines, key: Buffer): HostKeyVerdict {
   const presented = key.toString("base64");
-  const fingerprint = fingerprintOf(key);
-  const keyType = keyTypeOf(key);
+  const fingerprint = computeKeyFingerprint(key);
+  const keyType = getKeyType(key);
   const revoked = [...own, ...portless].find((line) => line.marker === "revoked" && line.key === presented);
-  if (revoked !== undefined) return { kind: "revoked", fingerprint, where: whereOf(revoked) };
+  if (revoked !== undefined) return { kind: "revoked", fingerprint, where: formatLineLocation(revoked) };
   const plain = own.filter((line) => line.marker === "plain");
   if (plain.some((line) => line.key === presented)) return { kind: "match" };
   const other = plain.find((line) => line.keyType === keyType) ?? plain[0];
   if (other !== undefined) {
-    const known = fingerprintOf(Buffer.from(other.key, "base64"));
-    return { kind: "changed", fingerprint, keyType, known, knownType: other.keyType, where: whereOf(other) };
+    const known = computeKeyFingerprint(Buffer.from(other.key, "base64"));
+    return { kind: "changed", fingerprint, keyType, known, knownType: other.keyType, where: formatLineLocation(other) };
   }
   if (portless.some((line) => line.marker === "plain" && line.key === presented)) return { kind: "match" };
   const authority = own.find((line) => line.marker === "cert-authority");
-  if (authority !== undefined) return { kind: "certificate-needed", where: whereOf(authority) };
+  if (authority !== undefined) return { kind: "certificate-needed", where: formatLineLocation(authority) };
   return { kind: "unknown", fingerprint, keyType };
 }
 
-function whereOf(line: KnownHostLine): string {
+function formatLineLocation(line: KnownHostLine): string {
   return `${line.file}:${line.line}`;
 }
 
-async function admit(
+async function handleUnknownKey(
   login: ResolvedLogin,
   key: Buffer,
   verdict: HostKeyVerdict & { kind: "unknown" },
@@ -134,22 +134,22 @@ async function admit(
   }
   const file = login.userKnownHostsFiles[0];
   if (file === undefined) return verdict;
-  await addKnownHost(file, hostKeyNameOf(login), verdict.keyType, key.toString("base64"), login.hashKnownHosts);
+  await addKnownHost(file, getHostKeyName(login), verdict.keyType, key.toString("base64"), login.hashKnownHosts);
   // Verify against the file again, because that is what the next connection will read.
-  return judge(await linesOf(login), key);
+  return evaluateHostKey(await readHostLines(login), key);
 }
 
-async function linesOf(login: ResolvedLogin): Promise<HostLines> {
+async function readHostLines(login: ResolvedLogin): Promise<HostLines> {
   const lines = await readKnownHosts([...login.userKnownHostsFiles, ...login.globalKnownHostsFiles]);
-  const named = (name: string): readonly KnownHostLine[] => lines.filter((line) => namesHost(line, name));
+  const findLines = (name: string): readonly KnownHostLine[] => lines.filter((line) => lineMatchesHost(line, name));
   const isPortless = login.hostKeyAlias !== null || login.port === 22;
   return {
-    own: named(hostKeyNameOf(login)),
-    portless: isPortless ? [] : named(filedName(login.hostName, 22)),
+    own: findLines(getHostKeyName(login)),
+    portless: isPortless ? [] : findLines(formatKnownHostName(login.hostName, 22)),
   };
 }
 
 /** Returns the name under which OpenSSH stores this host's key in known_hosts. */
-export function hostKeyNameOf(login: Pick<ResolvedLogin, "hostKeyAlias" | "hostName" | "port">): string {
-  return login.hostKeyAlias?.toLowerCase() ?? filedName(login.hostName, login.port);
+export function getHostKeyName(login: Pick<ResolvedLogin, "hostKeyAlias" | "hostName" | "port">): string {
+  return login.hostKeyAlias?.toLowerCase() ?? formatKnownHostName(login.hostName, login.port);
 }

@@ -1,7 +1,7 @@
 import type { Prompter } from "../prompter";
 import type { HostKeyCheck, HostKeyVerdict } from "./host-key-check";
 import type { ResolvedLogin } from "../config/resolved-login";
-import { problemOf, SshError } from "../ssh-error";
+import { getErrorText, SshError } from "../ssh-error";
 
 /**
  * A host key verifier for ssh2. It must return undefined, because ssh2 treats any return value, even a promise, as the
@@ -20,27 +20,27 @@ export function createHostVerifier(
   prompter: Prompter,
   refuse: (error: SshError) => void,
 ): HostVerifier {
-  let proven: Buffer | null = null;
+  let verifiedKey: Buffer | null = null;
 
-  async function isProven(key: Buffer): Promise<boolean> {
+  async function verifyKey(key: Buffer): Promise<boolean> {
     try {
       const verdict: HostKeyVerdict = await check.verify(hop, key, prompter);
       if (verdict.kind === "match") {
-        proven = Buffer.from(key);
+        verifiedKey = Buffer.from(key);
         return true;
       }
-      refuse(refusalOf(hop, verdict));
+      refuse(toHostKeyError(hop, verdict));
     } catch (error) {
       // Fail closed: reject the key if the check throws or returns an invalid verdict.
-      refuse(new SshError("host-key-unchecked", hop.host, { problem: problemOf(error) }, error));
+      refuse(new SshError("host-key-unchecked", hop.host, { problem: getErrorText(error) }, error));
     }
     return false;
   }
 
   return (key, answer) => {
-    if (proven === null) void isProven(key).then((accepted) => answer(accepted));
+    if (verifiedKey === null) void verifyKey(key).then((accepted) => answer(accepted));
     else {
-      const isSame = proven.equals(key);
+      const isSame = verifiedKey.equals(key);
       if (!isSame) refuse(new SshError("host-key-unchecked", hop.host, { problem: "ssh/other-key-at-rekey" }));
       answer(isSame);
     }
@@ -48,7 +48,7 @@ export function createHostVerifier(
   };
 }
 
-function refusalOf(hop: ResolvedLogin, verdict: Exclude<HostKeyVerdict, { kind: "match" }>): SshError {
+function toHostKeyError(hop: ResolvedLogin, verdict: Exclude<HostKeyVerdict, { kind: "match" }>): SshError {
   switch (verdict.kind) {
     case "unknown":
       return new SshError("host-key-unknown", hop.host, { fingerprint: verdict.fingerprint, keyType: verdict.keyType });

@@ -2,8 +2,8 @@ import { createHmac, randomBytes } from "node:crypto";
 import { constants } from "node:fs";
 import { copyFile, mkdir, open, realpath, rename, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
-import { bytesOf } from "../../files/plain-file";
-import { keyTypeOf, readPublicKey } from "../keys/public-key";
+import { readFileBytes } from "../../files/plain-file";
+import { getKeyType, readPublicKey } from "../keys/public-key";
 
 /** One line of a known_hosts file, with its host names and key. */
 export interface KnownHostLine {
@@ -35,13 +35,13 @@ export function parseKnownHosts(text: string, file: string): readonly KnownHostL
 }
 
 function parseKnownHostLine(raw: string): Omit<KnownHostLine, "file" | "line"> | null {
-  const fields = fieldsOf(raw);
+  const fields = splitFields(raw);
   const key = fields === null ? null : readPublicKey(fields.typeName, fields.base64);
   if (fields === null || key === null) return null;
-  return { marker: fields.marker, names: fields.names, keyType: keyTypeOf(key), key: key.toString("base64") };
+  return { marker: fields.marker, names: fields.names, keyType: getKeyType(key), key: key.toString("base64") };
 }
 
-interface Fields extends Pick<KnownHostLine, "marker" | "names"> {
+interface LineFields extends Pick<KnownHostLine, "marker" | "names"> {
   readonly typeName: string;
   readonly base64: string;
 }
@@ -50,8 +50,8 @@ interface Fields extends Pick<KnownHostLine, "marker" | "names"> {
  * Splits a line into fields at spaces and tabs only. The carriage return of a Windows line ending stays in the last
  * field, where it is tolerated.
  */
-function fieldsOf(raw: string): Fields | null {
-  const marked = markedLine(raw.replace(/^[ \t]+/, ""));
+function splitFields(raw: string): LineFields | null {
+  const marked = splitMarker(raw.replace(/^[ \t]+/, ""));
   if (marked === null) return null;
   const [, names, typeName, base64] = /^([^ \t]+)[ \t]+([^ \t]+)[ \t]+([^ \t]+)/.exec(marked.rest) ?? [];
   if (names === undefined || typeName === undefined || base64 === undefined) return null;
@@ -67,7 +67,7 @@ const markers: Readonly<Record<string, KnownHostLine["marker"]>> = {
  * Splits off the line's marker, if any. A marker ends at a space, or at a tab if the line has no spaces. An unknown or
  * second marker invalidates the line.
  */
-function markedLine(line: string): { readonly marker: KnownHostLine["marker"]; readonly rest: string } | null {
+function splitMarker(line: string): { readonly marker: KnownHostLine["marker"]; readonly rest: string } | null {
   if (!line.startsWith("@")) return { marker: "plain", rest: line };
   const space = line.indexOf(" ");
   const end = space < 0 ? line.indexOf("\t") : space;
@@ -77,22 +77,22 @@ function markedLine(line: string): { readonly marker: KnownHostLine["marker"]; r
 }
 
 /** Returns a host's name in known_hosts, in lower case: the bare name for port 22, otherwise `[name]:port`. */
-export function filedName(host: string, port: number): string {
+export function formatKnownHostName(host: string, port: number): string {
   const name = host.toLowerCase();
   return port === 22 ? name : `[${name}]:${port}`;
 }
 
 /** OpenSSH treats a whole pattern list as not matching if one pattern is longer than this. */
-const longestPattern = 1022;
+const maxPatternLength = 1022;
 
 /** Returns true if a line applies to the host `name`. A matching negated pattern excludes the whole line. */
-export function namesHost(line: Pick<KnownHostLine, "names">, name: string): boolean {
+export function lineMatchesHost(line: Pick<KnownHostLine, "names">, name: string): boolean {
   if (line.names.startsWith("|")) return matchesHashed(line.names, name);
   let matched = false;
   for (const pattern of line.names.toLowerCase().split(",")) {
     const negated = pattern.startsWith("!");
     const bare = negated ? pattern.slice(1) : pattern;
-    if (bare.length > longestPattern) return false;
+    if (bare.length > maxPatternLength) return false;
     if (!matchesPattern(bare, name)) continue;
     if (negated) return false;
     matched = true;
@@ -106,10 +106,10 @@ const saltBytes = 20;
 // and holds exactly one name.
 function matchesHashed(hashed: string, name: string): boolean {
   const salt = Buffer.from(/^\|1\|([^|]+)\|/.exec(hashed)?.[1] ?? "", "base64");
-  return salt.length === saltBytes && hashedName(name, salt) === hashed;
+  return salt.length === saltBytes && hashHostName(name, salt) === hashed;
 }
 
-function hashedName(name: string, salt: Buffer): string {
+function hashHostName(name: string, salt: Buffer): string {
   return `|1|${salt.toString("base64")}|${createHmac("sha1", salt).update(name).digest("base64")}`;
 }
 
@@ -142,16 +142,16 @@ export function matchesPattern(pattern: string, text: string): boolean {
  * the connection.
  */
 export async function readKnownHosts(files: readonly string[]): Promise<readonly KnownHostLine[]> {
-  const lists = await Promise.all(files.map(async (file) => parseKnownHosts(await textOf(file), file)));
+  const lists = await Promise.all(files.map(async (file) => parseKnownHosts(await readKnownHostsText(file), file)));
   return lists.flat();
 }
 
-const mostBytes = 64 * 2 ** 20;
+const maxFileBytes = 64 * 2 ** 20;
 
 /** Reads a file as Latin-1, because OpenSSH treats names as bytes and this preserves bytes that are not valid UTF-8. */
-async function textOf(file: string): Promise<string> {
+async function readKnownHostsText(file: string): Promise<string> {
   try {
-    return (await bytesOf(file, mostBytes)).toString("latin1");
+    return (await readFileBytes(file, maxFileBytes)).toString("latin1");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
     throw error;
@@ -162,13 +162,13 @@ async function textOf(file: string): Promise<string> {
  * Serializes this process's writes to each file. Conflicts with other programs are avoided by appending, and by
  * rereading the file before a rename.
  */
-const writing = new Map<string, Promise<unknown>>();
+const pendingWrites = new Map<string, Promise<unknown>>();
 
-function inTurn<T>(file: string, work: () => Promise<T>): Promise<T> {
-  const turn = (writing.get(file) ?? Promise.resolve()).then(work, work);
+function serializeWrite<T>(file: string, work: () => Promise<T>): Promise<T> {
+  const turn = (pendingWrites.get(file) ?? Promise.resolve()).then(work, work);
   const settled = turn.catch(() => undefined);
-  writing.set(file, settled);
-  void settled.then(() => writing.get(file) === settled && writing.delete(file));
+  pendingWrites.set(file, settled);
+  void settled.then(() => pendingWrites.get(file) === settled && pendingWrites.delete(file));
   return turn;
 }
 
@@ -177,12 +177,12 @@ function inTurn<T>(file: string, work: () => Promise<T>): Promise<T> {
  * are safe. A missing final newline is added first.
  */
 export function addKnownHost(file: string, name: string, keyType: string, key: string, hashed: boolean): Promise<void> {
-  return inTurn(file, async () => {
+  return serializeWrite(file, async () => {
     await mkdir(dirname(file), { recursive: true, mode: 0o700 });
-    const before = await textOf(file);
+    const before = await readKnownHostsText(file);
     const handle = await open(file, constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT, 0o600);
     try {
-      const line = `${hashed ? hashedName(name, randomBytes(saltBytes)) : name} ${keyType} ${key}\n`;
+      const line = `${hashed ? hashHostName(name, randomBytes(saltBytes)) : name} ${keyType} ${key}\n`;
       const bytes = Buffer.from(before === "" || before.endsWith("\n") ? line : `\n${line}`);
       // Use a single write so that it cannot interleave with another program's. On a full disk, only the byte count
       // reveals a partial write.
@@ -204,35 +204,35 @@ const rewriteAttempts = 5;
  * file is saved as `<file>.old`.
  */
 export function removeKnownHost(file: string, name: string): Promise<readonly number[]> {
-  return inTurn(file, async () => {
+  return serializeWrite(file, async () => {
     for (let attempt = 1; attempt <= rewriteAttempts; attempt += 1) {
-      const before = await textOf(file);
+      const before = await readKnownHostsText(file);
       const lines = before.split("\n");
-      const gone = lines.flatMap((raw, index) => (isPlainLineOf(raw, name) ? [index + 1] : []));
-      if (gone.length === 0) return [];
-      const kept = lines.filter((_raw, index) => !gone.includes(index + 1)).join("\n");
-      if (await rewrite(file, before, kept)) return gone;
+      const removedLines = lines.flatMap((raw, index) => (isPlainLineForHost(raw, name) ? [index + 1] : []));
+      if (removedLines.length === 0) return [];
+      const remaining = lines.filter((_raw, index) => !removedLines.includes(index + 1)).join("\n");
+      if (await rewriteIfUnchanged(file, before, remaining)) return removedLines;
     }
     throw new Error("ssh/others-keep-changing");
   });
 }
 
-function isPlainLineOf(raw: string, name: string): boolean {
-  const fields = fieldsOf(raw);
-  return fields !== null && fields.marker === "plain" && namesHost(fields, name);
+function isPlainLineForHost(raw: string, name: string): boolean {
+  const fields = splitFields(raw);
+  return fields !== null && fields.marker === "plain" && lineMatchesHost(fields, name);
 }
 
 /**
  * Replaces the file's content. Returns false without replacing it if another program has changed it since it was read.
  */
-async function rewrite(file: string, before: string, after: string): Promise<boolean> {
+async function rewriteIfUnchanged(file: string, before: string, after: string): Promise<boolean> {
   const target = await realpath(file);
   const { mode } = await stat(target);
   const next = `${target}.evenkeel-${randomBytes(6).toString("hex")}`;
   try {
-    await writeWhole(next, after, mode & 0o777);
+    await writeNewFile(next, after, mode & 0o777);
     await copyFile(target, `${target}.old`);
-    if ((await textOf(target)) !== before) return false;
+    if ((await readKnownHostsText(target)) !== before) return false;
     await rename(next, target);
     return true;
   } finally {
@@ -240,7 +240,7 @@ async function rewrite(file: string, before: string, after: string): Promise<boo
   }
 }
 
-async function writeWhole(file: string, text: string, mode: number): Promise<void> {
+async function writeNewFile(file: string, text: string, mode: number): Promise<void> {
   const handle = await open(file, "wx", mode);
   try {
     await handle.writeFile(text, "latin1");

@@ -1,8 +1,8 @@
-import { connect, type ConnectionParts } from "../built-in/connection";
+import { connect, type ConnectionDeps } from "../built-in/connection";
 import { createLoginLimiter } from "../login-limiter";
 import type { HostKeyCheck } from "./host-key-check";
 import { hostKeyAlgorithms, hostKeyCheck } from "./host-keys";
-import { fingerprintOf, keyTypeOf } from "../keys/public-key";
+import { computeKeyFingerprint, getKeyType } from "../keys/public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError } from "../ssh-error";
 
@@ -13,7 +13,7 @@ import { SshError } from "../ssh-error";
  */
 export async function readPresentedKeys(
   login: ResolvedLogin,
-  parts: Pick<ConnectionParts, "clock" | "prompter" | "secrets">,
+  deps: Pick<ConnectionDeps, "clock" | "prompter" | "secrets">,
 ): Promise<readonly Buffer[]> {
   const keys: Buffer[] = [];
   for (const algorithms of hostKeyAlgorithms) {
@@ -23,11 +23,11 @@ export async function readPresentedKeys(
       verify: (hop, key, prompter) => {
         if (hop !== login) return hostKeyCheck.verify(hop, key, prompter);
         seen.key = Buffer.from(key);
-        return Promise.resolve({ kind: "unknown", fingerprint: fingerprintOf(key), keyType: keyTypeOf(key) });
+        return Promise.resolve({ kind: "unknown", fingerprint: computeKeyFingerprint(key), keyType: getKeyType(key) });
       },
     };
     try {
-      (await connect(login, { ...parts, hostKeys, gateOf: () => createLoginLimiter() })).close();
+      (await connect(login, { ...deps, hostKeys, gateOf: () => createLoginLimiter() })).close();
     } catch (error) {
       const isOtherType = error instanceof SshError && error.kind === "no-common-algorithm";
       if (seen.key === null && !isOtherType) throw error;

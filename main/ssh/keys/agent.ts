@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import { connect } from "node:net";
-import { inTurn } from "../../files/file-turns";
-import { WireReader, wireString, wireUint32 } from "./wire-form";
+import { runFileOperation } from "../../files/file-turns";
+import { WireReader, encodeSshString, encodeUint32 } from "./wire-form";
 
 const requestIdentities = 11;
 const identitiesAnswer = 12;
@@ -10,10 +10,10 @@ const signResponse = 14;
 const rsaSha256 = 2;
 const rsaSha512 = 4;
 /** OpenSSH's maximum agent message size. */
-const mostBytes = 262_144;
-const listMs = 5_000;
+const maxMessageBytes = 262_144;
+const listTimeoutMs = 5_000;
 /** Signing may wait for the user to confirm it or to touch a security key. */
-const signMs = 60_000;
+const signTimeoutMs = 60_000;
 
 export interface AgentKey {
   /** The public key or certificate, in SSH wire format. */
@@ -23,8 +23,8 @@ export interface AgentKey {
 
 /** Lists the keys in an SSH agent. Rejects if no agent responds on the socket. */
 export async function listAgentKeys(socketPath: string): Promise<readonly AgentKey[]> {
-  const answer = await ask(socketPath, Buffer.from([requestIdentities]), listMs);
-  const reader = new WireReader(answer);
+  const response = await sendAgentRequest(socketPath, Buffer.from([requestIdentities]), listTimeoutMs);
+  const reader = new WireReader(response);
   if (reader.byte() !== identitiesAnswer) throw new Error("ssh/agent.no-list");
   const count = reader.uint32();
   const keys: AgentKey[] = [];
@@ -37,15 +37,15 @@ export async function listAgentKeys(socketPath: string): Promise<readonly AgentK
  * Signs data with the agent and returns the raw signature, without the algorithm name. Rejects if the agent refuses,
  * for example because it is locked or the user did not confirm.
  */
-export async function signByAgent(
+export async function signWithAgent(
   socketPath: string,
   blob: Buffer,
   data: Buffer,
   hash: "sha256" | "sha512" | null,
 ): Promise<Buffer> {
   const flags = hash === null ? 0 : hash === "sha256" ? rsaSha256 : rsaSha512;
-  const message = Buffer.concat([Buffer.from([signRequest]), wireString(blob), wireString(data), wireUint32(flags)]);
-  const reader = new WireReader(await ask(socketPath, message, signMs));
+  const message = Buffer.concat([Buffer.from([signRequest]), encodeSshString(blob), encodeSshString(data), encodeUint32(flags)]);
+  const reader = new WireReader(await sendAgentRequest(socketPath, message, signTimeoutMs));
   if (reader.byte() !== signResponse) throw new Error("ssh/agent.refused");
   const signature = new WireReader(reader.string());
   signature.string();
@@ -53,10 +53,10 @@ export async function signByAgent(
 }
 
 /** Sends one request to the agent on a new connection. */
-async function ask(socketPath: string, message: Buffer, limitMs: number): Promise<Buffer> {
+async function sendAgentRequest(socketPath: string, message: Buffer, limitMs: number): Promise<Buffer> {
   // Check the path asynchronously first, because `connect` resolves it on the main thread and would block on a hung
   // mount.
-  if (process.platform !== "win32") await inTurn(socketPath, () => stat(socketPath));
+  if (process.platform !== "win32") await runFileOperation(socketPath, () => stat(socketPath));
   return new Promise((resolve, reject) => {
     const socket = connect(socketPath);
     let received = Buffer.alloc(0);
@@ -73,9 +73,9 @@ async function ask(socketPath: string, message: Buffer, limitMs: number): Promis
       received = Buffer.concat([received, chunk]);
       if (received.length < 4) return;
       const length = received.readUInt32BE(0);
-      if (length > mostBytes) fail("ssh/agent.too-long");
+      if (length > maxMessageBytes) fail("ssh/agent.too-long");
       else if (received.length >= 4 + length) settle(() => resolve(received.subarray(4, 4 + length)));
     });
-    socket.write(wireString(message));
+    socket.write(encodeSshString(message));
   });
 }

@@ -12,7 +12,7 @@ export interface Argon2Cost {
  * The worker's source: the library followed by one call. An inline script avoids shipping a separate worker file with
  * the bundle.
  */
-const program = `${library}
+const workerSource = `${library}
 const { parentPort, workerData } = require("node:worker_threads");
 module.exports[workerData.kind]({ ...workerData.options, outputType: "binary" }).then((key) => parentPort.postMessage(key));`;
 
@@ -20,7 +20,7 @@ module.exports[workerData.kind]({ ...workerData.options, outputType: "binary" })
  * Derives a key with Argon2 1.3 in a worker thread, because Argon2 is deliberately slow and cannot yield to the event
  * loop.
  */
-export function argon2Key(passphrase: Buffer, salt: Buffer, length: number, cost: Argon2Cost): Promise<Buffer> {
+export function deriveArgon2Key(passphrase: Buffer, salt: Buffer, length: number, cost: Argon2Cost): Promise<Buffer> {
   const options = {
     password: new Uint8Array(passphrase),
     salt: new Uint8Array(salt),
@@ -30,7 +30,7 @@ export function argon2Key(passphrase: Buffer, salt: Buffer, length: number, cost
     hashLength: length,
   };
   return new Promise((resolve, reject) => {
-    const worker = new Worker(program, { eval: true, workerData: { kind: cost.kind, options } });
+    const worker = new Worker(workerSource, { eval: true, workerData: { kind: cost.kind, options } });
     options.password.fill(0);
     worker.once("message", (key: Uint8Array) => {
       resolve(Buffer.from(key));

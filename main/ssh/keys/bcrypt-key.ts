@@ -6,17 +6,17 @@ import { hash as bcryptBlock, HASHSIZE as blockBytes } from "bcrypt-pbkdf";
  * Derives a key from a passphrase with OpenSSH's bcrypt_pbkdf. Yields to the event loop between blocks, because each
  * takes about 10 ms and a key needs up to hundreds.
  */
-export async function bcryptKey(passphrase: Buffer, salt: Buffer, rounds: number, length: number): Promise<Buffer> {
+export async function deriveBcryptKey(passphrase: Buffer, salt: Buffer, rounds: number, length: number): Promise<Buffer> {
   const secret = sha512(passphrase);
   const blocks = Math.ceil(length / blockBytes);
   const key = Buffer.alloc(length);
   for (let block = 0; block < blocks; block += 1) {
     const count = Buffer.alloc(4);
     count.writeUInt32BE(block + 1);
-    let hash = await blockOf(secret, sha512(Buffer.concat([salt, count])));
+    let hash = await computeBlock(secret, sha512(Buffer.concat([salt, count])));
     const sum = Buffer.from(hash);
     for (let round = 1; round < rounds; round += 1) {
-      hash = await blockOf(secret, sha512(hash));
+      hash = await computeBlock(secret, sha512(hash));
       for (let at = 0; at < sum.length; at += 1) sum[at] = (sum[at] ?? 0) ^ (hash[at] ?? 0);
     }
     // The output blocks are interleaved: each contributes one byte in every `blocks` bytes of the key.
@@ -27,7 +27,7 @@ export async function bcryptKey(passphrase: Buffer, salt: Buffer, rounds: number
   return key;
 }
 
-async function blockOf(secret: Buffer, salt: Buffer): Promise<Buffer> {
+async function computeBlock(secret: Buffer, salt: Buffer): Promise<Buffer> {
   await nextTurn();
   const out = Buffer.alloc(blockBytes);
   bcryptBlock(secret, salt, out);

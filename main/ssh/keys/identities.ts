@@ -1,18 +1,18 @@
-import { listAgentKeys, signByAgent, type AgentKey } from "./agent";
-import type { Identity } from "./identity";
-import { keyTextOf, readKeyFile } from "./key-file";
+import { listAgentKeys, signWithAgent, type AgentKey } from "./agent";
+import type { SshIdentity } from "./identity";
+import { readKeyText, readKeyFile } from "./key-file";
 import type { PrivateKey } from "./private-key";
-import { keyTypeOf, readPublicKey } from "./public-key";
+import { getKeyType, readPublicKey } from "./public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
-import { isDeviceType } from "./security-keys";
+import { isSecurityKeyType } from "./security-keys";
 import { SshError } from "../ssh-error";
 import { readUserCertificate, type UserCertificate } from "./user-certificate";
 
 /** Unlocks a passphrase-protected key. Rejects with SshError if it cannot be unlocked. */
-export type OpenKey = (identityFile: string, text: string) => Promise<PrivateKey>;
+export type KeyUnlocker = (identityFile: string, text: string) => Promise<PrivateKey>;
 
-export interface Identities {
-  readonly identities: readonly Identity[];
+export interface GatheredIdentities {
+  readonly identities: readonly SshIdentity[];
   /** The errors for keys that were found but cannot be offered. */
   readonly problems: readonly SshError[];
 }
@@ -39,16 +39,16 @@ interface CertificateFile {
  * (unless IdentitiesOnly is set), then keys that exist only in files. As in OpenSSH, an unresponsive agent is treated
  * as empty.
  */
-export async function gatherIdentities(login: ResolvedLogin, openKey: OpenKey): Promise<Identities> {
+export async function gatherIdentities(login: ResolvedLogin, openKey: KeyUnlocker): Promise<GatheredIdentities> {
   const files = (
     await Promise.all(login.identityFiles.map((path) => readIdentityFile(login.host, path, openKey)))
   ).flatMap((file) => (file === null ? [] : [file]));
   const certificates = await Promise.all(login.certificateFiles.map((path) => readCertificateFile(login.host, path)));
-  const held = login.identityAgent === null ? [] : await agentKeysOf(login.identityAgent);
-  const identities = ordered(login, files, certificates, held);
+  const held = login.identityAgent === null ? [] : await tryListAgentKeys(login.identityAgent);
+  const identities = orderIdentities(login, files, certificates, held);
   const mayOffer = (blob: Buffer): boolean =>
     !login.identitiesOnly || files.some(({ publicKey }) => publicKey?.equals(blob) === true);
-  const hardware = held.filter(({ blob }) => isDeviceType(keyTypeOf(blob)) && mayOffer(blob));
+  const hardware = held.filter(({ blob }) => isSecurityKeyType(getKeyType(blob)) && mayOffer(blob));
   const unsigned = certificates.filter(
     ({ certificate }) =>
       certificate !== null && !identities.some((identity) => identity.certificate?.blob.equals(certificate.blob)),
@@ -57,10 +57,10 @@ export async function gatherIdentities(login: ResolvedLogin, openKey: OpenKey): 
     ...files.flatMap(({ problem }) => (problem === null ? [] : [problem])),
     ...hardware.map(
       ({ blob, comment }) =>
-        new SshError("key-needs-system-ssh", login.host, { file: comment, keyType: keyTypeOf(blob) }),
+        new SshError("key-needs-system-ssh", login.host, { file: comment, keyType: getKeyType(blob) }),
     ),
     ...certificates.flatMap(({ problem }) => problem ?? []),
-    ...unsigned.map(({ path }) => unusableFile(login.host, path, "ssh/key.certificate-alone")),
+    ...unsigned.map(({ path }) => createKeyFileError(login.host, path, "ssh/key.certificate-alone")),
   ];
   return { identities, problems };
 }
@@ -69,26 +69,26 @@ export async function gatherIdentities(login: ResolvedLogin, openKey: OpenKey): 
  * Lists the agent's keys. Returns an empty list if its socket is gone, for example after a logout, so that key files
  * are still tried.
  */
-function agentKeysOf(socketPath: string): Promise<readonly AgentKey[]> {
+function tryListAgentKeys(socketPath: string): Promise<readonly AgentKey[]> {
   return listAgentKeys(socketPath).catch(() => []);
 }
 
-function ordered(
+function orderIdentities(
   login: ResolvedLogin,
   files: readonly KeyFile[],
   certificates: readonly CertificateFile[],
   held: readonly AgentKey[],
-): readonly Identity[] {
-  const fromAgent = held.flatMap((key): readonly Identity[] => {
-    const identity = agentIdentity(login.identityAgent ?? "", key);
+): readonly SshIdentity[] {
+  const fromAgent = held.flatMap((key): readonly SshIdentity[] => {
+    const identity = createAgentIdentity(login.identityAgent ?? "", key);
     return identity === null ? [] : [identity];
   });
-  const inAgent = (wanted: Buffer | null): Identity | undefined =>
-    fromAgent.find(({ publicKey, certificate }) => certificate === null && wanted?.equals(publicKey) === true);
-  const withCertificate = (certificate: UserCertificate | null, file: KeyFile | undefined): readonly Identity[] => {
+  const findInAgent = (targetKey: Buffer | null): SshIdentity | undefined =>
+    fromAgent.find(({ publicKey, certificate }) => certificate === null && targetKey?.equals(publicKey) === true);
+  const withCertificate = (certificate: UserCertificate | null, file: KeyFile | undefined): readonly SshIdentity[] => {
     if (certificate === null) return [];
     const { publicKey } = certificate;
-    const signer = inAgent(publicKey) ?? (file === undefined ? null : fileIdentity(file));
+    const signer = findInAgent(publicKey) ?? (file === undefined ? null : createFileIdentity(file));
     return signer === null ? [] : [{ ...signer, certificate, publicKey }];
   };
   // As in OpenSSH, certificates named in the config replace those next to the key files.
@@ -96,33 +96,33 @@ function ordered(
     certificates.length === 0
       ? files.flatMap((file) => withCertificate(file.certificate, file))
       : certificates.flatMap(({ certificate }) => {
-          const isOf = ({ publicKey }: KeyFile): boolean =>
+          const matchesCertificate = ({ publicKey }: KeyFile): boolean =>
             publicKey !== null && certificate?.publicKey.equals(publicKey) === true;
-          return withCertificate(certificate, files.find(isOf));
+          return withCertificate(certificate, files.find(matchesCertificate));
         });
-  const named = files.flatMap((file) => inAgent(file.publicKey) ?? []);
+  const named = files.flatMap((file) => findInAgent(file.publicKey) ?? []);
   const others = login.identitiesOnly ? [] : fromAgent.filter((identity) => !named.includes(identity));
-  const alone = files.flatMap((file) => (inAgent(file.publicKey) === undefined ? (fileIdentity(file) ?? []) : []));
+  const fileOnly = files.flatMap((file) => (findInAgent(file.publicKey) === undefined ? (createFileIdentity(file) ?? []) : []));
   const [agentCertificates, agentKeys] = [
     others.filter(({ certificate }) => certificate !== null),
     others.filter(({ certificate }) => certificate === null),
   ];
-  return [...certified, ...agentCertificates, ...named, ...agentKeys, ...alone];
+  return [...certified, ...agentCertificates, ...named, ...agentKeys, ...fileOnly];
 }
 
-function agentIdentity(socketPath: string, { blob, comment }: AgentKey): Identity | null {
-  if (isDeviceType(keyTypeOf(blob))) return null;
+function createAgentIdentity(socketPath: string, { blob, comment }: AgentKey): SshIdentity | null {
+  if (isSecurityKeyType(getKeyType(blob))) return null;
   const certificate = readUserCertificate(blob);
-  const publicKey = certificate?.publicKey ?? readPublicKey(keyTypeOf(blob), blob.toString("base64"));
+  const publicKey = certificate?.publicKey ?? readPublicKey(getKeyType(blob), blob.toString("base64"));
   if (publicKey === null) return null;
-  return { from: comment, publicKey, certificate, sign: (data, hash) => signByAgent(socketPath, blob, data, hash) };
+  return { from: comment, publicKey, certificate, sign: (data, hash) => signWithAgent(socketPath, blob, data, hash) };
 }
 
 /**
  * Builds an identity from a key file, or returns null if there is no private key. If the public key is not available
  * separately, the key must be unlocked before it can be offered.
  */
-function fileIdentity({ path, publicKey, open }: KeyFile): Identity | null {
+function createFileIdentity({ path, publicKey, open }: KeyFile): SshIdentity | null {
   if (open === null) return null;
   return {
     from: path,
@@ -133,37 +133,37 @@ function fileIdentity({ path, publicKey, open }: KeyFile): Identity | null {
   };
 }
 
-async function readIdentityFile(node: string, path: string, openKey: OpenKey): Promise<KeyFile | null> {
+async function readIdentityFile(node: string, path: string, openKey: KeyUnlocker): Promise<KeyFile | null> {
   const unreadable = (problem: string): SshError => new SshError("key-unreadable", node, { file: path, problem });
-  const publicKey = publicLine(await textOf(`${path}.pub`));
-  const certificateBlob = publicLine(await textOf(`${path}-cert.pub`));
+  const publicKey = parsePublicKeyLine(await tryReadKeyText(`${path}.pub`));
+  const certificateBlob = parsePublicKeyLine(await tryReadKeyText(`${path}-cert.pub`));
   const certificate = certificateBlob === null ? null : readUserCertificate(certificateBlob);
-  const beside = { path, certificate, publicKey, open: null, problem: null };
+  const keyFile = { path, certificate, publicKey, open: null, problem: null };
   try {
-    const text = await keyTextOf(path);
-    const itself = publicLine(text);
-    if (itself !== null) return { ...beside, publicKey: itself };
+    const text = await readKeyText(path);
+    const inlinePublicKey = parsePublicKeyLine(text);
+    if (inlinePublicKey !== null) return { ...keyFile, publicKey: inlinePublicKey };
     const reading = await readKeyFile(text, null);
     switch (reading.kind) {
       case "key":
-        return { ...beside, publicKey: reading.key.publicKey, open: () => Promise.resolve(reading.key) };
+        return { ...keyFile, publicKey: reading.key.publicKey, open: () => Promise.resolve(reading.key) };
       case "locked":
-        return { ...beside, publicKey: reading.publicKey ?? publicKey, open: () => openKey(path, text) };
+        return { ...keyFile, publicKey: reading.publicKey ?? publicKey, open: () => openKey(path, text) };
       case "hardware": {
         const { keyType } = reading;
-        return { ...beside, problem: new SshError("key-needs-system-ssh", node, { file: path, keyType }) };
+        return { ...keyFile, problem: new SshError("key-needs-system-ssh", node, { file: path, keyType }) };
       }
       case "unsupported":
-        return { ...beside, problem: new SshError("key-unsupported", node, { file: path, ...reading.facts }) };
+        return { ...keyFile, problem: new SshError("key-unsupported", node, { file: path, ...reading.facts }) };
       case "broken":
-        return { ...beside, problem: unreadable(reading.problem) };
+        return { ...keyFile, problem: unreadable(reading.problem) };
       case "wrong-passphrase":
-        return { ...beside, problem: unreadable("ssh/key.damaged") };
+        return { ...keyFile, problem: unreadable("ssh/key.damaged") };
     }
   } catch (error) {
     // OpenSSH skips missing identity files. If the `.pub` file exists, the agent may still hold the private key.
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return publicKey === null ? null : beside;
-    return { ...beside, problem: unreadable((error as Error).message) };
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return publicKey === null ? null : keyFile;
+    return { ...keyFile, problem: unreadable((error as Error).message) };
   }
 }
 
@@ -171,10 +171,10 @@ async function readCertificateFile(node: string, path: string): Promise<Certific
   const unusable = (problem: string): CertificateFile => ({
     path,
     certificate: null,
-    problem: unusableFile(node, path, problem),
+    problem: createKeyFileError(node, path, problem),
   });
   try {
-    const blob = publicLine(await keyTextOf(path));
+    const blob = parsePublicKeyLine(await readKeyText(path));
     const certificate = blob === null ? null : readUserCertificate(blob);
     return certificate === null ? unusable("ssh/key.no-certificate") : { path, certificate, problem: null };
   } catch (error) {
@@ -183,18 +183,18 @@ async function readCertificateFile(node: string, path: string): Promise<Certific
   }
 }
 
-function unusableFile(node: string, file: string, problem: string): SshError {
+function createKeyFileError(node: string, file: string, problem: string): SshError {
   return new SshError("key-unreadable", node, { file, problem });
 }
 
-function publicLine(text: string | null): Buffer | null {
+function parsePublicKeyLine(text: string | null): Buffer | null {
   const [type = "", base64 = ""] = (text ?? "").trim().split(/[ \t]+/);
   return /^(ssh|ecdsa|sk)-/.test(type) ? readPublicKey(type, base64) : null;
 }
 
-async function textOf(path: string): Promise<string | null> {
+async function tryReadKeyText(path: string): Promise<string | null> {
   try {
-    return await keyTextOf(path);
+    return await readKeyText(path);
   } catch {
     // The `.pub` and `-cert.pub` files are optional and often missing.
     return null;

@@ -1,6 +1,6 @@
 import ssh2, { type IdentityCallback, type ParsedKey, type SignCallback, type SigningRequestOptions } from "ssh2";
-import { keyTypeOf } from "./public-key";
-import { baseTypeOf, type UserCertificate } from "./user-certificate";
+import { getKeyType } from "./public-key";
+import { getBaseKeyType, type UserCertificate } from "./user-certificate";
 
 type Hash = "sha256" | "sha512";
 
@@ -8,7 +8,7 @@ type Hash = "sha256" | "sha512";
  * A key or certificate to offer to a server. The passphrase prompt or agent request happens only if the server accepts
  * the public key.
  */
-export interface Identity {
+export interface SshIdentity {
   /** The source of the identity: a file path, or the agent's comment. */
   readonly from: string;
   /** The plain public key in SSH wire format. Empty if it can only be obtained through `reveal`. */
@@ -22,12 +22,12 @@ export interface Identity {
 
 /** Presents one identity to ssh2 as an agent, which is how ssh2 supports asynchronous signing. */
 export class IdentityAgent extends ssh2.BaseAgent<ParsedKey> {
-  constructor(private readonly identity: Identity) {
+  constructor(private readonly identity: SshIdentity) {
     super();
   }
 
   getIdentities(callback: IdentityCallback<ParsedKey>): void {
-    const key = shownKey(this.identity);
+    const key = toOfferedKey(this.identity);
     callback(undefined, key === null ? [] : [key]);
   }
 
@@ -38,8 +38,8 @@ export class IdentityAgent extends ssh2.BaseAgent<ParsedKey> {
     callback?: SignCallback,
   ): void {
     const settle = typeof options === "function" ? options : callback;
-    const wanted = typeof options === "object" ? options.hash : undefined;
-    const hash = keyTypeOf(this.identity.publicKey) === "ssh-rsa" ? hashNamed(wanted) : null;
+    const requestedHash = typeof options === "object" ? options.hash : undefined;
+    const hash = getKeyType(this.identity.publicKey) === "ssh-rsa" ? chooseRsaHash(requestedHash) : null;
     this.identity.sign(data, hash).then(
       (signature) => settle?.(undefined, signature),
       (error: unknown) => settle?.(error instanceof Error ? error : new Error(String(error))),
@@ -51,21 +51,21 @@ export class IdentityAgent extends ssh2.BaseAgent<ParsedKey> {
  * Chooses the RSA hash, defaulting to SHA-512. ssh2 passes no hash for a certificate, because its algorithm name
  * already includes one.
  */
-function hashNamed(wanted: string | undefined): Hash {
-  return wanted === "sha256" ? "sha256" : "sha512";
+function chooseRsaHash(requestedHash: string | undefined): Hash {
+  return requestedHash === "sha256" ? "sha256" : "sha512";
 }
 
 /**
  * Returns the public key that ssh2 offers to the server: the plain key, or the certificate named by its signature
  * algorithm.
  */
-function shownKey({ publicKey, certificate }: Identity): ParsedKey | null {
-  const line = `${keyTypeOf(publicKey)} ${publicKey.toString("base64")}`;
+function toOfferedKey({ publicKey, certificate }: SshIdentity): ParsedKey | null {
+  const line = `${getKeyType(publicKey)} ${publicKey.toString("base64")}`;
   const parsed = ssh2.utils.parseKey(line);
   if (parsed instanceof Error) return null;
   if (certificate === null) return parsed;
-  const type = keyTypeOf(certificate.blob);
-  const algorithm = baseTypeOf(type) === "ssh-rsa" ? "rsa-sha2-512-cert-v01@openssh.com" : type;
+  const type = getKeyType(certificate.blob);
+  const algorithm = getBaseKeyType(type) === "ssh-rsa" ? "rsa-sha2-512-cert-v01@openssh.com" : type;
   return Object.create(parsed, {
     type: { value: algorithm },
     getPublicSSH: { value: () => certificate.blob },

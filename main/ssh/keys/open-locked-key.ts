@@ -10,14 +10,14 @@ const passphraseAttempts = 2;
  * Unlocks a key with a passphrase from the user, who is prompted once per session however many hosts use the key.
  * Rejects with SshError.
  */
-export async function openLockedKey(
+export async function unlockPrivateKey(
   node: string,
   identityFile: string,
   text: string,
-  parts: { readonly prompter: Prompter; readonly secrets: SessionSecrets },
+  deps: { readonly prompter: Prompter; readonly secrets: SessionSecrets },
 ): Promise<PrivateKey> {
   try {
-    return await parts.secrets.openKey(text, () => ask(node, identityFile, text, parts.prompter));
+    return await deps.secrets.openKey(text, () => promptAndUnlock(node, identityFile, text, deps.prompter));
   } catch (error) {
     // The unlock may have been started for another host, so rethrow the error with this host's name.
     if (error instanceof SshError) throw new SshError(error.kind, node, error.facts, error);
@@ -25,7 +25,7 @@ export async function openLockedKey(
   }
 }
 
-async function ask(node: string, identityFile: string, text: string, prompter: Prompter): Promise<PrivateKey> {
+async function promptAndUnlock(node: string, identityFile: string, text: string, prompter: Prompter): Promise<PrivateKey> {
   for (let attempt = 1; attempt <= passphraseAttempts; attempt += 1) {
     const answer = await prompter.ask({ kind: "passphrase", node, identityFile, attempt });
     if (answer.kind !== "secret") throw new SshError("passphrase-missing", node, { file: identityFile });

@@ -1,12 +1,12 @@
 import { createDecipheriv, getCiphers, type CipherGCMTypes } from "node:crypto";
-import { bcryptKey } from "./bcrypt-key";
-import { ecdsaKey, ed25519Key, rsaKey, type KeyReading, type PrivateKey } from "./private-key";
-import { keyTypeOf } from "./public-key";
+import { deriveBcryptKey } from "./bcrypt-key";
+import { createEcdsaKey, createEd25519Key, createRsaKey, type KeyParseResult, type PrivateKey } from "./private-key";
+import { getKeyType } from "./public-key";
 import { WireReader } from "./wire-form";
 
 const magic = "openssh-key-v1\0";
 /** More KDF rounds than this would take minutes. ssh-keygen uses 16 or 24 by default. */
-const mostRounds = 5_000;
+const maxKdfRounds = 5_000;
 
 interface Cipher {
   /** The cipher's name in Node's crypto library. */
@@ -41,46 +41,46 @@ const ciphers: Readonly<Record<string, Cipher>> = {
  * private: uint32 check, uint32 check, string type, the key's numbers, string comment, padding 1 2 3 …
  * ```
  */
-export async function readOpensshKey(bytes: Buffer, passphrase: Buffer | null): Promise<KeyReading> {
+export async function readOpensshKey(bytes: Buffer, passphrase: Buffer | null): Promise<KeyParseResult> {
   if (bytes.subarray(0, magic.length).toString("latin1") !== magic)
     return { kind: "broken", problem: "ssh/key.no-beginning" };
   const reader = new WireReader(bytes.subarray(magic.length));
   const [cipherName, kdfName, kdfOptions] = [reader.text(), reader.text(), reader.string()];
   if (reader.uint32() !== 1) return { kind: "unsupported", facts: { what: "ssh/key.several" } };
   const publicKey = Buffer.from(reader.string());
-  const sealed = reader.string();
-  const keyType = keyTypeOf(publicKey);
+  const encrypted = reader.string();
+  const keyType = getKeyType(publicKey);
   if (keyType.startsWith("sk-")) return { kind: "hardware", keyType };
-  if (cipherName === "none") return readPlain(sealed, "broken");
+  if (cipherName === "none") return parsePrivateSection(encrypted, "broken");
   const cipher = ciphers[cipherName];
   if (cipher === undefined || kdfName !== "bcrypt" || !getCiphers().includes(cipher.name))
     return { kind: "unsupported", facts: { what: "ssh/key.cipher", cipher: cipherName } };
   if (passphrase === null) return { kind: "locked", publicKey };
   const options = new WireReader(kdfOptions);
   const [salt, rounds] = [options.string(), options.uint32()];
-  if (rounds > mostRounds) return { kind: "unsupported", facts: { what: "ssh/key.rounds", rounds: String(rounds) } };
-  const drawn = await bcryptKey(passphrase, salt, rounds, cipher.keyBytes + cipher.ivBytes);
-  const plain = decrypt(cipher, drawn, sealed, reader.rest());
-  drawn.fill(0);
+  if (rounds > maxKdfRounds) return { kind: "unsupported", facts: { what: "ssh/key.rounds", rounds: String(rounds) } };
+  const derivedKey = await deriveBcryptKey(passphrase, salt, rounds, cipher.keyBytes + cipher.ivBytes);
+  const plain = decrypt(cipher, derivedKey, encrypted, reader.rest());
+  derivedKey.fill(0);
   if (plain === null) return { kind: "wrong-passphrase" };
-  const reading = readPlain(plain, "wrong-passphrase");
+  const reading = parsePrivateSection(plain, "wrong-passphrase");
   plain.fill(0);
   return reading;
 }
 
 /** Decrypts the private section. Returns null if an authenticated cipher rejects the key. */
-function decrypt(cipher: Cipher, drawn: Buffer, sealed: Buffer, tag: Buffer): Buffer | null {
-  const key = drawn.subarray(0, cipher.name === "chacha20" ? 32 : cipher.keyBytes);
-  const iv = cipher.name === "chacha20" ? Buffer.from([1, ...new Uint8Array(15)]) : drawn.subarray(cipher.keyBytes);
+function decrypt(cipher: Cipher, derivedKey: Buffer, encrypted: Buffer, tag: Buffer): Buffer | null {
+  const key = derivedKey.subarray(0, cipher.name === "chacha20" ? 32 : cipher.keyBytes);
+  const iv = cipher.name === "chacha20" ? Buffer.from([1, ...new Uint8Array(15)]) : derivedKey.subarray(cipher.keyBytes);
   if (cipher.tagBytes === undefined) {
-    const opener = createDecipheriv(cipher.name, key, iv).setAutoPadding(false);
-    return Buffer.concat([opener.update(sealed), opener.final()]);
+    const decipher = createDecipheriv(cipher.name, key, iv).setAutoPadding(false);
+    return Buffer.concat([decipher.update(encrypted), decipher.final()]);
   }
-  const opener = createDecipheriv(cipher.name as CipherGCMTypes, key, iv);
-  opener.setAuthTag(tag.subarray(0, cipher.tagBytes));
-  const plain = opener.update(sealed);
+  const decipher = createDecipheriv(cipher.name as CipherGCMTypes, key, iv);
+  decipher.setAuthTag(tag.subarray(0, cipher.tagBytes));
+  const plain = decipher.update(encrypted);
   try {
-    opener.final();
+    decipher.final();
     return plain;
   } catch {
     // `final` can only fail here if the authentication tag does not match.
@@ -88,34 +88,34 @@ function decrypt(cipher: Cipher, drawn: Buffer, sealed: Buffer, tag: Buffer): Bu
   }
 }
 
-function readPlain(plain: Buffer, otherwise: "broken" | "wrong-passphrase"): KeyReading {
+function parsePrivateSection(plain: Buffer, otherwise: "broken" | "wrong-passphrase"): KeyParseResult {
   const reader = new WireReader(plain);
   if (plain.length < 8 || reader.uint32() !== reader.uint32())
     return otherwise === "broken" ? { kind: "broken", problem: "ssh/key.check-differs" } : { kind: otherwise };
   const type = reader.text();
-  const key = readNumbers(type, reader);
+  const key = readKeyComponents(type, reader);
   return key === null
     ? { kind: "unsupported", facts: { what: "ssh/key.of-type", keyType: type } }
     : { kind: "key", key };
 }
 
-function readNumbers(type: string, reader: WireReader): PrivateKey | null {
+function readKeyComponents(type: string, reader: WireReader): PrivateKey | null {
   switch (type) {
     case "ssh-ed25519": {
       const publicHalf = reader.string();
-      return ed25519Key(publicHalf, reader.string().subarray(0, 32));
+      return createEd25519Key(publicHalf, reader.string().subarray(0, 32));
     }
     case "ssh-rsa": {
       const [n, e, d] = [reader.string(), reader.string(), reader.string()];
       const [qi, p, q] = [reader.string(), reader.string(), reader.string()];
-      return rsaKey({ n, e, d, p, q, qi });
+      return createRsaKey({ n, e, d, p, q, qi });
     }
     case "ecdsa-sha2-nistp256":
     case "ecdsa-sha2-nistp384":
     case "ecdsa-sha2-nistp521": {
       const curve = reader.text();
       const point = reader.string();
-      return ecdsaKey(curve, point, reader.string());
+      return createEcdsaKey(curve, point, reader.string());
     }
     default:
       return null;

@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey, sign as signWith, type JsonWebKey, type KeyObject } from "node:crypto";
-import { keyTypeOf } from "./public-key";
-import { wireNumber, wireString, withoutLeadingZeros } from "./wire-form";
+import { getKeyType } from "./public-key";
+import { encodeMpint, encodeSshString, stripLeadingZeros } from "./wire-form";
 
 /** A key that can sign. The secret key material stays inside the crypto library. */
 export interface PrivateKey {
@@ -11,7 +11,7 @@ export interface PrivateKey {
 }
 
 /** The result of parsing a key file. */
-export type KeyReading =
+export type KeyParseResult =
   | { readonly kind: "key"; readonly key: PrivateKey }
   /** The key is encrypted and no passphrase was given. `publicKey` is set if the format stores it in clear text. */
   | { readonly kind: "locked"; readonly publicKey: Buffer | null }
@@ -29,41 +29,41 @@ interface Curve {
   readonly hash: string;
   readonly bytes: number;
 }
-export const curves: readonly Curve[] = [
+export const ecdsaCurves: readonly Curve[] = [
   { jwk: "P-256", ssh: "nistp256", hash: "sha256", bytes: 32 },
   { jwk: "P-384", ssh: "nistp384", hash: "sha384", bytes: 48 },
   { jwk: "P-521", ssh: "nistp521", hash: "sha512", bytes: 66 },
 ];
 
 /** Wraps a Node KeyObject. Returns null for a key type that SSH does not support or no longer accepts (DSA). */
-export function privateKeyOf(key: KeyObject): PrivateKey | null {
-  const publicKey = publicKeyOf(key);
+export function toPrivateKey(key: KeyObject): PrivateKey | null {
+  const publicKey = exportWirePublicKey(key);
   if (publicKey === null) return null;
-  return { publicKey, sign: (data, hash) => signatureOf(key, keyTypeOf(publicKey), data, hash) };
+  return { publicKey, sign: (data, hash) => createSignature(key, getKeyType(publicKey), data, hash) };
 }
 
-function signatureOf(key: KeyObject, keyType: string, data: Buffer, hash: "sha256" | "sha512"): Buffer {
+function createSignature(key: KeyObject, keyType: string, data: Buffer, hash: "sha256" | "sha512"): Buffer {
   if (keyType === "ssh-ed25519") return signWith(null, data, key);
   if (keyType === "ssh-rsa") return signWith(hash, data, key);
-  const curve = curves.find(({ ssh }) => keyType === `ecdsa-sha2-${ssh}`);
+  const curve = ecdsaCurves.find(({ ssh }) => keyType === `ecdsa-sha2-${ssh}`);
   if (curve === undefined) throw new TypeError(`no signature of ${keyType}`);
   const pair = signWith(curve.hash, data, { key, dsaEncoding: "ieee-p1363" });
-  return Buffer.concat([wireNumber(pair.subarray(0, curve.bytes)), wireNumber(pair.subarray(curve.bytes))]);
+  return Buffer.concat([encodeMpint(pair.subarray(0, curve.bytes)), encodeMpint(pair.subarray(curve.bytes))]);
 }
 
-function publicKeyOf(key: KeyObject): Buffer | null {
+function exportWirePublicKey(key: KeyObject): Buffer | null {
   if (!["rsa", "ec", "ed25519"].includes(key.asymmetricKeyType ?? "")) return null;
   const jwk = createPublicKey(key).export({ format: "jwk" });
   if (jwk.kty === "RSA")
-    return Buffer.concat([wireString("ssh-rsa"), wireNumber(bytesOf(jwk.e)), wireNumber(bytesOf(jwk.n))]);
-  if (jwk.kty === "OKP") return Buffer.concat([wireString("ssh-ed25519"), wireString(bytesOf(jwk.x))]);
-  const curve = curves.find((one) => one.jwk === jwk.crv);
+    return Buffer.concat([encodeSshString("ssh-rsa"), encodeMpint(decodeBase64Url(jwk.e)), encodeMpint(decodeBase64Url(jwk.n))]);
+  if (jwk.kty === "OKP") return Buffer.concat([encodeSshString("ssh-ed25519"), encodeSshString(decodeBase64Url(jwk.x))]);
+  const curve = ecdsaCurves.find((one) => one.jwk === jwk.crv);
   if (curve === undefined) return null;
-  const point = Buffer.concat([Buffer.from([4]), bytesOf(jwk.x), bytesOf(jwk.y)]);
-  return Buffer.concat([wireString(`ecdsa-sha2-${curve.ssh}`), wireString(curve.ssh), wireString(point)]);
+  const point = Buffer.concat([Buffer.from([4]), decodeBase64Url(jwk.x), decodeBase64Url(jwk.y)]);
+  return Buffer.concat([encodeSshString(`ecdsa-sha2-${curve.ssh}`), encodeSshString(curve.ssh), encodeSshString(point)]);
 }
 
-function bytesOf(text: string | undefined): Buffer {
+function decodeBase64Url(text: string | undefined): Buffer {
   return Buffer.from(text ?? "", "base64url");
 }
 
@@ -77,47 +77,47 @@ export interface RsaNumbers {
   readonly qi: Buffer;
 }
 
-export function rsaKey({ n, e, d, p, q, qi }: RsaNumbers): PrivateKey | null {
-  const part = (prime: Buffer): Buffer => hexBytes((numberOf(d) % (numberOf(prime) - 1n)).toString(16));
-  return fromJwk({ kty: "RSA", ...encoded({ n, e, d, p, q, dp: part(p), dq: part(q), qi }) });
+export function createRsaKey({ n, e, d, p, q, qi }: RsaNumbers): PrivateKey | null {
+  const computeCrtExponent = (prime: Buffer): Buffer => hexToBytes((toBigInt(d) % (toBigInt(prime) - 1n)).toString(16));
+  return importJwk({ kty: "RSA", ...encodeJwkNumbers({ n, e, d, p, q, dp: computeCrtExponent(p), dq: computeCrtExponent(q), qi }) });
 }
 
-export function ed25519Key(publicHalf: Buffer, seed: Buffer): PrivateKey | null {
+export function createEd25519Key(publicHalf: Buffer, seed: Buffer): PrivateKey | null {
   const jwk = { kty: "OKP", crv: "Ed25519", x: publicHalf.toString("base64url"), d: seed.toString("base64url") };
-  return fromJwk(jwk);
+  return importJwk(jwk);
 }
 
 /**
  * Builds an ECDSA key. `point` is in uncompressed form (0x04, x, y). Returns null for a curve that SSH does not use.
  */
-export function ecdsaKey(curveName: string, point: Buffer, scalar: Buffer): PrivateKey | null {
-  const curve = curves.find(({ ssh }) => ssh === curveName);
+export function createEcdsaKey(curveName: string, point: Buffer, scalar: Buffer): PrivateKey | null {
+  const curve = ecdsaCurves.find(({ ssh }) => ssh === curveName);
   if (curve === undefined || point[0] !== 4) return null;
-  const short = withoutLeadingZeros(scalar);
+  const short = stripLeadingZeros(scalar);
   const d = Buffer.concat([Buffer.alloc(Math.max(0, curve.bytes - short.length)), short]);
   const half = (point.length - 1) / 2;
   const numbers = { x: point.subarray(1, 1 + half), y: point.subarray(1 + half), d };
-  return fromJwk({
+  return importJwk({
     kty: "EC",
     crv: curve.jwk,
     ...Object.fromEntries(Object.entries(numbers).map(([name, bytes]) => [name, bytes.toString("base64url")])),
   });
 }
 
-function fromJwk(jwk: JsonWebKey): PrivateKey | null {
-  return privateKeyOf(createPrivateKey({ key: jwk, format: "jwk" }));
+function importJwk(jwk: JsonWebKey): PrivateKey | null {
+  return toPrivateKey(createPrivateKey({ key: jwk, format: "jwk" }));
 }
 
-function encoded(numbers: Readonly<Record<string, Buffer>>): Record<string, string> {
+function encodeJwkNumbers(numbers: Readonly<Record<string, Buffer>>): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(numbers).map(([name, bytes]) => [name, withoutLeadingZeros(bytes).toString("base64url")]),
+    Object.entries(numbers).map(([name, bytes]) => [name, stripLeadingZeros(bytes).toString("base64url")]),
   );
 }
 
-function numberOf(bytes: Buffer): bigint {
+function toBigInt(bytes: Buffer): bigint {
   return BigInt(`0x${bytes.toString("hex") || "0"}`);
 }
 
-function hexBytes(hex: string): Buffer {
+function hexToBytes(hex: string): Buffer {
   return Buffer.from(hex.length % 2 === 0 ? hex : `0${hex}`, "hex");
 }

@@ -1,13 +1,13 @@
 import { createHash, createPublicKey } from "node:crypto";
-import { WireReader, withoutLeadingZeros } from "./wire-form";
+import { WireReader, stripLeadingZeros } from "./wire-form";
 
 /** Returns a key's SHA-256 fingerprint, as `ssh-keygen -l` prints it. */
-export function fingerprintOf(key: Buffer): string {
+export function computeKeyFingerprint(key: Buffer): string {
   return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
 }
 
 /** Returns the type name of a key in SSH wire format, or an empty string if the data is too short. */
-export function keyTypeOf(key: Buffer): string {
+export function getKeyType(key: Buffer): string {
   return key.length < 4 ? "" : key.subarray(4, 4 + key.readUInt32BE(0)).toString("latin1");
 }
 
@@ -18,8 +18,8 @@ const curves: Readonly<Record<string, { readonly name: string; readonly jwk: str
   "ecdsa-sha2-nistp521": { name: "nistp521", jwk: "P-521", bytes: 66 },
   "sk-ecdsa-sha2-nistp256@openssh.com": { name: "nistp256", jwk: "P-256", bytes: 32 },
 };
-const smallestRsaBits = 1024;
-const largestRsaBits = 16_384;
+const minRsaBits = 1024;
+const maxRsaBits = 16_384;
 const dsaBits = 1024;
 
 /** The type names that OpenSSH accepts for an RSA key in a file. */
@@ -33,15 +33,15 @@ export function readPublicKey(typeName: string, base64: string): Buffer | null {
   const text = base64.replace(/[\r\v\f]/g, "");
   const key = Buffer.from(text, "base64");
   if (key.toString("base64") !== text) return null;
-  const type = keyTypeOf(key);
+  const type = getKeyType(key);
   if (type !== typeName && !(type === "ssh-rsa" && rsaNames.has(typeName))) return null;
-  return isWhole(key) ? key : null;
+  return isWellFormedKey(key) ? key : null;
 }
 
-function isWhole(key: Buffer): boolean {
+function isWellFormedKey(key: Buffer): boolean {
   try {
     const reader = new WireReader(key);
-    return hasFieldsOf(reader.text(), reader) && reader.isAtEnd;
+    return hasValidFields(reader.text(), reader) && reader.isAtEnd;
   } catch (error) {
     // Buffer throws either of these errors if the data is truncated.
     if (error instanceof RangeError || error instanceof TypeError) return false;
@@ -53,7 +53,7 @@ function isWhole(key: Buffer): boolean {
  * Validates the fields after the type name. A certificate is only checked superficially, because it never matches a
  * plain key.
  */
-function hasFieldsOf(type: string, reader: WireReader): boolean {
+function hasValidFields(type: string, reader: WireReader): boolean {
   if (isCertificateType(type)) return reader.string().length > 0 && reader.rest().length > 0;
   switch (type) {
     case "ssh-ed25519":
@@ -62,15 +62,15 @@ function hasFieldsOf(type: string, reader: WireReader): boolean {
       return reader.string().length === 32 && reader.string().length >= 0;
     case "ssh-rsa": {
       const exponent = reader.string();
-      const bits = bitsOf(reader.string());
-      return exponent.length > 0 && bits >= smallestRsaBits && bits <= largestRsaBits;
+      const bits = getBitLength(reader.string());
+      return exponent.length > 0 && bits >= minRsaBits && bits <= maxRsaBits;
     }
     case "ssh-dss":
-      return [reader.string(), reader.string(), reader.string(), reader.string()].map(bitsOf)[0] === dsaBits;
+      return [reader.string(), reader.string(), reader.string(), reader.string()].map(getBitLength)[0] === dsaBits;
     case "sk-ecdsa-sha2-nistp256@openssh.com":
-      return isPoint(type, reader) && reader.string().length >= 0;
+      return isValidCurvePoint(type, reader) && reader.string().length >= 0;
     default:
-      return curves[type] !== undefined && isPoint(type, reader);
+      return curves[type] !== undefined && isValidCurvePoint(type, reader);
   }
 }
 
@@ -78,12 +78,12 @@ export function isCertificateType(type: string): boolean {
   return type.endsWith("-cert-v01@openssh.com");
 }
 
-function bitsOf(number: Buffer): number {
-  const bytes = withoutLeadingZeros(number);
+function getBitLength(number: Buffer): number {
+  const bytes = stripLeadingZeros(number);
   return bytes.length === 0 ? 0 : bytes.length * 8 - (Math.clz32(bytes[0] ?? 0) - 24);
 }
 
-function isPoint(type: string, reader: WireReader): boolean {
+function isValidCurvePoint(type: string, reader: WireReader): boolean {
   const curve = curves[type];
   if (curve === undefined || reader.text() !== curve.name) return false;
   const point = reader.string();

@@ -1,6 +1,6 @@
 import { listAgentKeys } from "./agent";
-import { keyTextOf, readKeyFile } from "./key-file";
-import { keyTypeOf } from "./public-key";
+import { readKeyText, readKeyFile } from "./key-file";
+import { getKeyType } from "./public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 
 /**
@@ -8,20 +8,20 @@ import type { ResolvedLogin } from "../config/resolved-login";
  * case if it is the first key in the config or the only key available. A security key among the default file names is
  * ignored if another key exists; if a host rejects that other key, the need is detected at login.
  */
-export async function withSecurityKeys(login: ResolvedLogin): Promise<ResolvedLogin> {
+export async function detectSecurityKeyNeed(login: ResolvedLogin): Promise<ResolvedLogin> {
   if (login.needsSystemSsh !== null) return login;
   for (const hop of [...login.jumps, login]) {
-    const key = await neededDevice(hop);
+    const key = await findRequiredSecurityKey(hop);
     if (key !== null) return { ...login, needsSystemSsh: { kind: "security-key", key } };
   }
   return login;
 }
 
 /** Returns the file path or agent name of the security key that a hop needs, or null if it needs none. */
-async function neededDevice(hop: ResolvedLogin): Promise<string | null> {
+async function findRequiredSecurityKey(hop: ResolvedLogin): Promise<string | null> {
   const found: { readonly file: string; readonly isDevice: boolean }[] = [];
   for (const file of hop.identityFiles) {
-    const isDevice = (await isDeviceLine(`${file}.pub`)) ?? (await isDeviceKey(file));
+    const isDevice = (await isSecurityPublicKeyFile(`${file}.pub`)) ?? (await isSecurityKeyFile(file));
     if (isDevice !== null) found.push({ file, isDevice });
   }
   const [first] = found;
@@ -31,12 +31,12 @@ async function neededDevice(hop: ResolvedLogin): Promise<string | null> {
   const held =
     hop.identitiesOnly || hop.identityAgent === null ? [] : await listAgentKeys(hop.identityAgent).catch(() => []);
   const [device, other] = [true, false].map((isDevice) =>
-    held.find(({ blob }) => isDeviceType(keyTypeOf(blob)) === isDevice),
+    held.find(({ blob }) => isSecurityKeyType(getKeyType(blob)) === isDevice),
   );
   return other === undefined ? (first?.file ?? device?.comment ?? null) : null;
 }
 
-export function isDeviceType(keyType: string): boolean {
+export function isSecurityKeyType(keyType: string): boolean {
   return keyType.startsWith("sk-");
 }
 
@@ -44,25 +44,25 @@ export function isDeviceType(keyType: string): boolean {
  * Returns true if a `.pub` file holds a security key, such as `sk-ssh-ed25519@openssh.com AAAA… comment`. Returns null
  * if the file is missing.
  */
-async function isDeviceLine(file: string): Promise<boolean | null> {
-  const text = await textOf(file);
-  return text === null ? null : isDeviceType(text.trimStart());
+async function isSecurityPublicKeyFile(file: string): Promise<boolean | null> {
+  const text = await tryReadKeyText(file);
+  return text === null ? null : isSecurityKeyType(text.trimStart());
 }
 
 /**
  * Returns true if an identity file is a security key. The file may hold only the public key, if the agent has the
  * private one.
  */
-async function isDeviceKey(file: string): Promise<boolean | null> {
-  const text = await textOf(file);
+async function isSecurityKeyFile(file: string): Promise<boolean | null> {
+  const text = await tryReadKeyText(file);
   if (text === null) return null;
-  return isDeviceType(text.trimStart()) || (await readKeyFile(text, null)).kind === "hardware";
+  return isSecurityKeyType(text.trimStart()) || (await readKeyFile(text, null)).kind === "hardware";
 }
 
 /** Returns null for an unreadable file. The error is reported later, by the login that uses the key. */
-async function textOf(file: string): Promise<string | null> {
+async function tryReadKeyText(file: string): Promise<string | null> {
   try {
-    return await keyTextOf(file);
+    return await readKeyText(file);
   } catch {
     return null;
   }

@@ -1,5 +1,5 @@
-import { fingerprintOf, isCertificateType, keyTypeOf } from "./public-key";
-import { WireReader, wireString } from "./wire-form";
+import { computeKeyFingerprint, isCertificateType, getKeyType } from "./public-key";
+import { WireReader, encodeSshString } from "./wire-form";
 
 /** An OpenSSH user certificate (PROTOCOL.certkeys). */
 export interface UserCertificate {
@@ -19,14 +19,14 @@ export interface UserCertificate {
 }
 
 /** The number of public key fields between the nonce and the serial number, for each key type. */
-const keyFields: Readonly<Record<string, number>> = {
+const keyFieldCounts: Readonly<Record<string, number>> = {
   "ssh-ed25519": 1,
   "ssh-rsa": 2,
   "ecdsa-sha2-nistp256": 2,
   "ecdsa-sha2-nistp384": 2,
   "ecdsa-sha2-nistp521": 2,
 };
-const userCertificate = 1;
+const userCertificateKind = 1;
 const forever = 0xffff_ffff_ffff_ffffn;
 
 /**
@@ -38,30 +38,30 @@ const forever = 0xffff_ffff_ffff_ffffn;
  * ```
  */
 export function readUserCertificate(blob: Buffer): UserCertificate | null {
-  const type = keyTypeOf(blob);
-  const base = baseTypeOf(type);
-  const fields = keyFields[base];
+  const type = getKeyType(blob);
+  const base = getBaseKeyType(type);
+  const fields = keyFieldCounts[base];
   if (!isCertificateType(type) || fields === undefined) return null;
   try {
     const reader = new WireReader(blob);
     reader.string();
     reader.string();
-    const key = Array.from({ length: fields }, () => wireString(reader.string()));
+    const key = Array.from({ length: fields }, () => encodeSshString(reader.string()));
     reader.uint64();
-    const isForUsers = reader.uint32() === userCertificate;
+    const isForUsers = reader.uint32() === userCertificateKind;
     const keyId = reader.text();
-    const principals = listOf(reader.string());
+    const principals = readStringList(reader.string());
     const [after, before] = [reader.uint64(), reader.uint64()];
     for (let option = 0; option < 3; option += 1) reader.string();
     return {
       blob,
-      publicKey: Buffer.concat([wireString(base), ...key]),
+      publicKey: Buffer.concat([encodeSshString(base), ...key]),
       keyId,
       isForUsers,
       principals,
       validAfter: Number(after) * 1000,
       validBefore: before === forever ? Number.POSITIVE_INFINITY : Number(before) * 1000,
-      authority: fingerprintOf(reader.string()),
+      authority: computeKeyFingerprint(reader.string()),
     };
   } catch (error) {
     if (error instanceof RangeError) return null;
@@ -70,21 +70,21 @@ export function readUserCertificate(blob: Buffer): UserCertificate | null {
 }
 
 /** Returns the key type of a certificate type, such as `ssh-ed25519` for `ssh-ed25519-cert-v01@openssh.com`. */
-export function baseTypeOf(certificateType: string): string {
+export function getBaseKeyType(certificateType: string): string {
   return certificateType.replace(/-cert-v01@openssh\.com$/, "");
 }
 
-function listOf(bytes: Buffer): readonly string[] {
+function readStringList(bytes: Buffer): readonly string[] {
   const reader = new WireReader(bytes);
-  const words: string[] = [];
-  while (!reader.isAtEnd) words.push(reader.text());
-  return words;
+  const values: string[] = [];
+  while (!reader.isAtEnd) values.push(reader.text());
+  return values;
 }
 
 export type CertificateProblem = "expired" | "not-yet-valid" | "not-for-users" | "other-accounts";
 
 /** Returns the reason that a server would reject this certificate, or null if no problem can be detected locally. */
-export function certificateProblem(
+export function findCertificateProblem(
   certificate: UserCertificate,
   user: string,
   nowMs: number,

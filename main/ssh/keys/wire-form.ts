@@ -45,24 +45,24 @@ export class WireReader {
 }
 
 /** Encodes a length-prefixed SSH string. */
-export function wireString(value: Buffer | string): Buffer {
+export function encodeSshString(value: Buffer | string): Buffer {
   const bytes = typeof value === "string" ? Buffer.from(value) : value;
-  return Buffer.concat([wireUint32(bytes.length), bytes]);
+  return Buffer.concat([encodeUint32(bytes.length), bytes]);
 }
 
-export function wireUint32(value: number): Buffer {
+export function encodeUint32(value: number): Buffer {
   const bytes = Buffer.alloc(4);
   bytes.writeUInt32BE(value);
   return bytes;
 }
 
 /** Encodes a non-negative integer as an SSH mpint, without redundant leading zeros. */
-export function wireNumber(value: Buffer): Buffer {
-  const bytes = withoutLeadingZeros(value);
-  return wireString(((bytes[0] ?? 0) & 0x80) === 0 ? bytes : Buffer.concat([Buffer.from([0]), bytes]));
+export function encodeMpint(value: Buffer): Buffer {
+  const bytes = stripLeadingZeros(value);
+  return encodeSshString(((bytes[0] ?? 0) & 0x80) === 0 ? bytes : Buffer.concat([Buffer.from([0]), bytes]));
 }
 
-export function withoutLeadingZeros(value: Buffer): Buffer {
+export function stripLeadingZeros(value: Buffer): Buffer {
   let from = 0;
   while (from < value.length && value[from] === 0) from += 1;
   return value.subarray(from);

@@ -2,9 +2,9 @@ import type { Command } from "../access";
 import { createPausableTimeout } from "../built-in/pausable-timeout";
 import { SshError } from "../ssh-error";
 import type { ShellChannel } from "../transport";
-import { commandLine, environment, needsSudo } from "./launch";
-import { promptWatch } from "./one-command";
-import { listingOf, promptOf, ticketFunction } from "./sudo";
+import { buildCommandLine, environmentSetupScript, needsSudo } from "./launch";
+import { createSudoPromptWatcher } from "./one-command";
+import { buildSudoListArgs, getSudoPrompt, sudoAuthShellFunction } from "./sudo";
 
 /**
  * Builds the command that starts a shell as another account. It is the only command that sudoers must allow for
@@ -25,15 +25,15 @@ export function buildAccountScript(
   nonce: string,
 ): string {
   const command = buildShellCommand(runAs);
-  const line = commandLine(command, login);
+  const line = buildCommandLine(command, login);
   const ticket = needsSudo(command, login)
-    ? `exec 3<&0 4>&2; ${line} </dev/null 2>/dev/null || ek_ticket ${nonce} ${listingOf(command)} ||
+    ? `exec 3<&0 4>&2; ${line} </dev/null 2>/dev/null || ek_ticket ${nonce} ${buildSudoListArgs(command)} ||
  { printf '%s\\n' "$said" >&2; exit 1; }; exec 3<&- 4>&-; `
     : "";
-  return `${environment}\ncd /\n${ticketFunction}\n{ ${ticket}printf '\\n%s\\n' ${nonce}; ${line}; exit "$?"; }\n`;
+  return `${environmentSetupScript}\ncd /\n${sudoAuthShellFunction}\n{ ${ticket}printf '\\n%s\\n' ${nonce}; ${line}; exit "$?"; }\n`;
 }
 
-export interface Handshake {
+export interface ShellHandshake {
   readonly node: string;
   readonly script: string;
   /** The marker that the script prints on its own line when it has succeeded. */
@@ -45,22 +45,22 @@ export interface Handshake {
   readonly password?: (attempt: number) => Promise<string | null>;
 }
 
-const keptOutputLength = 2_000;
+const maxStderrLength = 2_000;
 
 /**
  * Sends a script and waits for its marker. On success the channel is paused, with all data after the marker unread. On
  * failure it is closed.
  */
-export function shakeHands(channel: ShellChannel, handshake: Handshake): Promise<void> {
+export function performShellHandshake(channel: ShellChannel, handshake: ShellHandshake): Promise<void> {
   const { node, script, nonce, deadlineMs, explain, password } = handshake;
   const mark = Buffer.from(`\n${nonce}\n`);
   let stdout = Buffer.alloc(0);
   let stderr = "";
   return new Promise((resolve, reject) => {
     const timeout = createPausableTimeout(deadlineMs, () => fail(new SshError("deadline", node, { deadlineMs })));
-    const answerPrompt = promptWatch({ nonce, ...(password && { password }) }, channel, timeout);
+    const answerPrompt = createSudoPromptWatcher({ nonce, ...(password && { password }) }, channel, timeout);
     const onStderr = (chunk: Buffer): void => {
-      stderr = (stderr + chunk.toString("utf8")).slice(-keptOutputLength);
+      stderr = (stderr + chunk.toString("utf8")).slice(-maxStderrLength);
       answerPrompt(chunk);
     };
     const onStdout = (chunk: Buffer): void => {
@@ -72,7 +72,7 @@ export function shakeHands(channel: ShellChannel, handshake: Handshake): Promise
       if (at + mark.length < stdout.length) channel.unshift(stdout.subarray(at + mark.length));
       resolve();
     };
-    const onClose = (): void => fail(explain(stderr.replaceAll(promptOf(nonce), "")));
+    const onClose = (): void => fail(explain(stderr.replaceAll(getSudoPrompt(nonce), "")));
     function detach(): void {
       timeout.stop();
       channel.off("data", onStdout).off("close", onClose);

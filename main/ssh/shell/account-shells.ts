@@ -1,16 +1,16 @@
 import type { Duplex } from "node:stream";
 import type { Clock } from "../../clock";
-import type { Limits, Output, SocketRelay } from "../access";
+import type { CommandLimits, CommandOutput, SocketRelay } from "../access";
 import { TunnelSocket } from "../built-in/tunnel";
 import { SshError } from "../ssh-error";
-import type { Connection, ShellChannel } from "../transport";
-import { within } from "../within";
-import { buildAccountScript, buildShellCommand, shakeHands } from "./account-channel";
+import type { SshConnection, ShellChannel } from "../transport";
+import { runWithDeadline } from "../within";
+import { buildAccountScript, buildShellCommand, performShellHandshake } from "./account-channel";
 import { needsSudo } from "./launch";
-import type { Sessions } from "./sessions";
-import { createShellWorker, NeverSent, type ShellWorker } from "./shell-worker";
+import type { SessionManager } from "./sessions";
+import { createShellWorker, RequestNotSentError, type ShellWorker } from "./shell-worker";
 import { buildRelayScript } from "./socket-relay";
-import { sudoError, type SudoPasswords } from "./sudo";
+import { createSudoError, type SudoPasswords } from "./sudo";
 
 /**
  * Manages the persistent shells and socket relays that run as other accounts on one connection, so that a poll does not
@@ -21,7 +21,7 @@ export interface AccountShells {
    * Runs a script of shell builtins in the account's persistent shell. If the login is root or that same account, the
    * login's own shell is used.
    */
-  read(runAs: string, script: string, limits: Limits): Promise<Output>;
+  read(runAs: string, script: string, limits: CommandLimits): Promise<CommandOutput>;
   /** Connects to a Unix socket as the account, through a relay that lives as long as the stream. */
   dial(path: string, relay: SocketRelay, deadlineMs: number): Promise<Duplex>;
   /** Lets the next request try sudo again without waiting for the retry interval. */
@@ -33,8 +33,8 @@ export interface AccountShellDeps {
   readonly clock: Clock;
   readonly newNonce: () => string;
   readonly sudo: SudoPasswords;
-  readonly connection: Connection;
-  readonly sessions: Sessions;
+  readonly connection: SshConnection;
+  readonly sessions: SessionManager;
   readonly login: () => { readonly account: string; readonly isRoot: boolean };
 }
 
@@ -59,7 +59,7 @@ export function createAccountShells(deps: AccountShellDeps): AccountShells {
       throw new SshError("channel-refused", node, { problem: "ssh/sessions-reserved" });
     heldSessions += 1;
     try {
-      const channel = await within(
+      const channel = await runWithDeadline(
         node,
         startTimeoutMs,
         (signal) => sessions.open(signal),
@@ -80,7 +80,7 @@ export function createAccountShells(deps: AccountShellDeps): AccountShells {
     const nonce = deps.newNonce();
     const typed = { wasAsked: false };
     try {
-      await shakeHands(channel, {
+      await performShellHandshake(channel, {
         node,
         nonce,
         script: buildAccountScript(runAs, login, nonce),
@@ -88,7 +88,7 @@ export function createAccountShells(deps: AccountShellDeps): AccountShells {
         explain: (stderr) =>
           stderr.trim() === ""
             ? new SshError("link-lost", node, { problem: "ssh/connection-closed" })
-            : sudoError(node, login.account, buildShellCommand(runAs), stderr),
+            : createSudoError(node, login.account, buildShellCommand(runAs), stderr),
         password: (attempt) => {
           typed.wasAsked = true;
           return deps.sudo.password(node, login.account, attempt);
@@ -123,13 +123,13 @@ export function createAccountShells(deps: AccountShellDeps): AccountShells {
     return started;
   }
 
-  async function read(runAs: string, script: string, limits: Limits): Promise<Output> {
+  async function read(runAs: string, script: string, limits: CommandLimits): Promise<CommandOutput> {
     if (!needsSudo(buildShellCommand(runAs), deps.login())) return sessions.read(script, limits);
     for (;;) {
       try {
         return await (await getWorker(runAs)).read(script, limits);
       } catch (error) {
-        if (!(error instanceof NeverSent)) throw error;
+        if (!(error instanceof RequestNotSentError)) throw error;
       }
     }
   }
@@ -140,7 +140,7 @@ export function createAccountShells(deps: AccountShellDeps): AccountShells {
     if (root === "") throw refuse("ssh/no-listener");
     const channel = await openShellAs(runAs);
     const nonce = deps.newNonce();
-    await shakeHands(channel, {
+    await performShellHandshake(channel, {
       node,
       nonce,
       script: buildRelayScript(root, path, nonce),

@@ -2,7 +2,7 @@
  * By default sshd allows ten sessions per connection (MaxSessions). Two are left free for other uses and for sessions
  * that are still closing.
  */
-const mostSessions = 8;
+const maxSessions = 8;
 
 /** Limits the number of open sessions on one connection. Further requests wait in a queue. */
 export interface ChannelLimiter {
@@ -19,23 +19,23 @@ export interface ChannelLimiter {
   readonly waiting: number;
 }
 
-export function createChannelLimiter(atMost = mostSessions): ChannelLimiter {
-  let places = atMost;
+export function createChannelLimiter(initialLimit = maxSessions): ChannelLimiter {
+  let slots = initialLimit;
   let taken = 0;
-  const line: (() => void)[] = [];
+  const queue: (() => void)[] = [];
 
-  function leave(): void {
+  function releaseSlot(): void {
     taken -= 1;
-    if (taken < places) line.shift()?.();
+    if (taken < slots) queue.shift()?.();
   }
 
-  function take(): () => void {
+  function acquireSlot(): () => void {
     taken += 1;
-    let left = false;
+    let isReleased = false;
     return () => {
-      if (left) return;
-      left = true;
-      leave();
+      if (isReleased) return;
+      isReleased = true;
+      releaseSlot();
     };
   }
 
@@ -43,27 +43,27 @@ export function createChannelLimiter(atMost = mostSessions): ChannelLimiter {
     enter: (signal) =>
       new Promise((resolve, reject) => {
         if (signal.aborted) return reject(signal.reason as Error);
-        if (taken < places) return resolve(take());
+        if (taken < slots) return resolve(acquireSlot());
         const abort = (): void => {
-          line.splice(line.indexOf(go), 1);
+          queue.splice(queue.indexOf(grantSlot), 1);
           reject(signal.reason as Error);
         };
-        const go = (): void => {
+        const grantSlot = (): void => {
           signal.removeEventListener("abort", abort);
-          resolve(take());
+          resolve(acquireSlot());
         };
         signal.addEventListener("abort", abort, { once: true });
-        line.push(go);
+        queue.push(grantSlot);
       }),
-    shrink: () => (places = Math.max(1, Math.floor(places / 2))),
+    shrink: () => (slots = Math.max(1, Math.floor(slots / 2))),
     get places() {
-      return places;
+      return slots;
     },
     get taken() {
       return taken;
     },
     get waiting() {
-      return line.length;
+      return queue.length;
     },
   };
 }

@@ -1,5 +1,5 @@
-import { leaseFunctions } from "./lease-script";
-import { ticketFunction } from "./sudo";
+import { leaseShellFunctions } from "./lease-script";
+import { sudoAuthShellFunction } from "./sudo";
 
 /**
  * The script that runs a mutating command on a node at most once. Its text is constant; values are passed as files and
@@ -97,8 +97,8 @@ ek_sign() {
 ek_sync() {
   sync "$@" 2>/dev/null || sync
 }
-${ticketFunction}
-${leaseFunctions}
+${sudoAuthShellFunction}
+${leaseShellFunctions}
 ek_effect() {
   dir=$PWD
   ek_sign session.tmp

@@ -1,5 +1,5 @@
 /** Stores the start and the end of a stream, up to a size limit, and counts the bytes dropped in between. */
-export class CappedBytes {
+export class CappedBuffer {
   private readonly head: Buffer[] = [];
   private headBytes = 0;
   /**
@@ -63,12 +63,12 @@ export class FrameReader {
    * The exit status after the end marker, or an empty string if the marker has none. Null until the end marker is seen.
    */
   status: string | null = null;
-  readonly bytes: CappedBytes;
+  readonly bytes: CappedBuffer;
 
   constructor(nonce: string, maxBytes: number) {
     this.begin = Buffer.from(`\n${nonce}+\n`);
     this.end = Buffer.from(`\n${nonce}-`);
-    this.bytes = new CappedBytes(maxBytes);
+    this.bytes = new CappedBuffer(maxBytes);
   }
 
   get hasStarted(): boolean {

@@ -1,19 +1,19 @@
 import type { Command } from "../access";
-import { quote } from "../quote";
-import { introduction } from "./shell-process";
-import { ticketFunction } from "./sudo";
+import { quoteShellArgs } from "../quote";
+import { buildIdentityScript } from "./shell-process";
+import { sudoAuthShellFunction } from "./sudo";
 
 /**
  * The only command that is ever sent to a login shell. It has no variable data and means the same in bash, dash, zsh,
  * fish and tcsh. Everything else is sent to /bin/sh on stdin.
  */
-export const launcher = "exec /bin/sh -s";
+export const shellLauncherCommand = "exec /bin/sh -s";
 
 /**
  * Sets a fixed environment, so that output does not depend on the account's locale, time zone or PATH. SSH_CLIENT is
  * unset because it makes Debian's bash read ~/.bashrc before every `bash -c`.
  */
-export const environment =
+export const environmentSetupScript =
   "LC_ALL=C LANG=C TZ=UTC PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin; " +
   "export LC_ALL LANG TZ PATH; unset ENV BASH_ENV CDPATH SSH_CLIENT SSH2_CLIENT";
 
@@ -21,19 +21,19 @@ export const environment =
  * Builds the quoted command line, prefixed with sudo or runuser if the command must run as an account other than the
  * login's.
  */
-export function commandLine(command: Command, login: { readonly account: string; readonly isRoot: boolean }): string {
-  if (command.runAs === undefined || command.runAs === login.account) return quote(command.argv);
+export function buildCommandLine(command: Command, login: { readonly account: string; readonly isRoot: boolean }): string {
+  if (command.runAs === undefined || command.runAs === login.account) return quoteShellArgs(command.argv);
   const change = login.isRoot ? ["runuser", "-u", command.runAs, "--"] : ["sudo", "-n", "-u", command.runAs, "--"];
-  return quote([...change, ...command.argv]);
+  return quoteShellArgs([...change, ...command.argv]);
 }
 
 /**
  * Builds the setup script that is sent once to a new shell worker. The shell prints its process identity after `mark`.
  * The `ek` function frames the output of another function without a subshell, so no process is forked.
  */
-export function workerPreamble(mark: string): string {
+export function buildWorkerPreamble(mark: string): string {
   return (
-    `${environment}\n${introduction(mark)}` +
+    `${environmentSetupScript}\n${buildIdentityScript(mark)}` +
     `ek() { printf '\\n%s\\n' "$1+"; "$2" </dev/null 2>/dev/null; printf '\\n%s %s\\n' "$1-" "$?"; }\n`
   );
 }
@@ -42,12 +42,12 @@ export function workerPreamble(mark: string): string {
  * Defines a script as a shell function, so that running it again needs only a short line. This matters because bash
  * reads its input one byte per system call.
  */
-export function toldScript(name: string, script: string): string {
+export function buildFunctionDefinition(name: string, script: string): string {
   return `${name}() {\n${script}\n}\n`;
 }
 
 /** Builds the line that runs a previously defined function in the worker and frames its output. */
-export function framedRead(name: string, nonce: string): string {
+export function buildFramedCall(name: string, nonce: string): string {
   return `ek ${nonce} ${name}\n`;
 }
 
@@ -56,21 +56,21 @@ export function framedRead(name: string, nonce: string): string {
  * scripts print to both. If `sudo` is set, the shell authenticates with sudo first, and the exit status is the one that
  * sudo returns.
  */
-export function framedRun(
+export function buildFramedCommand(
   line: string,
   stdin: string | undefined,
   nonce: string,
   sudo: { readonly listing: string } | null = null,
 ): string {
-  const feed = stdin === undefined ? "" : `printf %s ${quote([stdin])} | `;
+  const feed = stdin === undefined ? "" : `printf %s ${quoteShellArgs([stdin])} | `;
   const input = stdin === undefined ? " </dev/null" : "";
   const ticket =
     sudo === null
       ? ""
       : `ek_ticket ${nonce} ${sudo.listing} || { printf '%s\\n' "$said" >&2; exit 1; }; exec 3<&- 4>&-; `;
-  return framed(
-    (sudo === null ? "" : `${ticketFunction}\nexec 3<&0 4>&2\n`) +
-      `${feed}( ${ticket}eval ${quote([line])}${sudo === null ? "" : '; exit "$?"'} )${input}\n`,
+  return frameScript(
+    (sudo === null ? "" : `${sudoAuthShellFunction}\nexec 3<&0 4>&2\n`) +
+      `${feed}( ${ticket}eval ${quoteShellArgs([line])}${sudo === null ? "" : '; exit "$?"'} )${input}\n`,
     nonce,
   );
 }
@@ -79,9 +79,9 @@ export function framedRun(
  * Wraps a script in start and end markers on stdout and stderr. The end marker includes the exit status of the last
  * command.
  */
-export function framed(script: string, nonce: string): string {
+export function frameScript(script: string, nonce: string): string {
   return (
-    `${environment}\ncd /\nprintf '\\n%s\\n' ${nonce}+\nprintf '\\n%s\\n' ${nonce}+ >&2\n` +
+    `${environmentSetupScript}\ncd /\nprintf '\\n%s\\n' ${nonce}+\nprintf '\\n%s\\n' ${nonce}+ >&2\n` +
     script +
     `evenkeel_code=$?\nprintf '\\n%s\\n' ${nonce}- >&2\nprintf '\\n%s %s\\n' ${nonce}- "$evenkeel_code"\n`
   );

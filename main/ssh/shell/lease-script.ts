@@ -16,7 +16,7 @@
  * `ended`, `other <id> <uid> <now> <since> <until> <who>` or `unable <why>`. Values written by other accounts are only
  * compared and passed on, never evaluated as arithmetic.
  */
-export const leaseFunctions = `ek_owned() {
+export const leaseShellFunctions = `ek_owned() {
   set -- "$1" $(ls -ldn "$1" 2>/dev/null)
   owner=$4
   case $2 in d*) [ "$1" = "/var/tmp/evenkeel.$owner" ] ;; *) false ;; esac
@@ -69,7 +69,7 @@ ek_lease() {
  * A shell function that runs after a lease is refused. It appends ` <pid> <born> <name>` to `$said` for a process that
  * was killed but has not exited. It reads only the process's `stat` and `status` files, which never block.
  */
-export const stuckFunction = `ek_stuck() {
+export const stuckProcessShellFunction = `ek_stuck() {
   case $said in other*) ;; *) return ;; esac
   set -- $(dd if="$one/lease" bs=1001 count=1)
   [ -n "$6" ] || return

@@ -1,17 +1,17 @@
-import type { LeaseAsk, LeaseState, Output } from "../access";
-import { quote } from "../quote";
+import type { LeaseRequest, LeaseState, CommandOutput } from "../access";
+import { quoteShellArgs } from "../quote";
 import { SshError } from "../ssh-error";
 import { durableScript } from "./durable-script";
-import { framed } from "./launch";
-import { stuckFunction } from "./lease-script";
+import { frameScript } from "./launch";
+import { stuckProcessShellFunction } from "./lease-script";
 
 /**
  * Builds the script for a lease request. It is a single brace group, so nothing runs if a lost connection truncates it.
  */
-export function leaseScript({ act, id, livesMs, who }: LeaseAsk, nonce: string): string {
-  const words = quote([act, id, String(Math.ceil(livesMs / 1000)), who]);
-  return framed(
-    `{\n${durableScript}\n${stuckFunction}\nek_lease ${words} || ek_stuck\nprintf '%s\\n' "$said"\n}\n`,
+export function buildLeaseScript({ act, id, livesMs, who }: LeaseRequest, nonce: string): string {
+  const args = quoteShellArgs([act, id, String(Math.ceil(livesMs / 1000)), who]);
+  return frameScript(
+    `{\n${durableScript}\n${stuckProcessShellFunction}\nek_lease ${args} || ek_stuck\nprintf '%s\\n' "$said"\n}\n`,
     nonce,
   );
 }
@@ -26,21 +26,21 @@ export function leaseScript({ act, id, livesMs, who }: LeaseAsk, nonce: string):
  * unable room
  * ```
  */
-export function readLease(node: string, { ending, stdout, tookMs }: Output): LeaseState {
+export function parseLeaseState(node: string, { ending, stdout, tookMs }: CommandOutput): LeaseState {
   if (ending.kind !== "exited") throw new SshError("deadline", node, { deadlineMs: Math.round(tookMs) });
-  const [kind, ...facts] = stdout.trim().split(" ");
+  const [kind, ...fields] = stdout.trim().split(" ");
   switch (kind) {
     case "held":
     case "ended":
       return { kind };
     case "other": {
-      const [id = "", account = "", now, since, , who = "", pid, born, ...name] = facts;
+      const [id = "", account = "", now, since, , who = "", pid, born, ...name] = fields;
       const ageMs = (from: string | undefined): number => Math.max(0, 1000 * (Number(now) - Number(from))) || 0;
       const stuck = pid === undefined ? null : { pid: Number(pid), name: name.join(" "), ageMs: ageMs(born) };
       return { kind, id, account, ageMs: ageMs(since), who, stuck };
     }
     default:
-      return { kind: "unable", error: impossible(node, facts[0]) };
+      return { kind: "unable", error: createLeaseStorageError(node, fields[0]) };
   }
 }
 
@@ -48,11 +48,11 @@ export function readLease(node: string, { ending, stdout, tookMs }: Output): Lea
  * Creates the error for a command refused because of its lease: the lease has expired, belongs to another run, or
  * cannot be stored on the host.
  */
-export function leaseRefusal(node: string, why: string | undefined): SshError {
-  return why === "other" || why === "ended" ? new SshError("lease-lost", node) : impossible(node, why);
+export function createLeaseRefusalError(node: string, why: string | undefined): SshError {
+  return why === "other" || why === "ended" ? new SshError("lease-lost", node) : createLeaseStorageError(node, why);
 }
 
-function impossible(node: string, why: string | undefined): SshError {
+function createLeaseStorageError(node: string, why: string | undefined): SshError {
   const problem = `ssh/lease-impossible.${why === "lock" || why === "room" ? why : "place"}`;
   return new SshError("lease-impossible", node, { problem });
 }

@@ -1,10 +1,10 @@
 import type { Clock } from "../../clock";
-import type { Ending, Limits, Output } from "../access";
-import { CappedBytes, FrameReader } from "./frame-reader";
+import type { CommandEnding, CommandLimits, CommandOutput } from "../access";
+import { CappedBuffer, FrameReader } from "./frame-reader";
 import { createPausableTimeout } from "../built-in/pausable-timeout";
-import { signalOf } from "./signals";
-import { promptOf, sudoAttempts } from "./sudo";
-import type { Connection, ShellChannel } from "../transport";
+import { getSignalName } from "./signals";
+import { getSudoPrompt, maxSudoAttempts } from "./sudo";
+import type { SshConnection, ShellChannel } from "../transport";
 
 /**
  * How long to wait for stderr after the end marker on stdout. The channel may never close, because a daemon that the
@@ -17,13 +17,13 @@ const graceAfterEndMarkMs = 300;
  */
 const floodBytes = 64 << 20;
 /** How long to wait after a channel closes, because a lost connection is reported slightly later. */
-const lossIsKnownMs = 50;
+const lossDetectionDelayMs = 50;
 
-export interface ConversationParts {
+export interface FramedScriptDeps {
   readonly clock: Clock;
   readonly nonce: string;
   readonly startedAtMs: number;
-  readonly onLost: Connection["onLost"];
+  readonly onLost: SshConnection["onLost"];
   /** Supplies the password for sudo's prompt, or null if there is none. Omitted if the script cannot prompt. */
   readonly password?: (attempt: number) => Promise<string | null>;
 }
@@ -32,68 +32,68 @@ export interface ConversationParts {
  * Runs one framed script on a newly opened shell channel. Always resolves. Without an end marker the result is never
  * `exited`, because the server can report exit code 0 for an interrupted command.
  */
-export function converse(
+export function runFramedScript(
   channel: ShellChannel,
   script: string,
-  limits: Limits,
-  parts: ConversationParts,
-): Promise<Output> {
-  const stdout = new FrameReader(parts.nonce, limits.maxBytes);
-  const stderr = new FrameReader(parts.nonce, limits.maxBytes);
-  const stderrNoise = new CappedBytes(2_000);
+  limits: CommandLimits,
+  deps: FramedScriptDeps,
+): Promise<CommandOutput> {
+  const stdout = new FrameReader(deps.nonce, limits.maxBytes);
+  const stderr = new FrameReader(deps.nonce, limits.maxBytes);
+  const stderrNoise = new CappedBuffer(2_000);
 
   return new Promise((resolve) => {
     let settled = false;
     let isLost = false;
     let stopListening = (): void => undefined;
-    const settle = (ending: Ending): void => {
+    const settle = (ending: CommandEnding): void => {
       if (settled) return;
       settled = true;
       timeout.stop();
       stopListening();
       stdout.cutOff();
       stderr.cutOff();
-      const said = stderr.hasStarted ? stderr.bytes.text() : stderrNoise.text();
+      const stderrText = stderr.hasStarted ? stderr.bytes.text() : stderrNoise.text();
       resolve({
         stdout: stdout.bytes.text(),
-        stderr: said.replaceAll(promptOf(parts.nonce), ""),
+        stderr: stderrText.replaceAll(getSudoPrompt(deps.nonce), ""),
         ending,
         droppedBytes: stdout.bytes.droppedBytes + stderr.bytes.droppedBytes,
-        takenAt: parts.clock.nowMs(),
-        tookMs: parts.clock.monotonicMs() - parts.startedAtMs,
+        takenAt: deps.clock.nowMs(),
+        tookMs: deps.clock.monotonicMs() - deps.startedAtMs,
       });
       channel.close();
     };
-    const leftMs = limits.deadlineMs - (parts.clock.monotonicMs() - parts.startedAtMs);
+    const leftMs = limits.deadlineMs - (deps.clock.monotonicMs() - deps.startedAtMs);
     const timeout = createPausableTimeout(Math.max(0, leftMs), () => settle({ kind: "timed-out" }));
-    stopListening = parts.onLost(() => {
+    stopListening = deps.onLost(() => {
       isLost = true;
       settle({ kind: "lost" });
     });
-    const ended = (): void => settle(endingOf(Number(stdout.status)));
-    const onPrompt = promptWatch(parts, channel, timeout);
-    const taken = (): void => {
-      if (stdout.status !== null && stderr.status !== null) ended();
+    const finishWithStatus = (): void => settle(parseExitStatus(Number(stdout.status)));
+    const onPrompt = createSudoPromptWatcher(deps, channel, timeout);
+    const checkComplete = (): void => {
+      if (stdout.status !== null && stderr.status !== null) finishWithStatus();
       else if (stdout.bytes.droppedBytes + stderr.bytes.droppedBytes > floodBytes) settle({ kind: "truncated" });
     };
 
     channel.on("data", (chunk: Buffer) => {
-      if (stdout.status === null && stdout.push(chunk)) setTimeout(ended, graceAfterEndMarkMs);
-      taken();
+      if (stdout.status === null && stdout.push(chunk)) setTimeout(finishWithStatus, graceAfterEndMarkMs);
+      checkComplete();
     });
     channel.stderr.on("data", (chunk: Buffer) => {
       if (!stderr.hasStarted) stderrNoise.push(chunk);
       stderr.push(chunk);
       onPrompt(chunk);
-      taken();
+      checkComplete();
     });
     channel.on("error", () => settle({ kind: "lost" }));
     channel.on("close", () => {
-      if (stdout.status !== null) return ended();
-      setTimeout(() => settle({ kind: isLost ? "lost" : "no-frame" }), lossIsKnownMs);
+      if (stdout.status !== null) return finishWithStatus();
+      setTimeout(() => settle({ kind: isLost ? "lost" : "no-frame" }), lossDetectionDelayMs);
     });
     // Keep stdin open if sudo may still prompt for a password.
-    if (parts.password === undefined) channel.end(script);
+    if (deps.password === undefined) channel.end(script);
     else channel.write(script);
   });
 }
@@ -102,9 +102,9 @@ export function converse(
  * Interprets a shell exit status. 128 plus a signal number means killed, and 126 or 127 means that the program could
  * not be started.
  */
-export function endingOf(code: number): Ending {
+export function parseExitStatus(code: number): CommandEnding {
   if (code === 126 || code === 127) return { kind: "start-failed", code };
-  const signal = signalOf(code - 128);
+  const signal = getSignalName(code - 128);
   return signal === null ? { kind: "exited", code } : { kind: "killed", signal };
 }
 
@@ -112,21 +112,21 @@ export function endingOf(code: number): Ending {
  * Returns a stderr listener that detects sudo's prompt, even across chunks, and answers it. The timeout is paused while
  * waiting for the user.
  */
-export function promptWatch(
-  parts: Pick<ConversationParts, "nonce" | "password">,
+export function createSudoPromptWatcher(
+  deps: Pick<FramedScriptDeps, "nonce" | "password">,
   channel: ShellChannel,
   timeout: { pause(): void; resume(): void },
 ): (chunk: Buffer) => void {
-  const { password } = parts;
+  const { password } = deps;
   if (password === undefined) return () => undefined;
-  const prompt = Buffer.from(promptOf(parts.nonce));
+  const prompt = Buffer.from(getSudoPrompt(deps.nonce));
   let pending: Buffer = Buffer.alloc(0);
   let attempt = 0;
 
   async function reply(): Promise<void> {
     attempt += 1;
     timeout.pause();
-    const secret = attempt > sudoAttempts ? null : await password?.(attempt);
+    const secret = attempt > maxSudoAttempts ? null : await password?.(attempt);
     timeout.resume();
     if (typeof secret === "string") channel.write(`${secret}\n`);
     else channel.end();

@@ -1,21 +1,21 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Clock } from "../../clock";
-import type { Limits, Output } from "../access";
+import type { CommandLimits, CommandOutput } from "../access";
 import type { Backoff } from "../backoff";
-import { framed } from "./launch";
-import { converse } from "./one-command";
+import { frameScript } from "./launch";
+import { runFramedScript } from "./one-command";
 import { createChannelLimiter } from "./channel-limiter";
-import { endingScript, type ShellProcess } from "./shell-process";
-import { createShellWorker, NeverSent, type ShellWorker } from "./shell-worker";
+import { buildKillScript, type ShellProcess } from "./shell-process";
+import { createShellWorker, RequestNotSentError, type ShellWorker } from "./shell-worker";
 import { SshError } from "../ssh-error";
-import type { Connection, ShellChannel } from "../transport";
-import { within } from "../within";
+import type { SshConnection, ShellChannel } from "../transport";
+import { runWithDeadline } from "../within";
 
 /**
  * Manages the sessions of one connection, within the server's limit. One session is for the persistent shell and the
  * others are for commands.
  */
-export interface Sessions {
+export interface SessionManager {
   /** Opens a new session. Rejects with SshError, in which case nothing was sent. */
   open(signal: AbortSignal): Promise<ShellChannel>;
   /** Starts the persistent shell, with its own timeout. Rejects with SshError. */
@@ -24,7 +24,7 @@ export interface Sessions {
    * Runs a script in the persistent shell, starting a new shell if the last one was abandoned. A script that was not
    * yet sent is retried there under the same deadline.
    */
-  read(script: string, limits: Limits): Promise<Output>;
+  read(script: string, limits: CommandLimits): Promise<CommandOutput>;
   /** The estimated number of sessions that the server allows. */
   readonly places: number;
   readonly taken: number;
@@ -32,14 +32,14 @@ export interface Sessions {
   close(error?: SshError): void;
 }
 
-const workerPatienceMs = 20_000;
-const endingLimits: Limits = { deadlineMs: 20_000, maxBytes: 1_000 };
-const refusalsBorne = 10;
+const workerStartTimeoutMs = 20_000;
+const killScriptLimits: CommandLimits = { deadlineMs: 20_000, maxBytes: 1_000 };
+const maxRefusals = 10;
 const refusalPauseMs = 50;
 
-export function createSessions(
-  connection: Connection,
-  parts: {
+export function createSessionManager(
+  connection: SshConnection,
+  deps: {
     readonly node: string;
     readonly clock: Clock;
     readonly newNonce: () => string;
@@ -57,22 +57,22 @@ export function createSessions(
     readonly onExhausted: (error: SshError) => void;
   },
   places?: number,
-): Sessions {
-  const room = createChannelLimiter(places);
+): SessionManager {
+  const limiter = createChannelLimiter(places);
   let worker: ShellWorker | null = null;
-  let beginning: Promise<ShellWorker> | null = null;
+  let startingWorker: Promise<ShellWorker> | null = null;
 
   /**
    * If the server allows only one session, closes the idle persistent shell to free it. The shell is restarted when
    * next needed.
    */
-  function makeRoom(): void {
-    if (worker?.isIdle !== true || room.places > 1) return;
+  function closeIdleWorker(): void {
+    if (worker?.isIdle !== true || limiter.places > 1) return;
     worker.close();
     worker = null;
   }
 
-  let isEnding = false;
+  let isKilling = false;
   /** Shells abandoned on this connection and not yet killed. Each still occupies a session. */
   const stuck = new Set<ShellProcess>();
   /** The channels that are open and in use. */
@@ -80,11 +80,11 @@ export function createSessions(
 
   /** Returns true if abandoned shells occupy all the sessions that the server allows. */
   function isExhausted(): boolean {
-    return stuck.size > 0 && used.size === 0 && room.places <= stuck.size;
+    return stuck.size > 0 && used.size === 0 && limiter.places <= stuck.size;
   }
 
-  function refuseAll(error: SshError): never {
-    parts.onExhausted(error);
+  function throwExhausted(error: SshError): never {
+    deps.onExhausted(error);
     throw error;
   }
 
@@ -94,9 +94,9 @@ export function createSessions(
    */
   async function open(signal: AbortSignal): Promise<ShellChannel> {
     for (let refusals = 1; ; refusals += 1) {
-      makeRoom();
-      if (isExhausted()) refuseAll(new SshError("channel-refused", parts.node, { problem: "ssh/shells-hang" }));
-      const leave = await room.enter(signal);
+      closeIdleWorker();
+      if (isExhausted()) throwExhausted(new SshError("channel-refused", deps.node, { problem: "ssh/shells-hang" }));
+      const leave = await limiter.enter(signal);
       try {
         const channel = await connection.openShell();
         used.add(channel);
@@ -110,10 +110,10 @@ export function createSessions(
       } catch (error) {
         leave();
         if (!isRefusal(error) || signal.aborted) throw error;
-        room.shrink();
-        if (isExhausted() || (refusals === refusalsBorne && room.taken === 0)) refuseAll(error);
-        if (refusals === refusalsBorne) throw error;
-        makeRoom();
+        limiter.shrink();
+        if (isExhausted() || (refusals === maxRefusals && limiter.taken === 0)) throwExhausted(error);
+        if (refusals === maxRefusals) throw error;
+        closeIdleWorker();
         await pause(refusalPauseMs * refusals);
       }
     }
@@ -123,98 +123,98 @@ export function createSessions(
    * Starts the persistent shell. It has its own timeout, because several callers with different deadlines may be
    * waiting for it.
    */
-  async function begin(): Promise<ShellWorker> {
-    const channel = await open(AbortSignal.timeout(workerPatienceMs)).catch((error: unknown) => {
+  async function startWorker(): Promise<ShellWorker> {
+    const channel = await open(AbortSignal.timeout(workerStartTimeoutMs)).catch((error: unknown) => {
       throw error instanceof SshError
         ? error
-        : new SshError("silent", parts.node, { stage: "ssh/stage.channel" }, error);
+        : new SshError("silent", deps.node, { stage: "ssh/stage.channel" }, error);
     });
-    const begun = createShellWorker(channel, {
-      ...parts,
+    const newWorker = createShellWorker(channel, {
+      ...deps,
       onIdle: () => {
-        if (room.waiting > 0) makeRoom();
-        if (!isEnding && parts.abandoned.size > 0 && parts.endings.isDue()) void endAbandoned();
+        if (limiter.waiting > 0) closeIdleWorker();
+        if (!isKilling && deps.abandoned.size > 0 && deps.endings.isDue()) void killAbandonedShells();
       },
       onAbandoned: (shell) => {
-        parts.abandoned.add(shell);
+        deps.abandoned.add(shell);
         used.delete(channel);
         stuck.add(shell);
       },
     });
-    worker = begun;
-    return begun;
+    worker = newWorker;
+    return newWorker;
   }
 
-  function usableWorker(): Promise<ShellWorker> {
+  function getUsableWorker(): Promise<ShellWorker> {
     if (worker?.isUsable === true) return Promise.resolve(worker);
-    beginning ??= begin().finally(() => (beginning = null));
-    return beginning;
+    startingWorker ??= startWorker().finally(() => (startingWorker = null));
+    return startingWorker;
   }
 
-  async function readByNext(script: string, limits: Limits, signal: AbortSignal): Promise<Output> {
+  async function readWithRetry(script: string, limits: CommandLimits, signal: AbortSignal): Promise<CommandOutput> {
     for (;;) {
-      const asked = await usableWorker();
+      const currentWorker = await getUsableWorker();
       signal.throwIfAborted();
       try {
-        return await asked.read(script, limits);
+        return await currentWorker.read(script, limits);
       } catch (error) {
-        if (!(error instanceof NeverSent)) throw error;
+        if (!(error instanceof RequestNotSentError)) throw error;
       }
     }
   }
 
   /** Kills the shells that were abandoned during a read, on this connection or an earlier one. Never rejects. */
-  async function endAbandoned(): Promise<void> {
-    isEnding = true;
+  async function killAbandonedShells(): Promise<void> {
+    isKilling = true;
     const link = { isLost: false };
     const stopListening = connection.onLost(() => (link.isLost = true));
     try {
-      for (const shell of parts.abandoned) {
-        const startedAtMs = parts.clock.monotonicMs();
-        const channel = await open(AbortSignal.timeout(workerPatienceMs));
-        const nonce = parts.newNonce();
-        const { clock } = parts;
-        const script = framed(endingScript(shell), nonce);
-        const heard = { clock, nonce, startedAtMs, onLost: connection.onLost };
-        const { ending } = await converse(channel, script, endingLimits, heard);
+      for (const shell of deps.abandoned) {
+        const startedAtMs = deps.clock.monotonicMs();
+        const channel = await open(AbortSignal.timeout(workerStartTimeoutMs));
+        const nonce = deps.newNonce();
+        const { clock } = deps;
+        const script = frameScript(buildKillScript(shell), nonce);
+        const scriptDeps = { clock, nonce, startedAtMs, onLost: connection.onLost };
+        const { ending } = await runFramedScript(channel, script, killScriptLimits, scriptDeps);
         // A shell that could not be killed stays on the list for the next attempt, and does not delay the others.
         if (ending.kind !== "exited" || ending.code !== 0) {
-          parts.endings.failed();
+          deps.endings.failed();
           continue;
         }
-        parts.endings.succeeded();
-        parts.abandoned.delete(shell);
+        deps.endings.succeeded();
+        deps.abandoned.delete(shell);
         stuck.delete(shell);
       }
     } catch {
       // No session was available. The error is ignored, because no caller is waiting. If the connection was lost, the
       // next one retries without backoff.
-      if (!link.isLost) parts.endings.failed();
+      if (!link.isLost) deps.endings.failed();
     } finally {
       stopListening();
-      isEnding = false;
+      isKilling = false;
     }
   }
 
   return {
     open,
-    begin: usableWorker,
+    begin: getUsableWorker,
     read: async (script, limits) => {
-      const askedAtMs = parts.clock.monotonicMs();
+      const requestedAtMs = deps.clock.monotonicMs();
       try {
         // The worker enforces the deadline itself, so an ordinary read needs one timer and no abort signal.
         if (worker?.isUsable === true) return await worker.read(script, limits);
       } catch (error) {
-        if (!(error instanceof NeverSent)) throw error;
+        if (!(error instanceof RequestNotSentError)) throw error;
       }
-      const leftMs = limits.deadlineMs - (parts.clock.monotonicMs() - askedAtMs);
-      return within(parts.node, limits.deadlineMs, (signal) => readByNext(script, limits, signal), undefined, leftMs);
+      const leftMs = limits.deadlineMs - (deps.clock.monotonicMs() - requestedAtMs);
+      return runWithDeadline(deps.node, limits.deadlineMs, (signal) => readWithRetry(script, limits, signal), undefined, leftMs);
     },
     get places() {
-      return room.places;
+      return limiter.places;
     },
     get taken() {
-      return room.taken;
+      return limiter.taken;
     },
     close: (error) => {
       worker?.close(error);

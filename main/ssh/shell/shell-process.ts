@@ -10,7 +10,7 @@ export interface ShellProcess {
  * Builds a script of builtins that prints the shell's process identity. It prints nothing if /proc is missing or
  * belongs to another PID namespace.
  */
-export function introduction(mark: string): string {
+export function buildIdentityScript(mark: string): string {
   const read =
     'read -r ek_boot </proc/sys/kernel/random/boot_id && read -r ek_self </proc/self/stat && [ "${ek_self%% *}" = $$ ]';
   return `{ ${read}; } 2>/dev/null && printf '\\n%s=%s %s\\n' ${mark} "$ek_boot" "$ek_self"\n`;
@@ -22,7 +22,7 @@ export function introduction(mark: string): string {
  * 5f0c…=0f1c2d3e-… 4711 (sh) S 4710 4711 4711 0 -1 4194560 118 0 0 0 0 0 0 0 20 0 1 0 8812345 2510848 …
  * ```
  */
-export function introducedIn(text: string, mark: string): ShellProcess | null {
+export function parseShellIdentity(text: string, mark: string): ShellProcess | null {
   const at = text.indexOf(`\n${mark}=`);
   const found =
     at < 0 ? null : /^([0-9a-f-]{36}) (\d+) \(.*\) \S (?:\S+ ){18}(\d+) .*\n/.exec(text.slice(at + mark.length + 2));
@@ -33,7 +33,7 @@ export function introducedIn(text: string, mark: string): ShellProcess | null {
  * Builds a script of builtins that kills the given shell and prints `ended`. It prints `gone` if the PID no longer
  * exists or has been reused.
  */
-export function endingScript({ bootId, pid, startTicks }: ShellProcess): string {
+export function buildKillScript({ bootId, pid, startTicks }: ShellProcess): string {
   return (
     "ek_boot= ek_self=\n" +
     `{ read -r ek_boot </proc/sys/kernel/random/boot_id && read -r ek_self </proc/${pid}/stat; } 2>/dev/null\n` +

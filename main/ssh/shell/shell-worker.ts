@@ -1,9 +1,9 @@
 import type { Clock } from "../../clock";
-import type { Limits, Output } from "../access";
+import type { CommandLimits, CommandOutput } from "../access";
 import { FrameReader } from "./frame-reader";
-import { framedRead, toldScript, workerPreamble } from "./launch";
-import { shellEnded } from "./shell-ended";
-import { introducedIn, type ShellProcess } from "./shell-process";
+import { buildFramedCall, buildFunctionDefinition, buildWorkerPreamble } from "./launch";
+import { createShellExitError } from "./shell-ended";
+import { parseShellIdentity, type ShellProcess } from "./shell-process";
 import { SshError } from "../ssh-error";
 import type { ShellChannel } from "../transport";
 
@@ -11,21 +11,21 @@ import type { ShellChannel } from "../transport";
  * The maximum output before the first response. No login banner is this long, and endless output would block all
  * requests until their deadlines.
  */
-const longestNoiseBytes = 1 << 20;
+const maxStartupOutputBytes = 1 << 20;
 
 /** Thrown if the shell was abandoned before the request was sent, so the caller may safely retry in a new shell. */
-export class NeverSent extends Error {}
+export class RequestNotSentError extends Error {}
 
 /**
  * How many characters of the output before the first response are retained. The shell's identity line is shorter than
  * this.
  */
-const longestNoise = 1_000;
+const startupOutputTailLength = 1_000;
 
 /** A node's persistent shell. It runs requests one at a time, and none of them starts a process. */
 export interface ShellWorker {
   /** Runs a script. The deadline includes time spent in the queue. Rejects with SshError or NeverSent. */
-  read(script: string, limits: Limits): Promise<Output>;
+  read(script: string, limits: CommandLimits): Promise<CommandOutput>;
   readonly isUsable: boolean;
   /** True if no request is running or queued. */
   readonly isIdle: boolean;
@@ -33,11 +33,11 @@ export interface ShellWorker {
   close(error?: SshError): void;
 }
 
-interface Request {
+interface ShellRequest {
   readonly script: string;
-  readonly limits: Limits;
-  readonly resolve: (output: Output) => void;
-  readonly reject: (error: SshError | NeverSent) => void;
+  readonly limits: CommandLimits;
+  readonly resolve: (output: CommandOutput) => void;
+  readonly reject: (error: SshError | RequestNotSentError) => void;
   readonly askedAtMs: number;
   readonly timer: NodeJS.Timeout;
 }
@@ -46,12 +46,12 @@ interface Request {
  * The maximum number of scripts cached as shell functions, which is more than a node normally needs. Beyond it,
  * function names are reused.
  */
-const mostTold = 64;
+const maxCachedScripts = 64;
 
 /** Creates a shell worker on a channel where the launcher has just been started. */
 export function createShellWorker(
   channel: ShellChannel,
-  parts: {
+  deps: {
     readonly node: string;
     readonly clock: Clock;
     readonly newNonce: () => string;
@@ -64,11 +64,11 @@ export function createShellWorker(
     readonly onAbandoned: (shell: ShellProcess) => void;
   },
 ): ShellWorker {
-  const queue: Request[] = [];
+  const queue: ShellRequest[] = [];
   /** Maps each script to the name of the shell function that it was defined as. */
-  const told = new Map<string, string>();
-  let current: { request: Request; reader: FrameReader } | null = null;
-  let ended: SshError | NeverSent | null = null;
+  const functionNames = new Map<string, string>();
+  let current: { request: ShellRequest; reader: FrameReader } | null = null;
+  let ended: SshError | RequestNotSentError | null = null;
   let stderrTail = "";
   /** The stdout received before the first response. If the login shell is unusable, this usually explains why. */
   let noise = "";
@@ -76,54 +76,54 @@ export function createShellWorker(
   let hasAnswered = false;
   let shell: ShellProcess | null = null;
 
-  const mark = parts.newNonce();
-  channel.write(workerPreamble(mark));
+  const mark = deps.newNonce();
+  channel.write(buildWorkerPreamble(mark));
   channel.on("data", (chunk: Buffer) => {
-    if (!hasAnswered) note(chunk.toString("utf8"));
+    if (!hasAnswered) recordStartupOutput(chunk.toString("utf8"));
     if (current?.reader.push(chunk) === true) finish();
-    else if (current?.reader.hasStarted !== true) hear(chunk);
+    else if (current?.reader.hasStarted !== true) countStartupOutput(chunk);
   });
   // stderr must be drained or the channel stalls. Login scripts may print here, which can explain why a shell is
   // unusable.
   channel.stderr.on("data", (chunk: Buffer) => {
     stderrTail = (stderrTail + chunk.toString("utf8")).slice(-500);
-    hear(chunk);
+    countStartupOutput(chunk);
   });
-  channel.on("error", (error: Error) => end(new SshError("link-lost", parts.node, { problem: error.message })));
-  channel.on("close", () => end(shellEnded(parts.node, `${noise}\n${stderrTail}`)));
+  channel.on("error", (error: Error) => shutDown(new SshError("link-lost", deps.node, { problem: error.message })));
+  channel.on("close", () => shutDown(createShellExitError(deps.node, `${noise}\n${stderrTail}`)));
 
-  function hear(chunk: Buffer): void {
+  function countStartupOutput(chunk: Buffer): void {
     noiseBytes += hasAnswered ? 0 : chunk.length;
-    if (noiseBytes > longestNoiseBytes) end(new SshError("shell-floods", parts.node, { bytes: noiseBytes }));
+    if (noiseBytes > maxStartupOutputBytes) shutDown(new SshError("shell-floods", deps.node, { bytes: noiseBytes }));
   }
 
-  function note(text: string): void {
+  function recordStartupOutput(text: string): void {
     noise += text;
-    shell ??= introducedIn(noise, mark);
+    shell ??= parseShellIdentity(noise, mark);
     // Remove the identity line, so that it does not appear in an error message.
     if (shell !== null) noise = noise.replace(new RegExp(`\\n${mark}=.*\\n`), "");
-    noise = noise.slice(-longestNoise);
+    noise = noise.slice(-startupOutputTailLength);
   }
 
-  function next(): void {
+  function sendNext(): void {
     if (current !== null || ended !== null) return;
     const [request] = queue;
-    if (request === undefined) return parts.onIdle();
-    if (parts.clock.monotonicMs() - request.askedAtMs >= request.limits.deadlineMs) {
-      late(request);
-      return next();
+    if (request === undefined) return deps.onIdle();
+    if (deps.clock.monotonicMs() - request.askedAtMs >= request.limits.deadlineMs) {
+      handleTimeout(request);
+      return sendNext();
     }
     queue.shift();
-    const nonce = parts.newNonce();
+    const nonce = deps.newNonce();
     current = { request, reader: new FrameReader(nonce, request.limits.maxBytes) };
-    channel.write(asked(request.script, nonce));
+    channel.write(buildRequestText(request.script, nonce));
   }
 
-  function late(request: Request): void {
-    const error = new SshError("deadline", parts.node, { deadlineMs: request.limits.deadlineMs });
+  function handleTimeout(request: ShellRequest): void {
+    const error = new SshError("deadline", deps.node, { deadlineMs: request.limits.deadlineMs });
     if (current?.request === request) {
-      end(error, new NeverSent());
-      if (shell !== null) parts.onAbandoned(shell);
+      shutDown(error, new RequestNotSentError());
+      if (shell !== null) deps.onAbandoned(shell);
       return;
     }
     // The request timed out while queued. Nothing was sent, so the shell is still usable.
@@ -132,13 +132,13 @@ export function createShellWorker(
     request.reject(error);
   }
 
-  function asked(script: string, nonce: string): string {
-    const known = told.get(script);
-    if (known !== undefined) return framedRead(known, nonce);
-    if (told.size === mostTold) told.clear();
-    const name = `ek${told.size}`;
-    told.set(script, name);
-    return toldScript(name, script) + framedRead(name, nonce);
+  function buildRequestText(script: string, nonce: string): string {
+    const known = functionNames.get(script);
+    if (known !== undefined) return buildFramedCall(known, nonce);
+    if (functionNames.size === maxCachedScripts) functionNames.clear();
+    const name = `ek${functionNames.size}`;
+    functionNames.set(script, name);
+    return buildFunctionDefinition(name, script) + buildFramedCall(name, nonce);
   }
 
   function finish(): void {
@@ -153,19 +153,19 @@ export function createShellWorker(
       stderr: "",
       ending: { kind: "exited", code: Number(reader.status) },
       droppedBytes: reader.bytes.droppedBytes,
-      takenAt: parts.clock.nowMs(),
-      tookMs: parts.clock.monotonicMs() - request.askedAtMs,
+      takenAt: deps.clock.nowMs(),
+      tookMs: deps.clock.monotonicMs() - request.askedAtMs,
     });
-    next();
+    sendNext();
   }
 
   /**
    * Shuts down the worker, for example after a timeout leaves the stream in an unknown state. Requests that were not
    * yet sent are rejected with `waiting`.
    */
-  function end(error: SshError, waiting: SshError | NeverSent = error): void {
+  function shutDown(error: SshError, queuedError: SshError | RequestNotSentError = error): void {
     if (ended !== null) return;
-    ended = waiting;
+    ended = queuedError;
     if (current !== null) {
       clearTimeout(current.request.timer);
       current.request.reject(error);
@@ -173,19 +173,19 @@ export function createShellWorker(
     }
     for (const request of queue.splice(0)) {
       clearTimeout(request.timer);
-      request.reject(waiting);
+      request.reject(queuedError);
     }
     channel.close();
   }
 
   return {
     read: (script, limits) =>
-      new Promise<Output>((resolve, reject) => {
+      new Promise<CommandOutput>((resolve, reject) => {
         if (ended !== null) return reject(ended);
-        const timer = setTimeout(() => late(request), limits.deadlineMs);
-        const request: Request = { script, limits, resolve, reject, askedAtMs: parts.clock.monotonicMs(), timer };
+        const timer = setTimeout(() => handleTimeout(request), limits.deadlineMs);
+        const request: ShellRequest = { script, limits, resolve, reject, askedAtMs: deps.clock.monotonicMs(), timer };
         queue.push(request);
-        next();
+        sendNext();
       }),
     get isUsable() {
       return ended === null;
@@ -193,6 +193,6 @@ export function createShellWorker(
     get isIdle() {
       return current === null && queue.length === 0;
     },
-    close: (error) => end(error ?? new SshError("closed", parts.node)),
+    close: (error) => shutDown(error ?? new SshError("closed", deps.node)),
   };
 }

@@ -1,5 +1,5 @@
 /** Linux signal names in numeric order. The local operating system may number them differently. */
-const signals = [
+const linuxSignals = [
   "HUP",
   "INT",
   "QUIT",
@@ -34,6 +34,6 @@ const signals = [
 ] as const;
 
 /** Returns a signal's name without the SIG prefix, or null if the number is not a signal. */
-export function signalOf(number: number): string | null {
-  return signals[number - 1] ?? null;
+export function getSignalName(number: number): string | null {
+  return linuxSignals[number - 1] ?? null;
 }

@@ -1,4 +1,4 @@
-import { quote } from "../quote";
+import { quoteShellArgs } from "../quote";
 
 // Each relay program takes the arguments ROOT PATH MARK, connects to the socket, prints the marker and then copies
 // bytes in both directions. For a container it calls chroot first, because /var/run is an absolute symlink that would
@@ -44,8 +44,8 @@ export function buildRelayScript(
   mark: string,
   programs: readonly string[] = relayPrograms,
 ): string {
-  const args = quote([root, path, mark]);
-  return `{ for program in ${quote(programs)}; do command -v "$program" >/dev/null || continue
- case $program in perl) exec perl -e ${quote([perlRelay])} ${args} ;; *) exec "$program" -c ${quote([pythonRelay])} ${args} ;; esac
+  const args = quoteShellArgs([root, path, mark]);
+  return `{ for program in ${quoteShellArgs(programs)}; do command -v "$program" >/dev/null || continue
+ case $program in perl) exec perl -e ${quoteShellArgs([perlRelay])} ${args} ;; *) exec "$program" -c ${quoteShellArgs([pythonRelay])} ${args} ;; esac
 done; echo "neither perl nor python3 is installed" >&2; exit 127; }\n`;
 }

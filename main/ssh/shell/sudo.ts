@@ -1,6 +1,6 @@
-import type { Prompter, Judged } from "../prompter";
-import type { Command, DurableState, Output } from "../access";
-import { quote } from "../quote";
+import type { Prompter, SecretResultCallback } from "../prompter";
+import type { Command, DurableState, CommandOutput } from "../access";
+import { quoteShellArgs } from "../quote";
 import { SshError, type SshErrorKind } from "../ssh-error";
 
 /**
@@ -9,7 +9,7 @@ import { SshError, type SshErrorKind } from "../ssh-error";
  * to descriptor 4 and reads from descriptor 3. There is no prompt with NOPASSWD or cached credentials. Without a
  * terminal, sudo caches credentials per parent shell, so the command must run in the same shell.
  */
-export const ticketFunction = `ek_ticket() {
+export const sudoAuthShellFunction = `ek_ticket() {
   nonce=$1
   shift
   if ! sudo -n -v 2>/dev/null; then
@@ -25,13 +25,13 @@ export const ticketFunction = `ek_ticket() {
 }`;
 
 /** Returns the sudo prompt that Evenkeel answers with a password. Any other prompt is ignored. */
-export function promptOf(nonce: string): string {
+export function getSudoPrompt(nonce: string): string {
   return `${nonce}?`;
 }
 
 /** Builds the arguments for `sudo -l` that check whether a command is allowed. */
-export function listingOf(command: Command): string {
-  return quote(["-u", command.runAs ?? "root", "--", ...command.argv]);
+export function buildSudoListArgs(command: Command): string {
+  return quoteShellArgs(["-u", command.runAs ?? "root", "--", ...command.argv]);
 }
 
 export interface SudoPasswords {
@@ -45,22 +45,22 @@ export interface SudoPasswords {
 }
 
 /** Only two attempts are made, because a third wrong password may lock the account. */
-export const sudoAttempts = 2;
+export const maxSudoAttempts = 2;
 
 /** Creates the sudo password cache. The user is prompted once per session, and passwords are held in memory only. */
 export function createSudoPasswords(prompter: Prompter): SudoPasswords {
-  const known = new Map<string, { readonly secret: string; readonly judged: Judged | undefined }>();
-  const asking = new Map<string, Promise<string | null>>();
+  const known = new Map<string, { readonly secret: string; readonly judged: SecretResultCallback | undefined }>();
+  const pendingPrompts = new Map<string, Promise<string | null>>();
 
-  const keyOf = (node: string, account: string): string => `${account}@${node}`;
+  const getAccountKey = (node: string, account: string): string => `${account}@${node}`;
 
   function judge(node: string, account: string, isRight: boolean): void {
-    const key = keyOf(node, account);
+    const key = getAccountKey(node, account);
     known.get(key)?.judged?.(isRight);
     if (!isRight) known.delete(key);
   }
 
-  async function ask(key: string, node: string, user: string, attempt: number): Promise<string | null> {
+  async function promptForPassword(key: string, node: string, user: string, attempt: number): Promise<string | null> {
     const answer = await prompter.ask({ kind: "sudo-password", node, user, attempt });
     if (answer.kind !== "secret") return null;
     known.set(key, { secret: answer.secret, judged: answer.judged });
@@ -70,13 +70,13 @@ export function createSudoPasswords(prompter: Prompter): SudoPasswords {
   return {
     judge,
     password: (node, account, attempt) => {
-      const key = keyOf(node, account);
+      const key = getAccountKey(node, account);
       const remembered = known.get(key);
       if (remembered !== undefined && attempt === 1) return Promise.resolve(remembered.secret);
       if (attempt > 1) judge(node, account, false);
-      const asked = asking.get(key) ?? ask(key, node, account, attempt).finally(() => asking.delete(key));
-      asking.set(key, asked);
-      return asked;
+      const pendingPrompt = pendingPrompts.get(key) ?? promptForPassword(key, node, account, attempt).finally(() => pendingPrompts.delete(key));
+      pendingPrompts.set(key, pendingPrompt);
+      return pendingPrompt;
     },
   };
 }
@@ -94,7 +94,7 @@ export function createSudoPasswords(prompter: Prompter): SudoPasswords {
  * sudo: command not found
  * ```
  */
-const problems: readonly (readonly [RegExp, SshErrorKind])[] = [
+const sudoErrorPatterns: readonly (readonly [RegExp, SshErrorKind])[] = [
   [/must have a tty/, "sudo-needs-terminal"],
   [/incorrect password|Sorry, try again/, "sudo-password-wrong"],
   [/may not run sudo|not allowed to|not in the sudoers/, "sudo-not-allowed"],
@@ -106,14 +106,14 @@ const problems: readonly (readonly [RegExp, SshErrorKind])[] = [
  * Returns true if a read-only command ran, so its sudo password was correct, and false if sudo rejected the password.
  * Returns null if the output shows neither.
  */
-export function wasRightForRead({ ending, stderr }: Output): boolean | null {
+export function wasSudoPasswordAccepted({ ending, stderr }: CommandOutput): boolean | null {
   if (ending.kind !== "exited" && ending.kind !== "killed" && ending.kind !== "start-failed") return null;
   if (/^sudo: \d+ incorrect password attempts?$/m.test(stderr)) return false;
-  return problems.some(([pattern]) => pattern.test(stderr)) ? null : true;
+  return sudoErrorPatterns.some(([pattern]) => pattern.test(stderr)) ? null : true;
 }
 
 /** Returns whether sudo accepted the password for a durable command, or null if its state does not show this. */
-export function wasRightForChange(state: DurableState): boolean | null {
+export function wasDurableSudoAccepted(state: DurableState): boolean | null {
   switch (state.kind) {
     case "alive":
     case "dead":
@@ -129,18 +129,18 @@ export function wasRightForChange(state: DurableState): boolean | null {
 }
 
 /** Creates the error for a command that sudo refused. It includes the sudoers line that would allow the command. */
-export function sudoError(node: string, account: string, command: Command, said: string): SshError {
-  const kind = problems.find(([pattern]) => pattern.test(said))?.[1] ?? "sudo-refused";
+export function createSudoError(node: string, account: string, command: Command, stderrText: string): SshError {
+  const kind = sudoErrorPatterns.find(([pattern]) => pattern.test(stderrText))?.[1] ?? "sudo-refused";
   return new SshError(kind, node, {
     account,
     runAs: command.runAs ?? "root",
-    problem: said.trim().split("\n").at(-1) ?? "",
-    sudoers: sudoersFor(account, [command]).trim(),
+    problem: stderrText.trim().split("\n").at(-1) ?? "",
+    sudoers: buildSudoersRules(account, [command]).trim(),
   });
 }
 
 /** Returns true if sudo refused to run a command because it needs a password. */
-export function asksForPassword(stderr: string): boolean {
+export function isSudoPasswordRequired(stderr: string): boolean {
   return /^sudo: a password is required$/m.test(stderr);
 }
 
@@ -149,12 +149,12 @@ export function asksForPassword(stderr: string): boolean {
  * finds a program without a path through `secure_path`; the rule assumes /usr/bin and must be corrected if the program
  * is elsewhere.
  */
-export function sudoersFor(account: string, commands: readonly Command[]): string {
-  const lines = commands.map(({ argv: [program, ...words], runAs }) => {
+export function buildSudoersRules(account: string, commands: readonly Command[]): string {
+  const lines = commands.map(({ argv: [program, ...args], runAs }) => {
     const path = program.startsWith("/") ? program : `/usr/bin/${program}`;
     // In sudoers, a command without arguments allows any arguments, while `""` allows none.
-    const rest = words.length === 0 ? '""' : words.map(sudoersWord).join(" ");
-    return `${account} ALL=(${runAs ?? "root"}) NOPASSWD: ${sudoersWord(path)} ${rest}`;
+    const rest = args.length === 0 ? '""' : args.map(escapeSudoersWord).join(" ");
+    return `${account} ALL=(${runAs ?? "root"}) NOPASSWD: ${escapeSudoersWord(path)} ${rest}`;
   });
   return [...new Set(lines)].map((line) => `${line}\n`).join("");
 }
@@ -164,7 +164,7 @@ export function sudoersFor(account: string, commands: readonly Command[]): strin
  * pattern matcher. A character that a rule cannot express (a newline, a trailing space, or `^`, which starts a regular
  * expression) becomes the wildcard `?`.
  */
-function sudoersWord(word: string): string {
+function escapeSudoersWord(word: string): string {
   return word
     .replaceAll("\\", "\\\\\\\\")
     .replace(/[,:=*?[\]! #]/g, (character) => `\\${character}`)

@@ -7,7 +7,7 @@ import { join } from "node:path";
  * directory and reads the response from a named pipe there, so the secret never appears in a file, an argument or the
  * environment. A response that does not start with `+` declines the prompt.
  */
-const helperText = `#!/bin/sh
+const askpassScript = `#!/bin/sh
 umask 077
 at="$EVENKEEL_ASKPASS/$$"
 mkfifo "$at.answer" || exit 1
@@ -21,7 +21,7 @@ esac
 `;
 
 /** A prompt for which an askpass helper is awaiting a response. */
-export interface OpenQuestion {
+export interface AskpassPrompt {
   readonly prompt: string;
   /**
    * The kind of response needed. `none` is a notice, such as a request to touch a security key; ssh stops the helper
@@ -36,25 +36,25 @@ export interface Askpass {
   /** The environment variables that ssh needs in order to use the helper. */
   readonly environment: Readonly<Record<string, string>>;
   /** Returns the prompts that have appeared since the last call. */
-  look(): Promise<readonly OpenQuestion[]>;
+  look(): Promise<readonly AskpassPrompt[]>;
 }
 
 /** Installs the askpass helper in `directory`, which must be accessible only to the current user. */
-export async function placeAskpass(directory: string): Promise<Askpass> {
+export async function installAskpass(directory: string): Promise<Askpass> {
   const helper = join(directory, "askpass");
-  await writeFile(helper, helperText, { mode: 0o700 });
+  await writeFile(helper, askpassScript, { mode: 0o700 });
   await chmod(helper, 0o700);
   return {
     environment: { EVENKEEL_ASKPASS: directory, SSH_ASKPASS: helper, SSH_ASKPASS_REQUIRE: "force" },
     look: async () => {
       const names = (await readdir(directory)).filter((name) => /^\d+\.question-/.test(name));
-      return Promise.all(names.map((name) => openQuestion(directory, name)));
+      return Promise.all(names.map((name) => readPromptFile(directory, name)));
     },
   };
 }
 
 // Reads and deletes a prompt file, which has a name such as `4711.question-secret`.
-async function openQuestion(directory: string, name: string): Promise<OpenQuestion> {
+async function readPromptFile(directory: string, name: string): Promise<AskpassPrompt> {
   const [pid = "", kind = ""] = name.split(".question-");
   const prompt = await readFile(join(directory, name), "utf8");
   await unlink(join(directory, name));
@@ -67,9 +67,9 @@ async function openQuestion(directory: string, name: string): Promise<OpenQuesti
       await handle.write(line === null ? "-\n" : `+${line}\n`);
       // Keep the pipe open until the helper has had time to read it, because its data is lost when no process has it
       // open.
-      setTimeout(() => void handle.close(), answerHeldMs).unref();
+      setTimeout(() => void handle.close(), pipeHoldMs).unref();
     },
   };
 }
 
-const answerHeldMs = 10_000;
+const pipeHoldMs = 10_000;

@@ -1,15 +1,15 @@
 import { Duplex, Readable } from "node:stream";
 import type { Socket } from "node:net";
 import type { ShellChannel } from "../transport";
-import { messages, muxHello, muxPacket, muxProxy, muxProxyAgreed, muxVersion } from "./system-ssh-wire";
-import { PacketCutter, proxyPacket, readProxyPacket } from "./system-ssh-wire";
-import { WireReader, wireString, wireUint32 } from "../keys/wire-form";
+import { sshMessageTypes, muxHello, buildMuxPacket, muxProxy, muxProxyAccepted, muxVersion } from "./system-ssh-wire";
+import { PacketSplitter, buildProxyPacket, readProxyPacket } from "./system-ssh-wire";
+import { WireReader, encodeSshString, encodeUint32 } from "../keys/wire-form";
 
 /** Thrown if the server refuses a channel. The message is the reason that the server gave. */
-export class ChannelRefused extends Error {}
+export class ChannelRefusedError extends Error {}
 
 /** Thrown if the ssh master process exits before the channel is open. */
-class ProxyGone extends Error {}
+class MasterExitedError extends Error {}
 
 /** Opens channels through the control socket of an ssh master process, without starting a local process for each. */
 export interface ProxiedChannels {
@@ -28,14 +28,14 @@ const windowBytes = 2 * 1024 * 1024;
 const packetBytes = 32 * 1024;
 
 /** Switches an ssh master's control socket to proxy mode. `ended` is called once, when the socket closes. */
-export async function openProxy(socket: Socket, ended: (problem: string) => void): Promise<ProxiedChannels> {
-  const cutter = new PacketCutter();
+export async function openMuxProxy(socket: Socket, ended: (problem: string) => void): Promise<ProxiedChannels> {
+  const splitter = new PacketSplitter();
   const channels = new Map<number, ProxiedChannel>();
   let lastId = 0;
   let isOver = false;
   let receive: (packet: Buffer) => void = () => undefined;
 
-  const over = (problem: string): void => {
+  const shutDown = (problem: string): void => {
     if (isOver) return;
     isOver = true;
     socket.destroy();
@@ -45,33 +45,33 @@ export async function openProxy(socket: Socket, ended: (problem: string) => void
   socket.setMaxListeners(0);
   socket.on("data", (chunk: Buffer) => {
     try {
-      for (const packet of cutter.push(chunk)) receive(packet);
+      for (const packet of splitter.push(chunk)) receive(packet);
     } catch {
       // After any parse error, the rest of the stream cannot be trusted.
-      over("ssh/system-ssh.not-its-protocol");
+      shutDown("ssh/system-ssh.not-its-protocol");
     }
   });
-  socket.on("error", (error) => over(error.message));
-  socket.on("close", () => over("ssh/system-ssh.socket-closed"));
+  socket.on("error", (error) => shutDown(error.message));
+  socket.on("close", () => shutDown("ssh/system-ssh.socket-closed"));
 
   await new Promise<void>((resolve, reject) => {
     socket.once("close", () => reject(new Error("ssh/system-ssh.socket-closed")));
     receive = (packet) => {
       const type = new WireReader(packet).uint32();
-      if (type === muxHello) socket.write(muxPacket(muxProxy, 1));
-      else if (type === muxProxyAgreed) resolve();
+      if (type === muxHello) socket.write(buildMuxPacket(muxProxy, 1));
+      else if (type === muxProxyAccepted) resolve();
       else reject(new Error("ssh/system-ssh.no-proxy"));
     };
-    socket.write(muxPacket(muxHello, muxVersion));
+    socket.write(buildMuxPacket(muxHello, muxVersion));
   });
   receive = (packet) => {
     const { message, body } = readProxyPacket(packet);
-    if (message === messages.globalRequest) {
+    if (message === sshMessageTypes.globalRequest) {
       body.string();
-      if (body.byte() !== 0) socket.write(proxyPacket(messages.requestFailure));
+      if (body.byte() !== 0) socket.write(buildProxyPacket(sshMessageTypes.requestFailure));
       return;
     }
-    if (message < messages.openConfirmation || message > messages.failure) return;
+    if (message < sshMessageTypes.openConfirmation || message > sshMessageTypes.failure) return;
     const id = body.uint32();
     const channel = channels.get(id);
     if (channel?.receive(message, body) === "over") channels.delete(id);
@@ -79,7 +79,7 @@ export async function openProxy(socket: Socket, ended: (problem: string) => void
 
   function open(type: string, details: readonly Buffer[]): Promise<ProxiedChannel> {
     return new Promise((resolve, reject) => {
-      if (isOver) return reject(new ProxyGone("ssh/system-ssh.gone"));
+      if (isOver) return reject(new MasterExitedError("ssh/system-ssh.gone"));
       const id = lastId;
       lastId = (lastId + 1) % 0x7fffffff;
       const channel = new ProxiedChannel(socket, (error) => {
@@ -87,8 +87,8 @@ export async function openProxy(socket: Socket, ended: (problem: string) => void
         else reject(error);
       });
       channels.set(id, channel);
-      const head = [wireString(type), wireUint32(id), wireUint32(windowBytes), wireUint32(packetBytes)];
-      socket.write(proxyPacket(messages.open, ...head, ...details));
+      const head = [encodeSshString(type), encodeUint32(id), encodeUint32(windowBytes), encodeUint32(packetBytes)];
+      socket.write(buildProxyPacket(sshMessageTypes.open, ...head, ...details));
     });
   }
 
@@ -99,11 +99,11 @@ export async function openProxy(socket: Socket, ended: (problem: string) => void
       return channel;
     },
     tcp: (host, port) =>
-      open("direct-tcpip", [wireString(host), wireUint32(port), wireString("127.0.0.1"), wireUint32(0)]),
-    unixSocket: (path) => open("direct-streamlocal@openssh.com", [wireString(path), wireString(""), wireUint32(0)]),
+      open("direct-tcpip", [encodeSshString(host), encodeUint32(port), encodeSshString("127.0.0.1"), encodeUint32(0)]),
+    unixSocket: (path) => open("direct-streamlocal@openssh.com", [encodeSshString(path), encodeSshString(""), encodeUint32(0)]),
     abandon: () => {
-      over("abandoned");
-      for (const channel of channels.values()) channel.lost(new ProxyGone("ssh/system-ssh.gone"));
+      shutDown("abandoned");
+      for (const channel of channels.values()) channel.lost(new MasterExitedError("ssh/system-ssh.gone"));
       channels.clear();
     },
   };
@@ -139,51 +139,51 @@ class ProxiedChannel extends Duplex implements ShellChannel {
         this.close();
         reject(error);
       };
-      this.send(messages.request, wireString("exec"), Buffer.from([1]), wireString(command));
+      this.send(sshMessageTypes.request, encodeSshString("exec"), Buffer.from([1]), encodeSshString(command));
     });
   }
 
   /** Handles a message from the peer. Returns `over` if no more messages can arrive for this channel. */
   receive(message: number, body: WireReader): "open" | "over" {
     switch (message) {
-      case messages.openConfirmation:
+      case sshMessageTypes.openConfirmation:
         this.remoteId = body.uint32();
         this.remoteWindow = body.uint32();
         this.remotePacketBytes = Math.min(packetBytes, body.uint32());
         this.answer(null);
         return "open";
-      case messages.openFailure:
+      case sshMessageTypes.openFailure:
         body.uint32();
-        this.answer(new ChannelRefused(body.text()));
+        this.answer(new ChannelRefusedError(body.text()));
         return "over";
-      case messages.success:
+      case sshMessageTypes.success:
         this.answer(null);
         return "open";
-      case messages.failure:
-        this.answer(new ChannelRefused("ssh/system-ssh.request-refused"));
+      case sshMessageTypes.failure:
+        this.answer(new ChannelRefusedError("ssh/system-ssh.request-refused"));
         return "open";
-      case messages.windowAdjust:
+      case sshMessageTypes.windowAdjust:
         this.remoteWindow += body.uint32();
         this.blocked?.();
         return "open";
-      case messages.data:
+      case sshMessageTypes.data:
         this.hand(this, body.string());
         return "open";
-      case messages.extendedData:
+      case sshMessageTypes.extendedData:
         body.uint32();
         this.hand(this.stderr, body.string());
         return "open";
-      case messages.eof:
+      case sshMessageTypes.eof:
         this.finishReading();
         return "open";
-      case messages.request:
+      case sshMessageTypes.request:
         body.string();
         // Channel requests, including the exit status, are ignored. A request that expects a reply is refused.
-        if (body.byte() !== 0) this.send(messages.failure);
+        if (body.byte() !== 0) this.send(sshMessageTypes.failure);
         return "open";
-      case messages.close:
+      case sshMessageTypes.close:
         this.sendClose();
-        this.lost(new ChannelRefused("ssh/system-ssh.channel-closed"));
+        this.lost(new ChannelRefusedError("ssh/system-ssh.channel-closed"));
         return "over";
       default:
         return "open";
@@ -223,14 +223,14 @@ class ProxiedChannel extends Duplex implements ShellChannel {
     const now = chunk.subarray(0, room);
     this.remoteWindow -= now.length;
     const rest = chunk.subarray(room);
-    this.send(messages.data, wireString(now));
+    this.send(sshMessageTypes.data, encodeSshString(now));
     if (rest.length > 0) this._write(rest, _encoding, done);
     else if (this.socket.writableNeedDrain) this.socket.once("drain", () => done());
     else done();
   }
 
   override _final(done: (error?: Error | null) => void): void {
-    if (!this.isClosing) this.send(messages.eof);
+    if (!this.isClosing) this.send(sshMessageTypes.eof);
     done();
   }
 
@@ -254,7 +254,7 @@ class ProxiedChannel extends Duplex implements ShellChannel {
 
   private credit(): void {
     if (this.takenBytes < windowBytes / 2 || this.isClosing) return;
-    this.send(messages.windowAdjust, wireUint32(this.takenBytes));
+    this.send(sshMessageTypes.windowAdjust, encodeUint32(this.takenBytes));
     this.takenBytes = 0;
   }
 
@@ -269,10 +269,10 @@ class ProxiedChannel extends Duplex implements ShellChannel {
     this.isClosing = true;
     if (this.isCloseSent || this.remoteId < 0) return;
     this.isCloseSent = true;
-    this.send(messages.close);
+    this.send(sshMessageTypes.close);
   }
 
   private send(message: number, ...fields: readonly Buffer[]): void {
-    if (this.socket.writable) this.socket.write(proxyPacket(message, wireUint32(this.remoteId), ...fields));
+    if (this.socket.writable) this.socket.write(buildProxyPacket(message, encodeUint32(this.remoteId), ...fields));
   }
 }

@@ -1,5 +1,5 @@
 import type { Login } from "../../../contract/model/inventory";
-import { visible } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError } from "../ssh-error";
 
@@ -7,7 +7,7 @@ import { SshError } from "../ssh-error";
  * Settings forced for the target and every jump host, overriding the user's config. They prevent the node from reaching
  * back to this computer or receiving a Kerberos ticket, prevent local ports and commands, and detect dead connections.
  */
-const always = [
+const forcedSettings = [
   "ForwardAgent no",
   "ForwardX11 no",
   "GSSAPIDelegateCredentials no",
@@ -27,36 +27,36 @@ const always = [
  * The characters allowed in a host name. Names are written to a config file, and ssh passes them on in a jump host's
  * command line.
  */
-const plainName = /^[A-Za-z0-9_.:%+[\]][A-Za-z0-9_.:%+[\]-]*$/;
+const safeHostPattern = /^[A-Za-z0-9_.:%+[\]][A-Za-z0-9_.:%+[\]-]*$/;
 
 /**
  * Builds an ssh config that sets the forced settings and then includes the user's config. Host key checking cannot be
  * disabled on any hop: it is set here for jump hosts and on the command line for the target. Throws SshError if a name
  * contains special characters.
  */
-export function configText(host: string, hops: readonly ResolvedLogin[], configFiles: readonly string[]): string {
+export function buildMasterConfig(host: string, hops: readonly ResolvedLogin[], configFiles: readonly string[]): string {
   const jumps = hops.map(({ host: hop, strictHostKeyChecking }) => [
-    `Host ${plain(hop)}`,
+    `Host ${validateHostName(hop)}`,
     `  StrictHostKeyChecking ${strictHostKeyChecking}`,
   ]);
   const lines = [
     "Host *",
-    ...always.map((setting) => `  ${setting}`),
+    ...forcedSettings.map((setting) => `  ${setting}`),
     ...jumps.flat(),
-    `Host * !${plain(host)}`,
+    `Host * !${validateHostName(host)}`,
     "  StrictHostKeyChecking ask",
     "Host *",
-    ...configFiles.map((file) => `  Include "${included(file)}"`),
+    ...configFiles.map((file) => `  Include "${validateIncludePath(file)}"`),
   ];
   return `${lines.join("\n")}\n`;
 }
 
-function plain(name: string): string {
-  if (plainName.test(name)) return name;
+function validateHostName(name: string): string {
+  if (safeHostPattern.test(name)) return name;
   throw new SshError("config-unreadable", name, {
     where: "ssh_config",
     problem: "ssh/config.name-hostile",
-    name: visible(name),
+    name: escapeInvisibleChars(name),
   });
 }
 
@@ -64,48 +64,48 @@ function plain(name: string): string {
  * Rejects a user name that contains shell metacharacters, as ssh does since 9.6, because `%r` expands to it in commands
  * from the user's config.
  */
-function plainUser(user: string): string {
+function validateUserName(user: string): string {
   const isPlain = !user.startsWith("-") && !/['"`;&<>|(){}$\s\\\p{Cc}]/u.test(user);
   if (isPlain) return user;
   throw new SshError("config-unreadable", user, {
     where: "ssh_config",
     problem: "ssh/config.name-hostile",
-    name: visible(user),
+    name: escapeInvisibleChars(user),
   });
 }
 
 // Validates a jump host such as `ops@bastion:2222`, `ssh://bastion` or `[2001:db8::1]:22`.
-function plainHop(hop: string): string {
-  const [, scheme = "", user, place = ""] = /^(ssh:\/\/)?(?:(.*)@)?([^@]*)$/.exec(hop.trim()) ?? [];
-  return `${scheme}${user === undefined ? "" : `${plainUser(user)}@`}${plain(place)}`;
+function validateJumpHop(hop: string): string {
+  const [, scheme = "", user, address = ""] = /^(ssh:\/\/)?(?:(.*)@)?([^@]*)$/.exec(hop.trim()) ?? [];
+  return `${scheme}${user === undefined ? "" : `${validateUserName(user)}@`}${validateHostName(address)}`;
 }
 
-function withoutQuotes(file: string): string {
+function validateKeyPath(file: string): string {
   if (!/["\n\\]/.test(file)) return file;
   throw new SshError("key-unreadable", "", { file, problem: "ssh/config.file-hostile" });
 }
 
-function included(file: string): string {
+function validateIncludePath(file: string): string {
   if (!/["*?[\]\\\n]/.test(file)) return file;
   throw new SshError("config-unreadable", "", { where: file, problem: "ssh/config.file-hostile" });
 }
 
 /** Builds the ssh arguments for the host and the login's own settings, which override the config. */
-export function loginWords(login: Login): readonly string[] {
+export function buildLoginArgs(login: Login): readonly string[] {
   return [
-    ...(login.user === undefined ? [] : ["-l", plainUser(login.user)]),
+    ...(login.user === undefined ? [] : ["-l", validateUserName(login.user)]),
     ...(login.port === undefined ? [] : ["-p", String(login.port)]),
-    ...(login.jump === undefined ? [] : ["-J", login.jump.split(",").map(plainHop).join(",")]),
+    ...(login.jump === undefined ? [] : ["-J", login.jump.split(",").map(validateJumpHop).join(",")]),
     ...(login.identityFile === undefined
       ? []
-      : ["-o", `IdentityFile="${withoutQuotes(login.identityFile)}"`, "-o", "IdentitiesOnly=yes"]),
+      : ["-o", `IdentityFile="${validateKeyPath(login.identityFile)}"`, "-o", "IdentitiesOnly=yes"]),
     "--",
-    plain(login.host),
+    validateHostName(login.host),
   ];
 }
 
 /** Builds the arguments that start ssh as a control master with no session, used only through its control socket. */
-export function masterWords(parts: {
+export function buildMasterArgs(options: {
   readonly configPath: string;
   readonly controlPath: string;
   readonly strictHostKeyChecking: string;
@@ -113,17 +113,17 @@ export function masterWords(parts: {
 }): readonly string[] {
   const settings = [
     "ControlMaster=yes",
-    `ControlPath=${parts.controlPath}`,
+    `ControlPath=${options.controlPath}`,
     "ControlPersist=no",
     "SessionType=none",
     "RemoteCommand=none",
     "RequestTTY=no",
     "ForkAfterAuthentication=no",
     "ClearAllForwardings=yes",
-    `StrictHostKeyChecking=${parts.strictHostKeyChecking}`,
-    `ConnectTimeout=${Math.max(1, Math.ceil(parts.connectTimeoutMs / 1000))}`,
+    `StrictHostKeyChecking=${options.strictHostKeyChecking}`,
+    `ConnectTimeout=${Math.max(1, Math.ceil(options.connectTimeoutMs / 1000))}`,
   ];
-  return ["-F", parts.configPath, ...settings.flatMap((setting) => ["-o", setting])];
+  return ["-F", options.configPath, ...settings.flatMap((setting) => ["-o", setting])];
 }
 
 /**
@@ -133,7 +133,7 @@ export function masterWords(parts: {
  * stricthostkeychecking false
  * ```
  */
-export function settingOf(printed: string, keyword: string): string | null {
+export function getResolvedSetting(printed: string, keyword: string): string | null {
   const line = printed.split("\n").find((one) => one.startsWith(`${keyword} `));
   return line === undefined ? null : line.slice(keyword.length + 1).trim();
 }
@@ -142,7 +142,7 @@ export function settingOf(printed: string, keyword: string): string | null {
  * Reads StrictHostKeyChecking from `ssh -G` output. `no` and `off` are treated as `ask`, because host key checking
  * cannot be disabled.
  */
-export function strictness(printed: string): "yes" | "ask" | "accept-new" {
-  const value = settingOf(printed, "stricthostkeychecking");
+export function getHostKeyStrictness(printed: string): "yes" | "ask" | "accept-new" {
+  const value = getResolvedSetting(printed, "stricthostkeychecking");
   return value === "true" || value === "yes" ? "yes" : value === "accept-new" ? "accept-new" : "ask";
 }

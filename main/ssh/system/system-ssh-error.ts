@@ -1,13 +1,13 @@
-import type { Fact } from "../../../contract/i18n/message";
-import { visible } from "../../../contract/logic/visible";
+import type { MessageParam } from "../../../contract/i18n/message";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError, type SshErrorKind } from "../ssh-error";
 
-interface Seen {
+interface ErrorMatch {
   readonly kind: SshErrorKind;
   readonly facts?: Readonly<Record<string, string | number>>;
 }
-type Reading = readonly [RegExp, (found: readonly string[]) => Seen];
+type ErrorPattern = readonly [RegExp, (found: readonly string[]) => ErrorMatch];
 
 /**
  * Patterns for the OpenSSH client's error messages (LC_ALL=C, tested with 9.2). The first match wins. `Host key
@@ -23,7 +23,7 @@ type Reading = readonly [RegExp, (found: readonly string[]) => Seen];
  * bad: line 2: Bad configuration option: bogus
  * ```
  */
-export const readings: readonly Reading[] = [
+export const sshErrorPatterns: readonly ErrorPattern[] = [
   [
     /^(\S.*?):? line (\d+): ((?:Bad|Unsupported|invalid|missing|extra|keyword|no argument|Missing|garbage|Invalid).*)$/m,
     ([, file = "", line = "0", problem = ""]) => ({
@@ -94,34 +94,34 @@ export const readings: readonly Reading[] = [
 ];
 
 /** Determines from its stderr why an ssh master process exited. If no pattern matches, the last line is reported. */
-export function errorOf(stderr: string, login: ResolvedLogin): SshError {
-  const said = saidIn(stderr);
-  for (const reading of readings) {
-    const found = reading[0].exec(said);
-    if (found !== null) return errorBy(reading, found, stderr, login);
+export function parseSshError(stderr: string, login: ResolvedLogin): SshError {
+  const output = stripDebugLines(stderr);
+  for (const pattern of sshErrorPatterns) {
+    const found = pattern[0].exec(output);
+    if (found !== null) return createErrorFromMatch(pattern, found, stderr, login);
   }
-  const lines = said.split("\n").filter((line) => line.trim() !== "");
+  const lines = output.split("\n").filter((line) => line.trim() !== "");
   return new SshError(
     "link-lost",
     login.host,
-    inert({ ...standardFacts(stderr, login), problem: lines.at(-1) ?? "ssh/system-ssh.wordless" }),
+    escapeParams({ ...getDefaultErrorParams(stderr, login), problem: lines.at(-1) ?? "ssh/system-ssh.wordless" }),
   );
 }
 
-export function errorBy([, read]: Reading, found: readonly string[], stderr: string, login: ResolvedLogin): SshError {
+export function createErrorFromMatch([, read]: ErrorPattern, found: readonly string[], stderr: string, login: ResolvedLogin): SshError {
   const { kind, facts } = read(found);
   const problem = found[0]?.trim() ?? "";
-  return new SshError(kind, login.host, inert({ ...standardFacts(stderr, login), problem, ...facts }));
+  return new SshError(kind, login.host, escapeParams({ ...getDefaultErrorParams(stderr, login), problem, ...facts }));
 }
 
-function standardFacts(stderr: string, login: ResolvedLogin): Readonly<Record<string, Fact>> {
-  return { address: login.hostName, port: login.port, user: login.user, ...presentedKey(stderr) };
+function getDefaultErrorParams(stderr: string, login: ResolvedLogin): Readonly<Record<string, MessageParam>> {
+  return { address: login.hostName, port: login.port, user: login.user, ...parsePresentedKey(stderr) };
 }
 
 /** Escapes control characters in message parameters, because ssh's output can include text from the server. */
-function inert(facts: Readonly<Record<string, Fact>>): Readonly<Record<string, Fact>> {
+function escapeParams(facts: Readonly<Record<string, MessageParam>>): Readonly<Record<string, MessageParam>> {
   return Object.fromEntries(
-    Object.entries(facts).map(([name, fact]) => [name, typeof fact === "string" ? visible(fact) : fact]),
+    Object.entries(facts).map(([name, param]) => [name, typeof param === "string" ? escapeInvisibleChars(param) : param]),
   );
 }
 
@@ -131,7 +131,7 @@ function inert(facts: Readonly<Record<string, Fact>>): Readonly<Record<string, F
  * /home/a/.ssh/config line 2: Unsupported option "afstokenpassing"
  * ```
  */
-function saidIn(stderr: string): string {
+function stripDebugLines(stderr: string): string {
   return stderr
     .split("\n")
     .map((line) => line.replace(/\r$/, ""))
@@ -141,7 +141,7 @@ function saidIn(stderr: string): string {
 
 // Extracts the host key from a line such as `debug1: Server host key: ssh-ed25519
 // SHA256:goqxbKKnct94Q0WgXNVhBtEggEzQCwAGUql74W11EwE`.
-function presentedKey(stderr: string): { readonly keyType: string; readonly fingerprint: string } {
+function parsePresentedKey(stderr: string): { readonly keyType: string; readonly fingerprint: string } {
   const [, keyType = "", fingerprint = ""] =
     [...stderr.matchAll(/^debug1: Server host key: (\S+) (SHA256:\S+)/gm)].at(-1) ?? [];
   return { keyType, fingerprint };
@@ -155,12 +155,12 @@ function presentedKey(stderr: string): { readonly keyType: string; readonly fing
  * Counts the successful password logins to a host in the retained stderr. Hosts are matched by name only, because ssh
  * prints no port for a host behind a proxy.
  */
-export function passwordsTaken(stderr: string, hostName: string): number {
-  const taken = [...stderr.matchAll(/^Authenticated to (\S+) \(.*\) using "(?:password|keyboard-interactive)"/gm)];
-  return taken.filter(([, name = ""]) => name.toLowerCase() === hostName.toLowerCase()).length;
+export function countAcceptedPasswords(stderr: string, hostName: string): number {
+  const accepted = [...stderr.matchAll(/^Authenticated to (\S+) \(.*\) using "(?:password|keyboard-interactive)"/gm)];
+  return accepted.filter(([, name = ""]) => name.toLowerCase() === hostName.toLowerCase()).length;
 }
 
 /** Counts the hops that have authenticated, according to the retained stderr. */
-export function hopsLoggedIn(stderr: string): number {
+export function countAuthenticatedHops(stderr: string): number {
   return [...stderr.matchAll(/^Authenticated to /gm)].length;
 }

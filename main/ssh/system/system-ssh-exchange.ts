@@ -1,28 +1,28 @@
-import type { Answer } from "../../../contract/model/inventory";
-import type { Prompter, Judged } from "../prompter";
-import { keyTextOf, readKeyFile } from "../keys/key-file";
+import type { PromptResponse } from "../../../contract/model/inventory";
+import type { Prompter, SecretResultCallback } from "../prompter";
+import { readKeyText, readKeyFile } from "../keys/key-file";
 import type { ResolvedLogin } from "../config/resolved-login";
 import type { SessionSecrets } from "../session-secrets";
 import { SshError } from "../ssh-error";
-import type { OpenQuestion } from "./system-ssh-askpass";
-import { errorOf, hopsLoggedIn } from "./system-ssh-error";
-import { createPasswordTurns } from "./system-ssh-passwords";
+import type { AskpassPrompt } from "./system-ssh-askpass";
+import { parseSshError, countAuthenticatedHops } from "./system-ssh-error";
+import { createLoginPasswordSource } from "./system-ssh-passwords";
 import type { SshProcess } from "./system-ssh-process";
-import { questionOf, type SshQuestion } from "./system-ssh-question";
+import { parseSshPrompt, type ParsedSshPrompt } from "./system-ssh-question";
 
-export interface SystemSshAsks {
+export interface SystemSshPromptDeps {
   readonly prompter: Prompter;
   readonly secrets: SessionSecrets;
   readonly unwanted: AbortSignal;
 }
 
 /** Handles the prompts of one login by the system ssh client and tracks their results. */
-export interface Exchange {
+export interface LoginPromptHandler {
   /**
    * Shows a prompt to the user and passes the response to ssh. Throws SshError if the user declines, because ssh would
    * otherwise continue with an empty response.
    */
-  put(question: OpenQuestion): Promise<void>;
+  put(question: AskpassPrompt): Promise<void>;
   /** Replaces a generic login failure with a more specific error, if the prompts reveal one. */
   explain(error: SshError): SshError;
   /** Called when the login has succeeded. Marks the last password and passphrase as correct. */
@@ -34,53 +34,53 @@ export interface Exchange {
 /** Matches the NumberOfPasswordPrompts setting that is passed to ssh. */
 const passphraseAttempts = 2;
 
-export function createExchange(login: ResolvedLogin, asks: SystemSshAsks, master: SshProcess): Exchange {
+export function createLoginPromptHandler(login: ResolvedLogin, deps: SystemSshPromptDeps, master: SshProcess): LoginPromptHandler {
   const counts = new Map<string, number>();
   /**
    * The callback to call for the last passphrase if the login succeeds. Null if that passphrase has already been
    * verified.
    */
-  let lastPassphrase: Promise<Judged | null> = Promise.resolve(null);
-  const { secrets } = asks;
-  const over = new AbortController();
+  let lastPassphrase: Promise<SecretResultCallback | null> = Promise.resolve(null);
+  const { secrets } = deps;
+  const cancellation = new AbortController();
   /** Pending prompts are cancelled when the login ends. */
-  const prompter: Prompter = { ask: (question) => asks.prompter.ask(question, over.signal) };
+  const prompter: Prompter = { ask: (question) => deps.prompter.ask(question, cancellation.signal) };
   const turns: (() => void)[] = [];
-  const passwords = createPasswordTurns(login, { prompter, secrets, said: master.stderr });
+  const passwords = createLoginPasswordSource(login, { prompter, secrets, said: master.stderr });
 
-  async function put(open: OpenQuestion): Promise<void> {
+  async function put(open: AskpassPrompt): Promise<void> {
     if (open.wants === "none") {
       notify(open.prompt);
       return;
     }
     const earlier = counts.get(open.prompt) ?? 0;
     counts.set(open.prompt, earlier + 1);
-    const question = questionOf(open.prompt, earlier, login, hopsLoggedIn(master.stderr()));
+    const question = parseSshPrompt(open.prompt, earlier, login, countAuthenticatedHops(master.stderr()));
     const { asked } = question;
     // Fail on an invalid host certificate, because ssh would otherwise offer to trust the host's plain key.
     if (asked.kind === "host-key-unknown" && /^Certificate invalid: /m.test(master.stderr()))
-      throw errorOf(master.stderr(), login);
+      throw parseSshError(master.stderr(), login);
     if (asked.kind === "password") {
       await open.answer(await passwords.next(asked));
       return;
     }
     const line =
       asked.kind === "passphrase"
-        ? await passphrase(question, asked.identityFile, earlier)
-        : lineOf(question, await prompter.ask(asked), login);
+        ? await getPassphrase(question, asked.identityFile, earlier)
+        : toResponseLine(question, await prompter.ask(asked), login);
     await open.answer(line);
   }
 
-  async function passphrase(question: SshQuestion, file: string, earlier: number): Promise<string> {
-    const known = await passphraseKnown(file, earlier);
+  async function getPassphrase(question: ParsedSshPrompt, file: string, earlier: number): Promise<string> {
+    const known = await findCachedPassphrase(file, earlier);
     if (known !== null) return known;
     const answer = await prompter.ask(question.asked);
-    const line = lineOf(question, answer, login);
-    const judged: Judged = (isRight) => {
+    const line = toResponseLine(question, answer, login);
+    const judged: SecretResultCallback = (isRight) => {
       if (isRight) secrets.keepPassphrase(file, line);
       answer.judged?.(isRight);
     };
-    lastPassphrase = opens(file, line).then((isRight) => {
+    lastPassphrase = testPassphrase(file, line).then((isRight) => {
       if (isRight === null) return judged;
       judged(isRight);
       return null;
@@ -92,12 +92,12 @@ export function createExchange(login: ResolvedLogin, asks: SystemSshAsks, master
    * Returns the cached passphrase of a key file, or null. Only one login at a time prompts for it; the others wait and
    * reuse the correct one.
    */
-  async function passphraseKnown(file: string, earlier: number): Promise<string | null> {
+  async function findCachedPassphrase(file: string, earlier: number): Promise<string | null> {
     if (earlier > 0) return null;
     const done = await secrets.passphraseTurn(file);
     turns.push(done);
-    if (over.signal.aborted) {
-      end();
+    if (cancellation.signal.aborted) {
+      finish();
       throw new SshError("closed", login.host);
     }
     const known = secrets.passphraseOf(file);
@@ -105,10 +105,10 @@ export function createExchange(login: ResolvedLogin, asks: SystemSshAsks, master
     return known;
   }
 
-  function end(): void {
+  function finish(): void {
     passwords.close();
     for (const done of turns.splice(0)) done();
-    over.abort();
+    cancellation.abort();
   }
 
   /**
@@ -124,17 +124,17 @@ export function createExchange(login: ResolvedLogin, asks: SystemSshAsks, master
     explain: (error) => {
       if (error.kind === "login-refused") passwords.settle("refused");
       const spent = [...counts].find(
-        ([prompt, count]) => count >= passphraseAttempts && fileOf(prompt, login) !== null,
+        ([prompt, count]) => count >= passphraseAttempts && getPromptKeyFile(prompt, login) !== null,
       );
       if (error.kind !== "login-refused" || spent === undefined) return error;
-      return new SshError("passphrase-wrong", login.host, { file: fileOf(spent[0], login) ?? "" }, error);
+      return new SshError("passphrase-wrong", login.host, { file: getPromptKeyFile(spent[0], login) ?? "" }, error);
     },
     keep: async () => {
       passwords.settle("accepted");
       (await lastPassphrase)?.(true);
-      end();
+      finish();
     },
-    close: end,
+    close: finish,
   };
 }
 
@@ -142,9 +142,9 @@ export function createExchange(login: ResolvedLogin, asks: SystemSshAsks, master
  * Tests whether a passphrase unlocks a key file, because ssh does not report this. Returns null if Evenkeel cannot
  * parse the file.
  */
-async function opens(file: string, passphrase: string): Promise<boolean | null> {
+async function testPassphrase(file: string, getPassphrase: string): Promise<boolean | null> {
   try {
-    const reading = await readKeyFile(await keyTextOf(file), Buffer.from(passphrase, "utf8"));
+    const reading = await readKeyFile(await readKeyText(file), Buffer.from(getPassphrase, "utf8"));
     return reading.kind === "key" ? true : reading.kind === "wrong-passphrase" ? false : null;
   } catch {
     // If Evenkeel cannot read the file, leave it to ssh to report any problem.
@@ -152,8 +152,8 @@ async function opens(file: string, passphrase: string): Promise<boolean | null> 
   }
 }
 
-function fileOf(prompt: string, login: ResolvedLogin): string | null {
-  const { asked } = questionOf(prompt, 0, login, 0);
+function getPromptKeyFile(prompt: string, login: ResolvedLogin): string | null {
+  const { asked } = parseSshPrompt(prompt, 0, login, 0);
   return asked.kind === "passphrase" ? asked.identityFile : null;
 }
 
@@ -161,7 +161,7 @@ function fileOf(prompt: string, login: ResolvedLogin): string | null {
  * Converts a prompt response into the line that ssh reads. Throws if the prompt was declined, or if the response
  * contains a newline, which would truncate it.
  */
-function lineOf({ asked, acceptance }: SshQuestion, answer: Answer, login: ResolvedLogin): string {
+function toResponseLine({ asked, acceptance }: ParsedSshPrompt, answer: PromptResponse, login: ResolvedLogin): string {
   const line =
     answer.kind === "accept"
       ? acceptance

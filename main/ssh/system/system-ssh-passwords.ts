@@ -2,19 +2,19 @@ import type { Prompter } from "../prompter";
 import type { ResolvedLogin } from "../config/resolved-login";
 import type { KnownPassword, SessionSecrets } from "../session-secrets";
 import { SshError } from "../ssh-error";
-import { passwordsTaken } from "./system-ssh-error";
+import { countAcceptedPasswords } from "./system-ssh-error";
 
-type PasswordAsked = Extract<Parameters<Prompter["ask"]>[0], { kind: "password" }>;
+type PasswordPrompt = Extract<Parameters<Prompter["ask"]>[0], { kind: "password" }>;
 
 /**
  * Supplies the passwords for one login by the system ssh client. The same limit applies as for the built-in client: two
  * wrong passwords across the whole fleet.
  */
-export interface PasswordTurns {
+export interface LoginPasswordSource {
   /**
    * Returns the next password, from the cache or a prompt. Throws SshError if no attempts remain or the user declines.
    */
-  next(asked: PasswordAsked): Promise<string>;
+  next(prompt: PasswordPrompt): Promise<string>;
   /**
    * Records the result of the last password and releases the account's password lock. A success reported by ssh
    * overrides `verdict`.
@@ -24,7 +24,7 @@ export interface PasswordTurns {
   close(): void;
 }
 
-interface Held {
+interface PasswordAttempt {
   readonly user: string;
   readonly host: string;
   readonly hostName: string;
@@ -35,52 +35,52 @@ interface Held {
   tried: KnownPassword | null;
 }
 
-export function createPasswordTurns(
+export function createLoginPasswordSource(
   login: ResolvedLogin,
   {
     prompter,
     secrets,
     said,
   }: { readonly prompter: Prompter; readonly secrets: SessionSecrets; readonly said: () => string },
-): PasswordTurns {
-  let held: Held | null = null;
+): LoginPasswordSource {
+  let currentAttempt: PasswordAttempt | null = null;
   let isOver = false;
-  const isGone = (): boolean => isOver;
+  const isClosed = (): boolean => isOver;
 
   function settle(verdict: "accepted" | "refused" | "unknown"): void {
-    const last = held;
-    held = null;
+    const last = currentAttempt;
+    currentAttempt = null;
     if (last === null) return;
     const { user, host, hostName, takenBefore, tried } = last;
-    const isTaken = passwordsTaken(said(), hostName) > takenBefore;
-    if (tried !== null && (isTaken || verdict === "accepted")) secrets.accepted(user, tried);
+    const isAccepted = countAcceptedPasswords(said(), hostName) > takenBefore;
+    if (tried !== null && (isAccepted || verdict === "accepted")) secrets.accepted(user, tried);
     else if (tried !== null && verdict === "refused") secrets.refused(user, host, tried);
     last.done();
   }
 
   return {
     settle,
-    next: async (asked) => {
-      const { user, node } = asked;
+    next: async (prompt) => {
+      const { user, node } = prompt;
       const { hostName, port } = login.jumps.find((one) => one.host === node) ?? login;
       const host = `${hostName}:${port}`;
       // A repeated prompt for the same host means that the last password was rejected. A prompt for another host means
       // that it was accepted.
-      settle(held?.user === user && held.host === host ? "refused" : "accepted");
+      settle(currentAttempt?.user === user && currentAttempt.host === host ? "refused" : "accepted");
       const turn = await secrets.turn(user, host);
-      if (isGone()) {
+      if (isClosed()) {
         turn.done();
         throw new SshError("closed", node);
       }
-      const takenBefore = passwordsTaken(said(), hostName);
-      const mine: Held = { user, host, hostName, takenBefore, done: turn.done, tried: null };
-      held = mine;
+      const takenBefore = countAcceptedPasswords(said(), hostName);
+      const newAttempt: PasswordAttempt = { user, host, hostName, takenBefore, done: turn.done, tried: null };
+      currentAttempt = newAttempt;
       const { known, left } = turn.read();
       if (left <= 0) throw new SshError("password-stopped", node, { user });
       if (known === null) {
-        const answer = await prompter.ask({ ...asked, attempt: 1 + secrets.refusals(user) });
+        const answer = await prompter.ask({ ...prompt, attempt: 1 + secrets.refusals(user) });
         // The prompt was cancelled because the login ended, so this does not count as the user declining.
-        if (isGone()) throw new SshError("closed", node);
+        if (isClosed()) throw new SshError("closed", node);
         // Reject a password that contains a newline, because ssh would read only its first line.
         if (answer.kind !== "secret" || answer.secret.includes("\n")) {
           secrets.declined(user);
@@ -89,8 +89,8 @@ export function createPasswordTurns(
         const password = { bytes: Buffer.from(answer.secret, "utf8"), judged: answer.judged };
         secrets.given(user, host, password, answer.forAllHosts === true);
       }
-      mine.tried = turn.read().known;
-      return mine.tried?.bytes.toString("utf8") ?? "";
+      newAttempt.tried = turn.read().known;
+      return newAttempt.tried?.bytes.toString("utf8") ?? "";
     },
     close: () => {
       isOver = true;

@@ -19,8 +19,8 @@ export interface SshProcess {
   end(): void;
 }
 
-const keptBytes = 64 * 1024;
-const goMs = 2_000;
+const maxOutputBytes = 64 * 1024;
+const killGraceMs = 2_000;
 
 /**
  * Starts the OpenSSH client with an argument list and no shell. No other code in the core starts it. It runs in its own
@@ -36,8 +36,8 @@ export function startSsh(argv: readonly string[], environment: NodeJS.ProcessEnv
   });
   let stdout = "";
   let stderr = "";
-  child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout = (stdout + text).slice(-keptBytes)));
-  child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr = (stderr + text).slice(-keptBytes)));
+  child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout = (stdout + text).slice(-maxOutputBytes)));
+  child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr = (stderr + text).slice(-maxOutputBytes)));
   const ended = new Promise<number | null>((resolve) => {
     child.once("error", (error) => {
       stderr += error.message;
@@ -63,7 +63,7 @@ export function startSsh(argv: readonly string[], environment: NodeJS.ProcessEnv
       if (isEnding || pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
       isEnding = true;
       signalGroup(pid, "SIGTERM");
-      const timer = setTimeout(() => signalGroup(pid, "SIGKILL"), goMs);
+      const timer = setTimeout(() => signalGroup(pid, "SIGKILL"), killGraceMs);
       child.once("exit", () => clearTimeout(timer));
     },
   };
@@ -78,20 +78,20 @@ function signalGroup(pid: number, signal: "SIGTERM" | "SIGKILL"): void {
 }
 
 /** Runs ssh to completion and returns its exit code and output. Returns null if it had to be killed at the timeout. */
-export async function askSsh(
+export async function runSsh(
   argv: readonly string[],
   environment: NodeJS.ProcessEnv,
   limitMs: number,
 ): Promise<{ readonly code: number | null; readonly stdout: string; readonly stderr: string } | null> {
-  const asked = startSsh(argv, environment);
+  const sshProcess = startSsh(argv, environment);
   const wait = { isOver: false };
   const timer = setTimeout(() => {
     wait.isOver = true;
-    asked.end();
+    sshProcess.end();
   }, limitMs);
-  const code = await asked.ended;
+  const code = await sshProcess.ended;
   clearTimeout(timer);
-  return wait.isOver ? null : { code, stdout: asked.stdout(), stderr: asked.stderr() };
+  return wait.isOver ? null : { code, stdout: sshProcess.stdout(), stderr: sshProcess.stderr() };
 }
 
 /**
@@ -101,7 +101,7 @@ export async function askSsh(
  * <directory>/<connection>/pid
  * ```
  */
-const guardText = `trap '' HUP INT
+const watchdogScript = `trap '' HUP INT
 while IFS= read -r _; do :; done
 groups=
 for at in "$1"/*/pid; do
@@ -115,7 +115,7 @@ sleep 2
 kill -s KILL -- $groups
 `;
 
-export interface Guard {
+export interface SshWatchdog {
   /** Tells the watchdog to clean up, and resolves when it has finished. */
   release(): Promise<void>;
 }
@@ -124,8 +124,8 @@ export interface Guard {
  * Starts a watchdog shell that kills the ssh master processes if the core process is killed. Rejects if the shell
  * cannot be started.
  */
-export async function startGuard(directory: string): Promise<Guard> {
-  const child = spawn("/bin/sh", ["-c", guardText, "sh", directory], {
+export async function startSshWatchdog(directory: string): Promise<SshWatchdog> {
+  const child = spawn("/bin/sh", ["-c", watchdogScript, "sh", directory], {
     env: { PATH: "/usr/bin:/bin" },
     cwd: "/",
     stdio: ["pipe", "ignore", "ignore"],

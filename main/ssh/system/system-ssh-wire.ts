@@ -1,4 +1,4 @@
-import { WireReader, wireString, wireUint32 } from "../keys/wire-form";
+import { WireReader, encodeSshString, encodeUint32 } from "../keys/wire-form";
 
 /**
  * Constants for the control socket of an ssh master process. The socket first uses OpenSSH's multiplexing protocol
@@ -12,9 +12,9 @@ export const muxHello = 0x00000001;
 export const muxVersion = 4;
 export const muxTerminate = 0x10000005;
 export const muxProxy = 0x1000000f;
-export const muxProxyAgreed = 0x8000000f;
+export const muxProxyAccepted = 0x8000000f;
 
-export const messages = {
+export const sshMessageTypes = {
   globalRequest: 80,
   requestFailure: 82,
   open: 90,
@@ -31,10 +31,10 @@ export const messages = {
 } as const;
 
 /** Far larger than any packet that the channels allow, so a longer packet indicates a protocol error. */
-const longestPacketBytes = 512 * 1024;
+const maxPacketBytes = 512 * 1024;
 
 /** Splits a byte stream into the length-prefixed packets of either protocol. */
-export class PacketCutter {
+export class PacketSplitter {
   private pending: Buffer[] = [];
   private pendingBytes = 0;
 
@@ -55,7 +55,7 @@ export class PacketCutter {
     let joined = this.pending[0] ?? Buffer.alloc(0);
     if (joined.length < 4) this.pending = [(joined = Buffer.concat(this.pending))];
     const length = joined.readUInt32BE(0);
-    if (length > longestPacketBytes) throw new RangeError(`a packet of ${length} bytes`);
+    if (length > maxPacketBytes) throw new RangeError(`a packet of ${length} bytes`);
     if (this.pendingBytes < 4 + length) return null;
     if (joined.length < 4 + length) joined = Buffer.concat(this.pending);
     else this.pending.shift();
@@ -68,13 +68,13 @@ export class PacketCutter {
 }
 
 /** Builds a packet of the multiplexing protocol. */
-export function muxPacket(...fields: readonly number[]): Buffer {
-  return wireString(Buffer.concat(fields.map(wireUint32)));
+export function buildMuxPacket(...fields: readonly number[]): Buffer {
+  return encodeSshString(Buffer.concat(fields.map(encodeUint32)));
 }
 
 /** Builds an SSH connection protocol packet for proxy mode. */
-export function proxyPacket(message: number, ...fields: readonly Buffer[]): Buffer {
-  return wireString(Buffer.concat([Buffer.from([0, message]), ...fields]));
+export function buildProxyPacket(message: number, ...fields: readonly Buffer[]): Buffer {
+  return encodeSshString(Buffer.concat([Buffer.from([0, message]), ...fields]));
 }
 
 /** Parses a proxy mode packet into its message number and body. */

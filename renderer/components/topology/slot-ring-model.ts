@@ -17,37 +17,37 @@ export interface Ring {
   readonly marks: readonly (Arc & { readonly state: SlotMap["marks"][number]["state"] })[];
 }
 
-const inner = 62;
-const outer = 86;
-const markOuter = 96;
-export const looks = 8;
+const innerRadius = 62;
+const outerRadius = 86;
+const markOuterRadius = 96;
+export const fillPatternCount = 8;
 
 /**
  * Converts slot ranges to arcs, clockwise from slot 0 at the top. Very thin arcs are widened so that they stay visible.
  */
-export function ringOf(map: SlotMap): Ring {
+export function buildSlotRing(map: SlotMap): Ring {
   const arc = (from: number, to: number, low: number, high: number): string => {
-    const least = map.slotCount / 720;
-    const until = Math.max(to + 1, from + least);
-    return ringPath(from / map.slotCount, until / map.slotCount, low, high);
+    const minSlots = map.slotCount / 720;
+    const until = Math.max(to + 1, from + minSlots);
+    return buildArcPath(from / map.slotCount, until / map.slotCount, low, high);
   };
   return {
     owners: map.owners.map(({ owner, ranges }, index) => ({
       owner,
       slotCount: ranges.reduce((sum, { from, to }) => sum + to - from + 1, 0),
-      look: index % looks,
-      arcs: ranges.map(({ from, to }) => ({ key: `${owner} ${from}`, path: arc(from, to, inner, outer) })),
+      look: index % fillPatternCount,
+      arcs: ranges.map(({ from, to }) => ({ key: `${owner} ${from}`, path: arc(from, to, innerRadius, outerRadius) })),
     })),
     marks: map.marks.map(({ from, to, state }) => ({
       key: `${state} ${from}`,
       state,
-      path: arc(from, to, state === "unowned" ? inner : outer, markOuter),
+      path: arc(from, to, state === "unowned" ? innerRadius : outerRadius, markOuterRadius),
     })),
   };
 }
 
 /** Returns the SVG path of a ring segment. `from` and `to` are fractions of a full circle. */
-function ringPath(from: number, to: number, low: number, high: number): string {
+function buildArcPath(from: number, to: number, low: number, high: number): string {
   // Stop just short of a full circle, because SVG draws nothing if an arc's start and end coincide.
   const end = Math.min(to, from + 0.9999);
   const point = (turn: number, radius: number): string => {

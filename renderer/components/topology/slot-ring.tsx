@@ -3,10 +3,10 @@ import { useId, type ReactElement } from "react";
 import type { SlotMap } from "../../../contract/model/consistency";
 import { formatUnit } from "../../../contract/i18n/format";
 import type { MemberView } from "../../../contract/model/health";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { useEvidence } from "../evidence-drawer";
-import { FigureText } from "../figure-text";
-import { looks, ringOf } from "./slot-ring-model";
+import { MetricValueText } from "../figure-text";
+import { fillPatternCount, buildSlotRing } from "./slot-ring-model";
 
 const colours = ["blue", "teal", "violet", "yellow", "cyan", "indigo", "lime", "grape"];
 const markColours = { unowned: "red", contested: "red", migrating: "yellow", importing: "yellow" } as const;
@@ -18,10 +18,10 @@ interface SlotRingProps {
 
 /** Shows slot ownership as a ring chart, with a table of the same data. */
 export function SlotRing({ map, members }: SlotRingProps): ReactElement {
-  const { word, said, language } = useWords();
+  const { word, said, language } = useTranslator();
   const show = useEvidence();
   const id = useId();
-  const ring = ringOf(map);
+  const ring = buildSlotRing(map);
   const [evidence] = map.evidence;
   const isShare = map.isShare === true;
   const roles = new Map(members.map(({ member, role }) => [member, role]));
@@ -30,9 +30,9 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
     if (role?.state !== "known") return "unread";
     return /\.(?:stopped|hung)$/.test(String(role.value)) ? "down" : "up";
   };
-  const fillFor = (owner: string, look: number): string =>
+  const getOwnerFill = (owner: string, look: number): string =>
     ({ down: "var(--critical)", unread: "var(--line2)", up: `url(#${id}-${look})` })[readState(owner)];
-  const amount = (slots: number): string =>
+  const formatSlotAmount = (slots: number): string =>
     isShare ? formatUnit(slots / map.slotCount, "ratio", language) : formatUnit(slots, "count", language);
   return (
     <Card withBorder className="card" bg="var(--raised)">
@@ -53,7 +53,7 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
           aria-label={word(isShare ? "ui/token-ring" : "ui/slot-ring", { owners: ring.owners.length })}
         >
           <defs>
-            {Array.from({ length: looks }, (_, look) => (
+            {Array.from({ length: fillPatternCount }, (_, look) => (
               <pattern
                 key={look}
                 id={`${id}-${look}`}
@@ -69,7 +69,7 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
           </defs>
           {ring.owners.map(({ owner, look, arcs }) =>
             arcs.map(({ key, path }) => (
-              <path key={key} d={path} fill={fillFor(owner, look)} stroke="var(--mantine-color-body)" strokeWidth="0.6">
+              <path key={key} d={path} fill={getOwnerFill(owner, look)} stroke="var(--mantine-color-body)" strokeWidth="0.6">
                 <title>{owner}</title>
               </path>
             )),
@@ -101,14 +101,14 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
                 <Table.Tr key={owner}>
                   <Table.Th scope="row">
                     <svg width="14" height="14" aria-hidden style={{ verticalAlign: "-2px", marginRight: 6 }}>
-                      <rect width="14" height="14" fill={fillFor(owner, look)} />
+                      <rect width="14" height="14" fill={getOwnerFill(owner, look)} />
                     </svg>
                     {owner}
                   </Table.Th>
                   <Table.Td className={readState(owner) === "down" ? "told" : ""} data-level="critical">
                     <Role role={roles.get(owner)} />
                   </Table.Td>
-                  <Table.Td>{amount(slotCount)}</Table.Td>
+                  <Table.Td>{formatSlotAmount(slotCount)}</Table.Td>
                   {!isShare && (
                     <Table.Td>
                       <Text size="sm" lineClamp={2}>
@@ -146,6 +146,6 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
 }
 
 function Role({ role }: { readonly role: MemberView["role"] | undefined }): ReactElement {
-  const { word } = useWords();
-  return role === undefined ? <span className="dim">{word("ui/missing")}</span> : <FigureText figure={role} />;
+  const { word } = useTranslator();
+  return role === undefined ? <span className="dim">{word("ui/missing")}</span> : <MetricValueText figure={role} />;
 }

@@ -1,34 +1,34 @@
 import { IconArrowDown, IconX } from "@tabler/icons-react";
 import { Fragment, memo, type CSSProperties, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Level } from "../../../contract/model/health";
-import { levelOf } from "../../../contract/logic/level";
-import type { Link, Topology, TopologyGroup } from "../../../contract/model/topology";
-import { visible } from "../../../contract/logic/visible";
-import { useWords } from "../../i18n/words";
-import { mostLines, placesOf, worstOf, type Placed } from "./topology-model";
+import type { HealthLevel } from "../../../contract/model/health";
+import { getMostSevereLevel } from "../../../contract/logic/level";
+import type { ReplicationLink, Topology, TopologyGroup } from "../../../contract/model/topology";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { useTranslator } from "../../i18n/words";
+import { getMaxBoxLines, computeMemberPositions, takeMostSevere, type MemberPosition } from "./topology-model";
 
 const heights = { bare: 36, line: 17 };
 /** The space between columns for a link and its lag label, as a fraction of the box width. */
-const between = 0.7;
+const columnGapRatio = 0.7;
 const gap = 14;
 /** A source with more replicas than this is laid out vertically. */
-const mostAcross = 5;
+const maxHorizontalReplicas = 5;
 /** Above these limits, only the least healthy groups and members are drawn. The server table lists all of them. */
-const mostGroups = 24;
-const mostInGroup = 12;
+const maxGroups = 24;
+const maxMembersPerGroup = 12;
 
 interface DrawingProps {
   readonly topology: Topology;
-  readonly members: readonly DrawnMember[];
+  readonly members: readonly TopologyMember[];
 }
 
 /** The member fields that the diagram uses. Metrics are excluded because they change with every poll. */
-export type DrawnMember = Pick<Assessment["members"][number], "member" | "role" | "level">;
+export type TopologyMember = Pick<Assessment["members"][number], "member" | "role" | "level">;
 
 /** Draws the replication topology, with each replica's lag and the failover candidate. */
-export const TopologyDrawing = memo(function TopologyDrawing({ topology, members }: DrawingProps): ReactElement {
-  const { word, has } = useWords();
+export const TopologyDiagram = memo(function TopologyDiagram({ topology, members }: DrawingProps): ReactElement {
+  const { word, has } = useTranslator();
   const views = new Map(members.map((one) => [one.member, one]));
   const plain = topology.groups.filter(({ title }) => title === null);
   const linked = plain.filter(({ links }) => links.length > 0);
@@ -39,66 +39,66 @@ export const TopologyDrawing = memo(function TopologyDrawing({ topology, members
         (group) =>
           group.title !== null && (
             <div key={group.title}>
-              <p className="dim small topology-title">{has(group.title) ? word(group.title) : visible(group.title)}</p>
+              <p className="dim small topology-title">{has(group.title) ? word(group.title) : escapeInvisibleChars(group.title)}</p>
               {group.links.length > 0 ? (
-                <Linked groups={[group]} views={views} />
+                <ReplicationGroups groups={[group]} views={views} />
               ) : (
-                <Beside group={group} views={views} />
+                <UnlinkedMembers group={group} views={views} />
               )}
             </div>
           ),
       )}
-      {linked.length > 0 && <Linked groups={linked} views={views} />}
-      {alone.length > 0 && <Beside group={{ title: null, members: alone, links: [] }} views={views} />}
+      {linked.length > 0 && <ReplicationGroups groups={linked} views={views} />}
+      {alone.length > 0 && <UnlinkedMembers group={{ title: null, members: alone, links: [] }} views={views} />}
     </div>
   );
 });
 
-type Views = ReadonlyMap<string, DrawnMember>;
+type MembersByName = ReadonlyMap<string, TopologyMember>;
 
-function levelIn(views: Views, some: readonly { readonly member: string }[]): Level {
-  return levelOf(some.map(({ member }) => views.get(member) ?? { level: "unknown" }));
+function getWorstLevel(views: MembersByName, some: readonly { readonly member: string }[]): HealthLevel {
+  return getMostSevereLevel(some.map(({ member }) => views.get(member) ?? { level: "unknown" }));
 }
 
-function Linked({ groups, views }: { readonly groups: readonly TopologyGroup[]; readonly views: Views }): ReactElement {
+function ReplicationGroups({ groups, views }: { readonly groups: readonly TopologyGroup[]; readonly views: MembersByName }): ReactElement {
   const [first] = groups;
-  if (first !== undefined && groups.length === 1 && first.members.length <= mostAcross + 1)
-    return <Across group={first} views={views} />;
+  if (first !== undefined && groups.length === 1 && first.members.length <= maxHorizontalReplicas + 1)
+    return <HorizontalGroup group={first} views={views} />;
   return (
     <div className="shards">
-      {worstOf(groups, mostGroups, ({ members }) => levelIn(views, members)).map((group) => (
-        <Down key={group.members[0]?.member} group={group} views={views} />
+      {takeMostSevere(groups, maxGroups, ({ members }) => getWorstLevel(views, members)).map((group) => (
+        <VerticalGroup key={group.members[0]?.member} group={group} views={views} />
       ))}
-      <More count={groups.length - mostGroups} />
+      <OmittedCount count={groups.length - maxGroups} />
     </div>
   );
 }
 
 /** Lays out members that have no replication links. */
-function Beside({ group, views }: GroupProps): ReactElement {
+function UnlinkedMembers({ group, views }: GroupProps): ReactElement {
   return (
     <div className="shards">
-      {worstOf(group.members, mostInGroup, (one) => levelIn(views, [one])).map(({ member }) => (
+      {takeMostSevere(group.members, maxMembersPerGroup, (one) => getWorstLevel(views, [one])).map(({ member }) => (
         <MemberBox key={member} member={member} group={group} views={views} />
       ))}
-      <More count={group.members.length - mostInGroup} />
+      <OmittedCount count={group.members.length - maxMembersPerGroup} />
     </div>
   );
 }
 
-function More({ count }: { readonly count: number }): ReactElement | null {
-  const { word } = useWords();
+function OmittedCount({ count }: { readonly count: number }): ReactElement | null {
+  const { word } = useTranslator();
   return count > 0 ? <p className="dim small">{word("ui/import.more", { count })}</p> : null;
 }
 
-function Lag({
+function LagLabel({
   link,
   style,
 }: {
-  readonly link: Link | undefined;
+  readonly link: ReplicationLink | undefined;
   readonly style?: CSSProperties;
 }): ReactElement | null {
-  const { word, known } = useWords();
+  const { word, known } = useTranslator();
   if (link?.lag?.state !== "known" || link.state === "cut") return null;
   return (
     <span className="dim small topology-lag" style={style}>
@@ -109,31 +109,31 @@ function Lag({
 
 interface GroupProps {
   readonly group: TopologyGroup;
-  readonly views: Views;
+  readonly views: MembersByName;
 }
 
 /** Lays out a single replication group from left to right. */
-function Across({ group, views }: GroupProps): ReactElement {
-  const places = placesOf(group);
-  const boxHeight = heights.bare + heights.line * mostLines(group);
-  const columns = Math.max(...places.map(({ depth }) => depth)) + 1;
-  const most = Math.max(...places.map(({ at }) => at)) + 1;
-  const height = most * boxHeight + (most - 1) * gap;
-  const width = 100 / (columns + (columns - 1) * between);
-  const leftOf = ({ depth }: Placed): number => depth * width * (1 + between);
-  const topOf = ({ depth, at }: Placed): number => {
-    const count = places.filter((one) => one.depth === depth).length;
+function HorizontalGroup({ group, views }: GroupProps): ReactElement {
+  const positions = computeMemberPositions(group);
+  const boxHeight = heights.bare + heights.line * getMaxBoxLines(group);
+  const columns = Math.max(...positions.map(({ depth }) => depth)) + 1;
+  const rowCount = Math.max(...positions.map(({ at }) => at)) + 1;
+  const height = rowCount * boxHeight + (rowCount - 1) * gap;
+  const width = 100 / (columns + (columns - 1) * columnGapRatio);
+  const getLeft = ({ depth }: MemberPosition): number => depth * width * (1 + columnGapRatio);
+  const getTop = ({ depth, at }: MemberPosition): number => {
+    const count = positions.filter((one) => one.depth === depth).length;
     return (height - (count * boxHeight + (count - 1) * gap)) / 2 + at * (boxHeight + gap);
   };
-  const placeOf = (name: string): Placed | undefined => places.find(({ member }) => member === name);
+  const findPosition = (name: string): MemberPosition | undefined => positions.find(({ member }) => member === name);
   return (
     <div style={{ position: "relative", height }}>
       <svg className="topology-lines" viewBox={`0 0 100 ${height}`} preserveAspectRatio="none" aria-hidden>
         {group.links.map(({ from, to, state }) => {
-          const [giver, taker] = [placeOf(from), placeOf(to)];
-          if (giver === undefined || taker === undefined) return null;
-          const [x1, y1] = [leftOf(giver) + width, topOf(giver) + boxHeight / 2];
-          const [x2, y2] = [leftOf(taker), topOf(taker) + boxHeight / 2];
+          const [source, replica] = [findPosition(from), findPosition(to)];
+          if (source === undefined || replica === undefined) return null;
+          const [x1, y1] = [getLeft(source) + width, getTop(source) + boxHeight / 2];
+          const [x2, y2] = [getLeft(replica), getTop(replica) + boxHeight / 2];
           // Bend the link near its start, so that the lag label sits above a straight segment.
           const [bend, straight] = [x1 + (x2 - x1) * 0.15, x1 + (x2 - x1) * 0.3];
           return (
@@ -145,27 +145,27 @@ function Across({ group, views }: GroupProps): ReactElement {
           );
         })}
       </svg>
-      {places.map((place) => (
-        <Fragment key={place.member}>
+      {positions.map((position) => (
+        <Fragment key={position.member}>
           <MemberBox
-            member={place.member}
+            member={position.member}
             group={group}
             views={views}
             style={{
               position: "absolute",
-              left: `${leftOf(place)}%`,
-              top: topOf(place),
+              left: `${getLeft(position)}%`,
+              top: getTop(position),
               width: `${width}%`,
               minHeight: boxHeight,
             }}
           />
-          <Lag
-            link={group.links.find(({ to }) => to === place.member)}
+          <LagLabel
+            link={group.links.find(({ to }) => to === position.member)}
             style={{
               position: "absolute",
-              right: `${100 - leftOf(place)}%`,
-              bottom: height - topOf(place) - boxHeight / 2 + 2,
-              maxWidth: `${width * between}%`,
+              right: `${100 - getLeft(position)}%`,
+              bottom: height - getTop(position) - boxHeight / 2 + 2,
+              maxWidth: `${width * columnGapRatio}%`,
             }}
           />
         </Fragment>
@@ -175,25 +175,25 @@ function Across({ group, views }: GroupProps): ReactElement {
 }
 
 /** Lays out a replication group vertically, with the source above its replicas. */
-function Down({ group, views }: GroupProps): ReactElement {
-  const places = placesOf(group).toSorted((one, other) => one.depth - other.depth);
+function VerticalGroup({ group, views }: GroupProps): ReactElement {
+  const positions = computeMemberPositions(group).toSorted((one, other) => one.depth - other.depth);
   return (
     <div>
-      {worstOf(places, mostInGroup, (one) => levelIn(views, [one])).map(({ member }) => {
+      {takeMostSevere(positions, maxMembersPerGroup, (one) => getWorstLevel(views, [one])).map(({ member }) => {
         const link = group.links.find(({ to }) => to === member);
         return (
           <div key={member}>
             {link !== undefined && (
               <div className={`topology-down ${link.state}`}>
                 {link.state === "cut" ? <IconX size={14} aria-hidden /> : <IconArrowDown size={14} aria-hidden />}
-                <Lag link={link} />
+                <LagLabel link={link} />
               </div>
             )}
             <MemberBox member={member} group={group} views={views} />
           </div>
         );
       })}
-      <More count={places.length - mostInGroup} />
+      <OmittedCount count={positions.length - maxMembersPerGroup} />
     </div>
   );
 }
@@ -204,15 +204,15 @@ interface BoxProps extends GroupProps {
 }
 
 function MemberBox({ member, group, views, style }: BoxProps): ReactElement {
-  const { word, known } = useWords();
+  const { word, known } = useTranslator();
   const view = views.get(member);
   const link = group.links.find(({ to }) => to === member);
-  const told = group.members.find((one) => one.member === member);
+  const groupMember = group.members.find((one) => one.member === member);
   const role = view?.role.state === "known" ? known(view.role) : word("ui/missing");
   const cutOff = link?.state === "cut" ? word("ui/receives-nothing", { from: link.from }) : null;
   return (
     <div
-      className={told?.isSuccessor === true ? "member successor" : "member"}
+      className={groupMember?.isSuccessor === true ? "member successor" : "member"}
       data-level={view?.level ?? "unknown"}
       style={style}
     >
@@ -229,7 +229,7 @@ function MemberBox({ member, group, views, style }: BoxProps): ReactElement {
           {cutOff}
         </div>
       )}
-      {told?.figures.map(
+      {groupMember?.figures.map(
         ({ name, figure }) =>
           figure.state === "known" && (
             <div key={name} className="row between small">
@@ -238,7 +238,7 @@ function MemberBox({ member, group, views, style }: BoxProps): ReactElement {
             </div>
           ),
       )}
-      {told?.isSuccessor === true && <div className="small cut heir">{word("ui/can-take-over")}</div>}
+      {groupMember?.isSuccessor === true && <div className="small cut heir">{word("ui/can-take-over")}</div>}
     </div>
   );
 }

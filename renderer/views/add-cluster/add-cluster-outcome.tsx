@@ -2,18 +2,18 @@ import { Alert, Autocomplete, Button, Stack, Text } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import type { AddressHosts, Discovery, KnownHost } from "../../../contract/model/inventory";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
-import { ask, useStore } from "../../state/store";
+import { useTranslator } from "../../i18n/words";
+import { unwrapReply, useStore } from "../../state/store";
 
 export function useKnownHosts(): readonly KnownHost[] {
   const [hosts, setHosts] = useState<readonly KnownHost[]>([]);
-  useEffect(() => void ask(request("hosts:list", undefined)).then((list) => setHosts(list ?? [])), []);
+  useEffect(() => void unwrapReply(request("hosts:list", undefined)).then((list) => setHosts(list ?? [])), []);
   return hosts;
 }
 
 /** Lists the hosts that a running discovery is connecting to. */
 export function DiscoveryProgress(): ReactElement {
-  const { said } = useWords();
+  const { said } = useTranslator();
   const progress = useStore((state) => state.progress);
   return (
     <div className="progress-lines">
@@ -37,7 +37,7 @@ interface OutcomeProps {
 
 /** Shows the hosts that a discovery tried and its errors, and asks for the SSH host of each unresolved address. */
 export function DiscoveryOutcome({ found, hosts, retry }: OutcomeProps): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const [answers, setAnswers] = useState<AddressHosts>({});
   const given = Object.entries(answers).flatMap(([address, host]) =>
     host.trim() === "" ? [] : [[address, host.trim()] as const],

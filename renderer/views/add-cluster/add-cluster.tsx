@@ -2,10 +2,10 @@ import { Alert, Button, Group, Modal, NativeSelect, NumberInput, Stack, Text, Te
 import { useDeferredValue, useState, type SubmitEvent, type ReactElement } from "react";
 import type { AddressHosts, Discovery, Login, ServiceAccess, Transport } from "../../../contract/model/inventory";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { ServiceAccessFields } from "../../components/service-access-fields";
 import { TransportSelect } from "../../components/transport-select";
-import { ask, useStore } from "../../state/store";
+import { unwrapReply, useStore } from "../../state/store";
 import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluster-outcome";
 import { FoundClusters } from "./found-clusters";
 
@@ -13,7 +13,7 @@ import { FoundClusters } from "./found-clusters";
  * A dialog that discovers a cluster from one host and saves it. The form unmounts on close, so it always opens empty.
  */
 export function AddCluster({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   // Render closed first. The lazily loaded dialog may be open on its first render, but it saves the focus only when it
   // changes from closed to open.
   const isShown = useDeferredValue(isOpen, false);
@@ -31,7 +31,7 @@ export function AddCluster({ isOpen, close }: { readonly isOpen: boolean; readon
 }
 
 function AddClusterForm({ close }: { readonly close: () => void }): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const hosts = useKnownHosts();
   const [host, setHost] = useState("");
   const [user, setUser] = useState("");
@@ -53,7 +53,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
       ...(typeof port === "number" && { port }),
       ...(transport !== "auto" && { transport }),
     };
-    setFound(await ask(request("discovery:start", { discoveryId: crypto.randomUUID(), login, service, addressHosts })));
+    setFound(await unwrapReply(request("discovery:start", { discoveryId: crypto.randomUUID(), login, service, addressHosts })));
     setRunning(false);
   }
 

@@ -1,18 +1,18 @@
 import { Alert, Button, Checkbox, Code, Group, Modal, Paper, Stack, Text, TextInput } from "@mantine/core";
 import { useEffect, useState, type SubmitEvent, type ReactElement } from "react";
 import type { AddressHosts, Login, MemberChange, Rediscovery, ServiceAccess } from "../../../contract/model/inventory";
-import type { Sentence } from "../../../contract/i18n/message";
-import { visible } from "../../../contract/logic/visible";
+import type { Message } from "../../../contract/i18n/message";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { ServiceAccessFields } from "../../components/service-access-fields";
-import { ask, useStore } from "../../state/store";
+import { unwrapReply, useStore } from "../../state/store";
 import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluster-outcome";
 
-type Mode = "again" | "add-server";
+type DiscoveryMode = "again" | "add-server";
 
-function ModeButtons({ choose }: { readonly choose: (mode: Mode) => void }): ReactElement {
-  const { word } = useWords();
+function ModeButtons({ choose }: { readonly choose: (mode: DiscoveryMode) => void }): ReactElement {
+  const { word } = useTranslator();
   return (
     <Group gap="xs" mt={6}>
       {(["again", "add-server"] as const).map((mode) => (
@@ -31,7 +31,7 @@ interface ActionsProps {
 
 /** The "Discover again" and "Add a server" buttons with an inline form, for use inside an open dialog. */
 export function DiscoveryActions({ clusterId, onSaved }: ActionsProps): ReactElement {
-  const [chosen, setChosen] = useState<{ readonly mode: Mode; readonly key: number } | null>(null);
+  const [chosen, setChosen] = useState<{ readonly mode: DiscoveryMode; readonly key: number } | null>(null);
   return (
     <>
       <ModeButtons choose={(mode) => setChosen({ mode, key: (chosen?.key ?? 0) + 1 })} />
@@ -45,8 +45,8 @@ export function DiscoveryActions({ clusterId, onSaved }: ActionsProps): ReactEle
 }
 
 function DiscoveryDialog({ clusterId }: { readonly clusterId: string }): ReactElement {
-  const { word } = useWords();
-  const [mode, setMode] = useState<Mode | null>(null);
+  const { word } = useTranslator();
+  const [mode, setMode] = useState<DiscoveryMode | null>(null);
   const close = (): void => setMode(null);
   return (
     <>
@@ -68,13 +68,13 @@ function DiscoveryDialog({ clusterId }: { readonly clusterId: string }): ReactEl
 let unmonitoredCodes: Promise<readonly string[]> | null = null;
 
 async function readUnmonitoredCodes(): Promise<readonly string[]> {
-  const about = await ask(request("about:read", undefined));
+  const about = await unwrapReply(request("about:read", undefined));
   if (about === null) unmonitoredCodes = null;
   return about?.engines.flatMap(({ unmonitoredFindings = [] }) => unmonitoredFindings) ?? [];
 }
 
 /** Shows the rediscovery buttons and their dialog if the finding is about an unmonitored member. */
-export function UnmonitoredActions(props: { readonly clusterId: string; readonly code: string }): ReactElement | null {
+export function UnmonitoredMemberActions(props: { readonly clusterId: string; readonly code: string }): ReactElement | null {
   const [codes, setCodes] = useState<readonly string[]>([]);
   useEffect(() => {
     void (unmonitoredCodes ??= readUnmonitoredCodes()).then(setCodes);
@@ -84,41 +84,41 @@ export function UnmonitoredActions(props: { readonly clusterId: string; readonly
 
 interface FormProps {
   readonly clusterId: string;
-  readonly mode: Mode;
+  readonly mode: DiscoveryMode;
   readonly close: () => void;
 }
 
 function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const hosts = useKnownHosts();
   const [host, setHost] = useState("");
   const [user, setUser] = useState("");
   const [service, setService] = useState<ServiceAccess>({ user: "", certFile: "", keyFile: "" });
-  const [asked, setAsked] = useState<{ logins: Login[]; addressHosts: AddressHosts; service?: ServiceAccess } | null>(
+  const [submitted, setSubmitted] = useState<{ logins: Login[]; addressHosts: AddressHosts; service?: ServiceAccess } | null>(
     mode === "again" ? { logins: [], addressHosts: {} } : null,
   );
   const [found, setFound] = useState<Rediscovery | null>(null);
-  const [refusal, setRefusal] = useState<Sentence | null>(null);
+  const [refusal, setRefusal] = useState<Message | null>(null);
   const [remove, setRemove] = useState<string[]>([]);
-  const isRunning = asked !== null && found === null && refusal === null;
+  const isRunning = submitted !== null && found === null && refusal === null;
 
   useEffect(() => {
-    if (asked === null) return undefined;
+    if (submitted === null) return undefined;
     let isCurrent = true;
     useStore.setState({ progress: [] });
-    void request("discovery:again", { discoveryId: crypto.randomUUID(), clusterId, ...asked }).then((reply) => {
+    void request("discovery:again", { discoveryId: crypto.randomUUID(), clusterId, ...submitted }).then((reply) => {
       if (isCurrent && reply.ok) setFound(reply.value);
       if (isCurrent && !reply.ok) setRefusal(reply.sentence);
     });
     return () => void (isCurrent = false);
-  }, [asked, clusterId]);
+  }, [submitted, clusterId]);
 
   function start(addressHosts: AddressHosts): void {
     const logins = mode === "again" ? [] : [{ host: host.trim(), ...(user.trim() !== "" && { user: user.trim() }) }];
     setFound(null);
     setRefusal(null);
     setRemove([]);
-    setAsked({ logins, addressHosts, ...(Object.values(service).some((value) => value !== "") && { service }) });
+    setSubmitted({ logins, addressHosts, ...(Object.values(service).some((value) => value !== "") && { service }) });
   }
 
   function submit(event: SubmitEvent): void {
@@ -163,7 +163,7 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
       {refusal !== null && <Alert color="orange">{said(refusal)}</Alert>}
       {found !== null && (
         <>
-          <DiscoveryOutcome found={found} hosts={hosts} retry={(more) => start({ ...asked?.addressHosts, ...more })} />
+          <DiscoveryOutcome found={found} hosts={hosts} retry={(more) => start({ ...submitted?.addressHosts, ...more })} />
           <Checkbox.Group value={remove} onChange={setRemove}>
             <Stack gap="xs">
               {found.changes.map((change) => (
@@ -171,7 +171,7 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
               ))}
             </Stack>
           </Checkbox.Group>
-          {hasChanges === true || Object.keys(asked?.addressHosts ?? {}).length > 0 ? (
+          {hasChanges === true || Object.keys(submitted?.addressHosts ?? {}).length > 0 ? (
             <Button onClick={() => void save(found.discoveryId)}>{word("discover/ui.save")}</Button>
           ) : (
             <Text fw={600}>{word("discover/up-to-date")}</Text>
@@ -183,7 +183,7 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
 }
 
 function ChangeRow({ change: { member, kind, settings } }: { readonly change: MemberChange }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
     <div>
       <Text size="sm" fw={kind === "unchanged" ? 400 : 600}>
@@ -191,7 +191,7 @@ function ChangeRow({ change: { member, kind, settings } }: { readonly change: Me
       </Text>
       {settings.map(({ name, before, after }) => (
         <Code key={name} block style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}>
-          {visible(`${name}: ${before ?? ""} → ${after ?? ""}`)}
+          {escapeInvisibleChars(`${name}: ${before ?? ""} → ${after ?? ""}`)}
         </Code>
       ))}
       {kind === "not-found" && <Checkbox mt={4} value={member} label={word("discover/ui.remove", { member })} />}

@@ -5,14 +5,14 @@ import { useStore } from "../../state/store";
 const PreflightNotice = lazy(async () => ({ default: (await import("../cluster/preflight")).PreflightNotice }));
 
 /** Clusters added in this window whose preflight result has not been dismissed. */
-const useAdded = create<{ readonly clusterIds: readonly string[] }>(() => ({ clusterIds: [] }));
+const useAddedClusters = create<{ readonly clusterIds: readonly string[] }>(() => ({ clusterIds: [] }));
 
 export function startPreflightNotice(clusterId: string): void {
-  useAdded.setState(({ clusterIds }) => ({ clusterIds: [...clusterIds, clusterId] }));
+  useAddedClusters.setState(({ clusterIds }) => ({ clusterIds: [...clusterIds, clusterId] }));
 }
 
 function dismiss(clusterId: string): void {
-  useAdded.setState(({ clusterIds }) => ({ clusterIds: clusterIds.filter((one) => one !== clusterId) }));
+  useAddedClusters.setState(({ clusterIds }) => ({ clusterIds: clusterIds.filter((one) => one !== clusterId) }));
 }
 
 /**
@@ -20,7 +20,7 @@ function dismiss(clusterId: string): void {
  * check runs only once.
  */
 export function AddedClusterNotices(): ReactElement | null {
-  const clusterIds = useAdded((state) => state.clusterIds);
+  const clusterIds = useAddedClusters((state) => state.clusterIds);
   const isShown = useStore((state) => state.place.kind === "fleet");
   const savedIds = useStore((state) => clusterIds.filter((one) => state.fleet?.has(one)).join(" "));
   if (savedIds === "") return null;

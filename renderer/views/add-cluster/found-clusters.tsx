@@ -2,8 +2,8 @@ import { Button, Group, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { DiscoveredCluster } from "../../../contract/model/inventory";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
-import { ask } from "../../state/store";
+import { useTranslator } from "../../i18n/words";
+import { unwrapReply } from "../../state/store";
 import { startPreflightNotice } from "./found-clusters-preflight";
 
 interface FoundProps {
@@ -11,7 +11,7 @@ interface FoundProps {
   readonly close: () => void;
 }
 
-interface Named {
+interface NamedCluster {
   readonly cluster: DiscoveredCluster;
   readonly name: string;
 }
@@ -21,22 +21,22 @@ interface Named {
  * ZooKeeper.
  */
 export function FoundClusters({ clusters, close }: FoundProps): ReactElement {
-  const { word } = useWords();
-  const [left, setLeft] = useState(() => namedApart(clusters));
+  const { word } = useTranslator();
+  const [remaining, setRemaining] = useState(() => assignUniqueNames(clusters));
 
-  async function keep(wanted: readonly Named[]): Promise<void> {
-    for (const one of wanted) {
-      const added = await ask(request("discovery:keep", one));
+  async function saveClusters(selected: readonly NamedCluster[]): Promise<void> {
+    for (const one of selected) {
+      const added = await unwrapReply(request("discovery:keep", one));
       if (added === null) return;
       startPreflightNotice(added.clusterId);
-      setLeft((now) => now.filter(({ cluster }) => cluster !== one.cluster));
+      setRemaining((now) => now.filter(({ cluster }) => cluster !== one.cluster));
     }
     close();
   }
 
   return (
     <>
-      {left.map((one, at) => {
+      {remaining.map((one, at) => {
         const members = one.cluster.members.map(({ member }) => member).join(", ");
         const title = word("ui/found", { engine: word(`${one.cluster.engine}/title`), members });
         return (
@@ -45,17 +45,17 @@ export function FoundClusters({ clusters, close }: FoundProps): ReactElement {
               label={title}
               aria-label={word("ui/name")}
               value={one.name}
-              onChange={(event) => setLeft(left.with(at, { ...one, name: event.currentTarget.value }))}
+              onChange={(event) => setRemaining(remaining.with(at, { ...one, name: event.currentTarget.value }))}
               flex={1}
             />
-            <Button variant={left.length > 1 ? "default" : "filled"} onClick={() => void keep([one])}>
+            <Button variant={remaining.length > 1 ? "default" : "filled"} onClick={() => void saveClusters([one])}>
               {word("ui/keep")}
             </Button>
           </Group>
         );
       })}
-      {left.length > 1 && (
-        <Button onClick={() => void keep(left)}>{word("ui/keep-all", { count: left.length })}</Button>
+      {remaining.length > 1 && (
+        <Button onClick={() => void saveClusters(remaining)}>{word("ui/keep-all", { count: remaining.length })}</Button>
       )}
     </>
   );
@@ -65,7 +65,7 @@ export function FoundClusters({ clusters, close }: FoundProps): ReactElement {
  * Appends the engine to duplicate names. Saved names must be unique, and HDFS and YARN on one platform often report the
  * same name.
  */
-function namedApart(clusters: readonly DiscoveredCluster[]): readonly Named[] {
+function assignUniqueNames(clusters: readonly DiscoveredCluster[]): readonly NamedCluster[] {
   return clusters.map((cluster) => {
     const { suggestedName, engine } = cluster;
     const isShared = clusters.some((other) => other.engine !== engine && other.suggestedName === suggestedName);

@@ -1,28 +1,28 @@
 import { Alert, Button, Group, Paper, Stack, Text, Title } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import { channelDefaults, type Channel, type ChannelStatus } from "../../../contract/model/alerts";
-import type { Sentence } from "../../../contract/i18n/message";
+import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
-import { ask } from "../../state/store";
+import { useTranslator } from "../../i18n/words";
+import { unwrapReply } from "../../state/store";
 import { ChannelForm } from "./channel-form";
 
 /**
  * The page polls the channel status because another process may be sending the alerts, and its events do not arrive
  * here.
  */
-const refreshEveryMs = 5_000;
-const shownDropCount = 3;
+const refreshIntervalMs = 5_000;
+const maxDropsShown = 3;
 
 export function AlertSettings(): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [statuses, setStatuses] = useState<readonly ChannelStatus[] | null>(null);
   const [edited, setEdited] = useState<{ readonly channel: Channel; readonly isNew: boolean } | null>(null);
   const show = (next: readonly ChannelStatus[] | null): void => void (next !== null && setStatuses(next));
   useEffect(() => {
-    const refresh = (): void => void ask(request("alerts:list", undefined)).then(show);
+    const refresh = (): void => void unwrapReply(request("alerts:list", undefined)).then(show);
     refresh();
-    const timer = setInterval(refresh, refreshEveryMs);
+    const timer = setInterval(refresh, refreshIntervalMs);
     return () => clearInterval(timer);
   }, []);
   const add = (): void => setEdited({ channel: { ...channelDefaults, name: "", kind: "webhook" }, isNew: true });
@@ -38,7 +38,7 @@ export function AlertSettings(): ReactElement {
           key={status.channel.name}
           status={status}
           onEdit={() => setEdited({ channel: status.channel, isNew: false })}
-          onRemove={() => void ask(request("alerts:remove", { name: status.channel.name })).then(show)}
+          onRemove={() => void unwrapReply(request("alerts:remove", { name: status.channel.name })).then(show)}
         />
       ))}
       <Group>
@@ -66,14 +66,14 @@ interface ChannelCardProps {
 }
 
 function ChannelCard({ status, onEdit, onRemove }: ChannelCardProps): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const { channel, failure, queuedCount, lastDeliveredAt, dropped } = status;
   const { name } = channel;
-  const [test, setTest] = useState<"sending" | { readonly problem: Sentence | null } | null>(null);
+  const [test, setTest] = useState<"sending" | { readonly problem: Message | null } | null>(null);
   const [isRemoving, setIsRemoving] = useState(false);
   const sendTest = (): void => {
     setTest("sending");
-    void ask(request("alerts:test", { name })).then(setTest);
+    void unwrapReply(request("alerts:test", { name })).then(setTest);
   };
   return (
     <Paper withBorder p="sm" role="group" aria-label={name}>
@@ -89,7 +89,7 @@ function ChannelCard({ status, onEdit, onRemove }: ChannelCardProps): ReactEleme
             {said(failure.reason)}
           </Alert>
         )}
-        {dropped.slice(0, shownDropCount).map(({ reason, ...facts }) => (
+        {dropped.slice(0, maxDropsShown).map(({ reason, ...facts }) => (
           <Text key={facts.at} size="sm">{`${word("alerts/status.dropped", facts)} ${said(reason)}`}</Text>
         ))}
         {test !== null && test !== "sending" && (

@@ -16,15 +16,15 @@ import {
   alertLevels,
   channelKinds,
   channelNameSchema,
-  channelNeeds,
+  channelSecretRequirements,
   type Channel,
   type ChannelKind,
   type ChannelStatus,
 } from "../../../contract/model/alerts";
 import { environments } from "../../../contract/model/inventory";
-import type { Code, Sentence } from "../../../contract/i18n/message";
+import type { MessageCode, Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { useStore } from "../../state/store";
 
 interface ChannelFormProps {
@@ -34,20 +34,20 @@ interface ChannelFormProps {
   readonly onClose: (saved: readonly ChannelStatus[] | null) => void;
 }
 
-const urlLabels: Partial<Record<ChannelKind, Code>> = {
+const urlLabels: Partial<Record<ChannelKind, MessageCode>> = {
   email: "alerts/field.url.email",
   pagerduty: "alerts/field.url.pagerduty",
 };
 
 export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const fleet = useStore((state) => state.fleet);
   const [draft, setDraft] = useState(channel);
   const [recipients, setRecipients] = useState(channel.to.join(", "));
-  const [problem, setProblem] = useState<Sentence | null>(null);
+  const [problem, setProblem] = useState<Message | null>(null);
   const change = (changed: Partial<Channel>): void => setDraft({ ...draft, ...changed });
   const isEmail = draft.kind === "email";
-  const needs = channelNeeds[draft.kind];
+  const needs = channelSecretRequirements[draft.kind];
   const isNameValid = channelNameSchema.safeParse(draft.name).success;
   const save = async (): Promise<void> => {
     // Clear the hidden fields that were filled in for a different channel type.
@@ -61,7 +61,7 @@ export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): Reac
     if (reply.ok) onClose(reply.value);
     else setProblem(reply.sentence);
   };
-  const renderText = (field: "url" | "key" | "proxy" | "from", label: Code, isRequired: boolean): ReactElement => (
+  const renderText = (field: "url" | "key" | "proxy" | "from", label: MessageCode, isRequired: boolean): ReactElement => (
     <TextInput
       label={word(label)}
       required={isRequired}

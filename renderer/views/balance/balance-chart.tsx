@@ -12,16 +12,16 @@ import {
   type BarShapeProps,
 } from "recharts";
 import type { BalanceLimits } from "../../../contract/logic/balance-limits";
-import type { Unit } from "../../../contract/model/figure";
+import type { MetricUnit } from "../../../contract/model/figure";
 import { formatUnit } from "../../../contract/i18n/format";
-import { chooseTicks, formatShort } from "../../charts/axis-model";
+import { chooseTicks, formatCompactValue } from "../../charts/axis-model";
 import { axisText } from "../../charts/shared";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { countBins, maxBars, type ShareBar } from "./balance-model";
 
 interface BalanceChartProps {
   readonly label: string;
-  readonly unit: Unit;
+  readonly unit: MetricUnit;
   readonly bars: readonly ShareBar[];
   readonly limits: BalanceLimits | null;
 }
@@ -36,11 +36,11 @@ const marginRight = 96;
  */
 export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps): ReactElement {
   const { label, unit, bars, limits } = props;
-  const { word, language } = useWords();
+  const { word, language } = useTranslator();
   const max = Math.max(limits?.high ?? 0, ...bars.map(({ value, after }) => Math.max(value ?? 0, after ?? 0)));
   const ticks = chooseTicks(unit === "ratio" && max <= 1 ? Math.min(1, max * 1.1) : max * 1.1, unit);
   const top = ticks.at(-1) ?? 1;
-  const format = (value: number): string => formatShort(value, unit, language);
+  const format = (value: number): string => formatCompactValue(value, unit, language);
   if (bars.length > maxBars) return <Histogram {...props} top={top} />;
   const maxLetters = Math.max(4, Math.floor(80 / bars.length));
   // Returns true if the dot for the predicted value would overlap the bar's label.
@@ -83,7 +83,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
           stroke="var(--line2)"
           height={22}
           interval={bars.length <= 16 ? 0 : "preserveStartEnd"}
-          tickFormatter={(name: string) => shorten(name, bars.length <= 16 ? maxLetters : 12)}
+          tickFormatter={(name: string) => truncateMiddle(name, bars.length <= 16 ? maxLetters : 12)}
         />
         <YAxis
           domain={[0, top]}
@@ -147,22 +147,22 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
         <Tooltip
           isAnimationActive={false}
           cursor={{ fill: "var(--line)", fillOpacity: 0.4, stroke: "none" }}
-          content={({ label: name }) => <BarTip bar={bars.find(({ member }) => member === name)} unit={unit} />}
+          content={({ label: name }) => <BarTooltip bar={bars.find(({ member }) => member === name)} unit={unit} />}
         />
       </BarChart>
-      <Racks bars={bars} />
+      <RackLabels bars={bars} />
     </>
   );
 });
 
 /** Shortens a name in the middle, because host and directory names often differ only at one end. */
-function shorten(name: string, maxLetters: number): string {
+function truncateMiddle(name: string, maxLetters: number): string {
   const half = Math.floor(maxLetters / 2);
   return name.length <= maxLetters + 1 ? name : `${name.slice(0, half)}…${name.slice(-half)}`;
 }
 
-function BarTip({ bar, unit }: { readonly bar: ShareBar | undefined; readonly unit: Unit }): ReactElement | null {
-  const { word, said, known, language } = useWords();
+function BarTooltip({ bar, unit }: { readonly bar: ShareBar | undefined; readonly unit: MetricUnit }): ReactElement | null {
+  const { word, said, known, language } = useTranslator();
   if (bar === undefined) return null;
   return (
     <div className="chart-tip">
@@ -175,7 +175,7 @@ function BarTip({ bar, unit }: { readonly bar: ShareBar | undefined; readonly un
   );
 }
 
-function Racks({ bars }: Pick<BalanceChartProps, "bars">): ReactElement | null {
+function RackLabels({ bars }: Pick<BalanceChartProps, "bars">): ReactElement | null {
   const counts = new Map<string | null, number>();
   for (const { group } of bars) counts.set(group, (counts.get(group) ?? 0) + 1);
   if (counts.size < 2) return null;
@@ -191,9 +191,9 @@ function Racks({ bars }: Pick<BalanceChartProps, "bars">): ReactElement | null {
 }
 
 function Histogram({ label, unit, bars, limits, top }: BalanceChartProps & { readonly top: number }): ReactElement {
-  const { word, language } = useWords();
+  const { word, language } = useTranslator();
   const binCount = 20;
-  const format = (value: number): string => formatShort(value, unit, language);
+  const format = (value: number): string => formatCompactValue(value, unit, language);
   const notes = [
     word("ui/balance.histogram", { count: bars.filter(({ value }) => value !== null).length }),
     ...(limits === null ? [] : [word("ui/balance.mean", { mean: format(limits.mean) })]),

@@ -1,13 +1,13 @@
 import type { Balance } from "../../../contract/model/balance";
 import { computeLimits, findOutliers, predictShares, readNumber } from "../../../contract/logic/balance-limits";
-import type { Figure } from "../../../contract/model/figure";
-import { bySeverity } from "../../../contract/logic/level";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import { compareSeverity } from "../../../contract/logic/level";
 import { rateBalance } from "../../../contract/logic/verdicts";
 
 export interface ShareBar {
   readonly member: string;
   readonly group: string | null;
-  readonly amount: Figure;
+  readonly amount: ObservedMetric;
   /** Null if the value could not be read. */
   readonly value: number | null;
   readonly after: number | null;
@@ -47,21 +47,21 @@ export function rankBars(balance: Balance, bars: readonly ShareBar[]): readonly 
 export function pickMeasure(balances: readonly Balance[]): Balance | undefined {
   const skewed = balances.filter(({ verdict }) => verdict === "skewed");
   return (
-    skewed.sort((one, other) => bySeverity(rateBalance(one) ?? "ok", rateBalance(other) ?? "ok"))[0] ??
+    skewed.sort((one, other) => compareSeverity(rateBalance(one) ?? "ok", rateBalance(other) ?? "ok"))[0] ??
     balances.find(({ verdict }) => verdict !== "no-goal") ??
     balances.find(({ shares }) => shares.some(({ amount }) => amount.state === "known")) ??
     balances[0]
   );
 }
 
-export interface Bin {
+export interface HistogramBin {
   readonly from: number;
   readonly inside: number;
   readonly outside: number;
 }
 
 /** Counts the members in each of `count` equal-width bins from zero to `top`. */
-export function countBins(bars: readonly ShareBar[], top: number, count: number): readonly Bin[] {
+export function countBins(bars: readonly ShareBar[], top: number, count: number): readonly HistogramBin[] {
   const bins = Array.from({ length: count }, (_, at) => ({ from: (at * top) / count, inside: 0, outside: 0 }));
   for (const { value, isOutside } of bars) {
     const bin = value === null ? undefined : bins[Math.min(count - 1, Math.floor((value / top) * count))];

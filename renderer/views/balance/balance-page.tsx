@@ -2,14 +2,14 @@ import { lazy, Suspense, useMemo, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Balance, BalancePlan } from "../../../contract/model/balance";
 import { computeLimits, readNumber } from "../../../contract/logic/balance-limits";
-import { seriesId } from "../../../contract/model/history";
+import { buildSeriesId } from "../../../contract/model/history";
 import { listMetrics } from "../../../contract/logic/metrics";
-import { judgeBalance, rateBalance } from "../../../contract/logic/verdicts";
-import { formatShort } from "../../charts/axis-model";
+import { evaluateBalance, rateBalance } from "../../../contract/logic/verdicts";
+import { formatCompactValue } from "../../charts/axis-model";
 import { MetricCard } from "../../charts/metric-card";
-import { useWords } from "../../i18n/words";
-import { FigureText } from "../../components/figure-text";
-import { LevelSign } from "../../components/level-sign";
+import { useTranslator } from "../../i18n/words";
+import { MetricValueText } from "../../components/figure-text";
+import { LevelIcon } from "../../components/level-sign";
 import { PlanButton } from "../../components/plan-button";
 import { VerdictBanner } from "../../components/verdict-banner";
 import { listBars, maxBars, pickMeasure, rankBars, type ShareBar } from "./balance-model";
@@ -25,13 +25,13 @@ export function BalancePage({ assessment }: { readonly assessment: Assessment })
   const { balances } = assessment;
   const [measure, setMeasure] = useState(() => pickMeasure(balances)?.measure);
   const shown = balances.find((one) => one.measure === measure) ?? pickMeasure(balances);
-  const skewId = seriesId({ kind: "skew", measure: shown?.measure ?? "" });
+  const skewId = buildSeriesId({ kind: "skew", measure: shown?.measure ?? "" });
   const skew = listMetrics({ ...assessment, members: [], nodes: [] }).find(({ id }) => id === skewId);
   const byDisk = balances.find(({ disks }) => disks !== undefined);
   return (
     <>
-      <VerdictBanner verdict={judgeBalance(assessment)} assessment={assessment} />
-      {shown !== undefined && <Measure balance={shown} assessment={assessment} choose={setMeasure} />}
+      <VerdictBanner verdict={evaluateBalance(assessment)} assessment={assessment} />
+      {shown !== undefined && <MeasurePanel balance={shown} assessment={assessment} choose={setMeasure} />}
       <div className="pair">
         {byDisk !== undefined && <DiskMap balance={byDisk} assessment={assessment} />}
         {skew !== undefined && <MetricCard assessment={assessment} metric={skew} span="week" />}
@@ -40,17 +40,17 @@ export function BalancePage({ assessment }: { readonly assessment: Assessment })
   );
 }
 
-interface MeasureProps {
+interface MeasurePanelProps {
   readonly balance: Balance;
   readonly assessment: Assessment;
   readonly choose: (measure: string) => void;
 }
 
-function Measure({ balance, assessment, choose }: MeasureProps): ReactElement {
-  const { word } = useWords();
+function MeasurePanel({ balance, assessment, choose }: MeasurePanelProps): ReactElement {
+  const { word } = useTranslator();
   const bars = useMemo(() => listBars(balance), [balance]);
   const limits = useMemo(() => computeLimits(balance), [balance]);
-  const placeholder = (code: string): ReactElement => (
+  const renderPlaceholder = (code: string): ReactElement => (
     <p className="chart-empty" style={{ height: 270 }}>
       {word(code)}
     </p>
@@ -70,15 +70,15 @@ function Measure({ balance, assessment, choose }: MeasureProps): ReactElement {
                 onClick={() => choose(one.measure)}
               >
                 {word(one.measure)}
-                {level !== null && level !== "ok" && <LevelSign level={level} size={14} />}
+                {level !== null && level !== "ok" && <LevelIcon level={level} size={14} />}
               </button>
             );
           })}
         </div>
         {bars.length === 0 ? (
-          placeholder("assess/nothing-to-share")
+          renderPlaceholder("assess/nothing-to-share")
         ) : (
-          <Suspense fallback={placeholder("ui/loading")}>
+          <Suspense fallback={renderPlaceholder("ui/loading")}>
             <BalanceChart label={word(balance.measure)} unit={balance.unit} bars={bars} limits={limits} />
           </Suspense>
         )}
@@ -90,16 +90,16 @@ function Measure({ balance, assessment, choose }: MeasureProps): ReactElement {
             <h2>{word(balance.measure)}</h2>
           </div>
         ) : (
-          <Estimate plan={balance.plan} assessment={assessment} />
+          <RebalanceEstimate plan={balance.plan} assessment={assessment} />
         )}
-        <Values balance={balance} bars={bars} />
+        <BalanceTable balance={balance} bars={bars} />
       </section>
     </div>
   );
 }
 
 function Legend({ bars, hasLimit }: { readonly bars: readonly ShareBar[]; readonly hasLimit: boolean }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const entries = [
     ["range", hasLimit],
     ["outside", bars.some(({ isOutside }) => isOutside)],
@@ -121,8 +121,8 @@ function Legend({ bars, hasLimit }: { readonly bars: readonly ShareBar[]; readon
   );
 }
 
-function Estimate({ plan, assessment }: { readonly plan: BalancePlan; readonly assessment: Assessment }): ReactElement {
-  const { word, language } = useWords();
+function RebalanceEstimate({ plan, assessment }: { readonly plan: BalancePlan; readonly assessment: Assessment }): ReactElement {
+  const { word, language } = useTranslator();
   const sizes = plan.moves.map(({ bytes }) => readNumber(bytes));
   const count = plan.moves.reduce((sum, move) => sum + move.count, 0);
   const totalBytes = sizes.includes(null) ? null : sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0);
@@ -132,12 +132,12 @@ function Estimate({ plan, assessment }: { readonly plan: BalancePlan; readonly a
       <div className="row" style={{ gap: 24, alignItems: "start" }}>
         <div>
           <div className="big nowrap">
-            {totalBytes === null ? word("ui/missing") : formatShort(totalBytes, "bytes", language)}
+            {totalBytes === null ? word("ui/missing") : formatCompactValue(totalBytes, "bytes", language)}
           </div>
           <div className="dim small">{word("ui/balance.to-move")}</div>
         </div>
         <div>
-          <div className="big">{formatShort(count, "count", language)}</div>
+          <div className="big">{formatCompactValue(count, "count", language)}</div>
           <div className="dim small">{plan.moves[0] !== undefined && word(plan.moves[0].what)}</div>
         </div>
       </div>
@@ -147,8 +147,8 @@ function Estimate({ plan, assessment }: { readonly plan: BalancePlan; readonly a
   );
 }
 
-function Values({ balance, bars }: { readonly balance: Balance; readonly bars: readonly ShareBar[] }): ReactElement {
-  const { word, language } = useWords();
+function BalanceTable({ balance, bars }: { readonly balance: Balance; readonly bars: readonly ShareBar[] }): ReactElement {
+  const { word, language } = useTranslator();
   const listed = bars.length > maxListed ? rankBars(balance, bars).slice(0, maxListed) : bars;
   const hasAfter = bars.some(({ after }) => after !== null);
   return (
@@ -166,9 +166,9 @@ function Values({ balance, bars }: { readonly balance: Balance; readonly bars: r
             <tr key={member}>
               <th scope="row">{member}</th>
               <td className={isOutside ? "told" : undefined} data-level="degraded">
-                <FigureText figure={amount} />
+                <MetricValueText figure={amount} />
               </td>
-              {hasAfter && <td>{after === null ? "–" : formatShort(after, balance.unit, language)}</td>}
+              {hasAfter && <td>{after === null ? "–" : formatCompactValue(after, balance.unit, language)}</td>}
             </tr>
           ))}
         </tbody>
@@ -177,7 +177,7 @@ function Values({ balance, bars }: { readonly balance: Balance; readonly bars: r
         {listed.length < bars.length && `${word("ui/balance.farthest", { count: maxListed, all: bars.length })} `}
         {word("ui/skew")}
         {word("ui/colon")}
-        <FigureText figure={balance.skew} />
+        <MetricValueText figure={balance.skew} />
         {word("ui/semicolon")}
         {balance.tolerance === null
           ? word("ui/balance-no-goal")

@@ -2,7 +2,7 @@ import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Balance } from "../../../contract/model/balance";
 import { formatUnit } from "../../../contract/i18n/format";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { PlanButton } from "../../components/plan-button";
 
 interface DiskMapProps {
@@ -12,7 +12,7 @@ interface DiskMapProps {
 
 /** A heat map of disk usage, starting with the server whose disks are most unevenly used. */
 export function DiskMap({ balance: { disks: servers = [], plan }, assessment }: DiskMapProps): ReactElement {
-  const { word, language } = useWords();
+  const { word, language } = useTranslator();
   return (
     <section className="card">
       <div className="card-head">

@@ -1,5 +1,5 @@
 import type { ReactElement } from "react";
-import { stretches } from "../../charts/history-model";
+import { splitAtGaps } from "../../charts/history-model";
 
 interface AreaLineProps {
   readonly points: readonly { readonly atMs: number; readonly value: number }[];
@@ -13,19 +13,19 @@ interface AreaLineProps {
 
 /** Draws a series as an SVG line with a filled area. An isolated point is drawn as a dot. */
 export function AreaLine({ points, gapMs, x, y, bottom }: AreaLineProps): ReactElement {
-  const place = (at: number): string => at.toFixed(1);
+  const formatCoordinate = (at: number): string => at.toFixed(1);
   return (
     <>
-      {stretches(points, gapMs).map((stretch) => {
-        const [first, last] = [stretch[0], stretch.at(-1)];
+      {splitAtGaps(points, gapMs).map((segment) => {
+        const [first, last] = [segment[0], segment.at(-1)];
         if (first === undefined || last === undefined) return null;
         if (first === last)
           return <circle key={first.atMs} cx={x(first.atMs)} cy={y(first.value)} r={2} fill="var(--blue)" />;
-        const line = `M${stretch.map(({ atMs, value }) => `${place(x(atMs))} ${place(y(value))}`).join("L")}`;
+        const line = `M${segment.map(({ atMs, value }) => `${formatCoordinate(x(atMs))} ${formatCoordinate(y(value))}`).join("L")}`;
         return (
           <g key={first.atMs}>
             <path
-              d={`${line}L${place(x(last.atMs))} ${bottom}L${place(x(first.atMs))} ${bottom}Z`}
+              d={`${line}L${formatCoordinate(x(last.atMs))} ${bottom}L${formatCoordinate(x(first.atMs))} ${bottom}Z`}
               fill="var(--blue)"
               opacity={0.12}
             />

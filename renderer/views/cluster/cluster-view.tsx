@@ -4,21 +4,21 @@ import { lazy, memo, Suspense, useEffect, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { environments } from "../../../contract/model/inventory";
 import { isStale } from "../../../contract/logic/level";
-import { ageStatus, aspects, unknownStatus } from "../../../contract/model/status";
+import { applyStaleness, statusAspects, unknownStatus } from "../../../contract/model/status";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { AutomaticTag } from "../../components/automatic-tag";
 import { useClock } from "../../state/clock";
 import { ClusterSettings } from "./settings/cluster-settings";
-import { ContainedView } from "../../components/contained-view";
+import { ViewErrorBoundary } from "../../components/contained-view";
 import { EnvironmentTag } from "../../components/environment-tag";
 import { EvidenceDrawer } from "../../components/evidence-drawer";
-import { LevelSign } from "../../components/level-sign";
-import { Muted, MuteMenu } from "../../components/mute-menu";
+import { LevelIcon } from "../../components/level-sign";
+import { MuteNotice, MuteMenu } from "../../components/mute-menu";
 import { ReportMenu } from "../../components/report-menu";
-import { Read } from "../../components/time";
-import { aspectPages, pages, type Page, type Wanted } from "../../state/place";
-import { ask, go, readCluster, useStore } from "../../state/store";
+import { DataAge } from "../../components/time";
+import { tabByAspect, clusterTabs, type ClusterTab, type RecoveryChoice } from "../../state/place";
+import { unwrapReply, navigate, loadCluster, useStore } from "../../state/store";
 import { Overview } from "./overview";
 
 const ServersPage = lazy(() => import("./servers-page").then((file) => ({ default: file.ServersPage })));
@@ -29,13 +29,13 @@ const ConsistencyPage = lazy(() =>
 const MetricsPage = lazy(() => import("../metrics/metrics-page").then((file) => ({ default: file.MetricsPage })));
 const LogsView = lazy(() => import("../logs/logs-view").then((file) => ({ default: file.LogsView })));
 const RecoveryView = lazy(() => import("../recovery/recovery-view").then((file) => ({ default: file.RecoveryView })));
-const MomentBar = lazy(() => import("../history/moment-bar").then((file) => ({ default: file.MomentBar })));
-const ClusterThen = lazy(() => import("../history/cluster-then").then((file) => ({ default: file.ClusterThen })));
+const LazyHistoryTimeBar = lazy(() => import("../history/moment-bar").then((file) => ({ default: file.HistoryTimeBar })));
+const LazyHistoricalCluster = lazy(() => import("../history/cluster-then").then((file) => ({ default: file.HistoricalClusterView })));
 
 interface ClusterViewProps {
   readonly clusterId: string;
-  readonly page: Page;
-  readonly wanted: Wanted | null;
+  readonly page: ClusterTab;
+  readonly wanted: RecoveryChoice | null;
   readonly metric: string | null;
   /** The viewed timestamp, or null for the live view. */
   readonly atMs: number | null;
@@ -46,47 +46,47 @@ interface ClusterViewProps {
  * need.
  */
 export function ClusterView({ clusterId, page, wanted, metric, atMs }: ClusterViewProps): ReactElement {
-  const { word } = useWords();
-  useEffect(() => void readCluster(clusterId), [clusterId]);
+  const { word } = useTranslator();
+  useEffect(() => void loadCluster(clusterId), [clusterId]);
   const isRead = useStore(({ assessments }) => assessments[clusterId] !== undefined);
-  if (!isRead) return <FirstReading clusterId={clusterId} />;
-  const then = atMs === null ? {} : { atMs };
+  if (!isRead) return <ClusterLoading clusterId={clusterId} />;
+  const timeFields = atMs === null ? {} : { atMs };
   return (
     <EvidenceDrawer clusterId={clusterId} atMs={atMs}>
-      <Head clusterId={clusterId} isNow={atMs === null} />
+      <ClusterHeader clusterId={clusterId} isNow={atMs === null} />
       {atMs !== null && (
         <Suspense>
-          <MomentBar atMs={atMs} look={(chosenMs) => ({ kind: "cluster", clusterId, page, atMs: chosenMs })} />
+          <LazyHistoryTimeBar atMs={atMs} look={(chosenMs) => ({ kind: "cluster", clusterId, page, atMs: chosenMs })} />
         </Suspense>
       )}
       <Tabs
         value={page}
         onChange={(next) =>
-          go({ kind: "cluster", clusterId, page: pages.find((one) => one === next) ?? "overview", ...then })
+          navigate({ kind: "cluster", clusterId, page: clusterTabs.find((one) => one === next) ?? "overview", ...timeFields })
         }
         keepMounted={false}
         classNames={{ root: "stack grow", panel: "stack grow" }}
       >
         <Tabs.List>
-          {pages.map((one) => (
+          {clusterTabs.map((one) => (
             <Tabs.Tab key={one} value={one}>
               <span className="row" style={{ gap: 6 }}>
                 {word(`ui/page-of.${one}`)}
-                {atMs === null && <TabSign clusterId={clusterId} page={one} />}
+                {atMs === null && <TabStatusIcon clusterId={clusterId} page={one} />}
               </span>
             </Tabs.Tab>
           ))}
         </Tabs.List>
         <Tabs.Panel value={page}>
-          <ContainedView of={`${clusterId} ${page}`}>
+          <ViewErrorBoundary of={`${clusterId} ${page}`}>
             <Suspense fallback={<p className="dim">{word("ui/loading")}</p>}>
               {atMs === null || page === "logs" || page === "metrics" ? (
-                <PageNow clusterId={clusterId} page={page} wanted={wanted} metric={metric} atMs={atMs} />
+                <LiveTab clusterId={clusterId} page={page} wanted={wanted} metric={metric} atMs={atMs} />
               ) : (
-                <ClusterThen clusterId={clusterId} page={page} atMs={atMs} />
+                <LazyHistoricalCluster clusterId={clusterId} page={page} atMs={atMs} />
               )}
             </Suspense>
-          </ContainedView>
+          </ViewErrorBoundary>
         </Tabs.Panel>
       </Tabs>
     </EvidenceDrawer>
@@ -94,18 +94,18 @@ export function ClusterView({ clusterId, page, wanted, metric, atMs }: ClusterVi
 }
 
 /** Shows a tab's status icon, unless the status is "ok". */
-function TabSign({ clusterId, page }: { readonly clusterId: string; readonly page: Page }): ReactElement | null {
-  const aspect = aspects.find((one) => aspectPages[one] === page);
+function TabStatusIcon({ clusterId, page }: { readonly clusterId: string; readonly page: ClusterTab }): ReactElement | null {
+  const aspect = statusAspects.find((one) => tabByAspect[one] === page);
   const row = useStore(({ fleet }) => (aspect === undefined ? undefined : fleet?.get(clusterId)));
   const level = useClock((now) =>
-    aspect === undefined || row === undefined ? "ok" : ageStatus(row.status ?? unknownStatus, row, now)[aspect],
+    aspect === undefined || row === undefined ? "ok" : applyStaleness(row.status ?? unknownStatus, row, now)[aspect],
   );
-  return level === "ok" ? null : <LevelSign level={level} size={15} />;
+  return level === "ok" ? null : <LevelIcon level={level} size={15} />;
 }
 
 /** Shows the cluster's name and a loading message until the first poll completes. */
-function FirstReading({ clusterId }: { readonly clusterId: string }): ReactElement {
-  const { word } = useWords();
+function ClusterLoading({ clusterId }: { readonly clusterId: string }): ReactElement {
+  const { word } = useTranslator();
   const name = useStore((state) => state.fleet?.get(clusterId)?.name);
   return (
     <>
@@ -115,13 +115,13 @@ function FirstReading({ clusterId }: { readonly clusterId: string }): ReactEleme
   );
 }
 
-interface HeadProps {
+interface ClusterHeaderProps {
   readonly clusterId: string;
   readonly isNow: boolean;
 }
 
-const Head = memo(function Head({ clusterId, isNow }: HeadProps): ReactElement {
-  const { word, has } = useWords();
+const ClusterHeader = memo(function ClusterHeader({ clusterId, isNow }: ClusterHeaderProps): ReactElement {
+  const { word, has } = useTranslator();
   const name = useStore(({ assessments }) => assessments[clusterId]?.name ?? "");
   const engine = useStore(({ assessments }) => assessments[clusterId]?.engine ?? "");
   const count = useStore(({ assessments }) => assessments[clusterId]?.members.length ?? 0);
@@ -140,12 +140,12 @@ const Head = memo(function Head({ clusterId, isNow }: HeadProps): ReactElement {
         </div>
         {isNow && (
           <div className="row">
-            <LastRead clusterId={clusterId} />
+            <ClusterDataAge clusterId={clusterId} />
             <ActionIcon
               variant="default"
               aria-label={word("ui/refresh")}
               title={word("ui/refresh")}
-              onClick={() => void ask(request("cluster:refresh", { clusterId }))}
+              onClick={() => void unwrapReply(request("cluster:refresh", { clusterId }))}
             >
               <IconRefresh size={16} aria-hidden />
             </ActionIcon>
@@ -155,24 +155,24 @@ const Head = memo(function Head({ clusterId, isNow }: HeadProps): ReactElement {
           </div>
         )}
       </div>
-      {isNow && <MutedNow clusterId={clusterId} />}
+      {isNow && <ClusterMuteNotice clusterId={clusterId} />}
     </>
   );
 });
 
-function LastRead({ clusterId }: { readonly clusterId: string }): ReactElement {
+function ClusterDataAge({ clusterId }: { readonly clusterId: string }): ReactElement {
   const takenAt = useStore(({ assessments }) => assessments[clusterId]?.takenAt ?? null);
   const staleAfterMs = useStore(({ assessments }) => assessments[clusterId]?.staleAfterMs ?? 0);
-  return <Read takenAt={takenAt} staleAfterMs={staleAfterMs} />;
+  return <DataAge takenAt={takenAt} staleAfterMs={staleAfterMs} />;
 }
 
-function MutedNow({ clusterId }: { readonly clusterId: string }): ReactElement {
-  return <Muted mute={useStore(({ fleet }) => fleet?.get(clusterId)?.mute ?? null)} />;
+function ClusterMuteNotice({ clusterId }: { readonly clusterId: string }): ReactElement {
+  return <MuteNotice mute={useStore(({ fleet }) => fleet?.get(clusterId)?.mute ?? null)} />;
 }
 
 /** Shows the cluster's environment, with a menu for changing it. */
 function EnvironmentMenu({ clusterId }: { readonly clusterId: string }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const environment = useStore((state) => state.fleet?.get(clusterId)?.environment ?? null);
   return (
     <Menu position="bottom-start">
@@ -191,7 +191,7 @@ function EnvironmentMenu({ clusterId }: { readonly clusterId: string }): ReactEl
         {[...environments, null].map((one) => (
           <Menu.Item
             key={one ?? ""}
-            onClick={() => void ask(request("cluster:set-environment", { clusterId, environment: one }))}
+            onClick={() => void unwrapReply(request("cluster:set-environment", { clusterId, environment: one }))}
           >
             {word(`ui/environment.${one ?? "none"}`)}
           </Menu.Item>
@@ -201,22 +201,22 @@ function EnvironmentMenu({ clusterId }: { readonly clusterId: string }): ReactEl
   );
 }
 
-function PageNow({ clusterId, ...shown }: ClusterViewProps): ReactElement | null {
+function LiveTab({ clusterId, ...shown }: ClusterViewProps): ReactElement | null {
   const assessment = useStore(({ assessments }) => assessments[clusterId]);
   const isOld = useClock((now) => assessment !== undefined && isStale(assessment, now));
   if (assessment === undefined) return null;
   return (
     <div className={isOld ? "stack grow old" : "stack grow"}>
-      <PageOf assessment={assessment} {...shown} />
+      <TabContent assessment={assessment} {...shown} />
     </div>
   );
 }
 
-interface PageOfProps extends Omit<ClusterViewProps, "clusterId"> {
+interface TabContentProps extends Omit<ClusterViewProps, "clusterId"> {
   readonly assessment: Assessment;
 }
 
-function PageOf({ page, assessment, wanted, metric, atMs }: PageOfProps): ReactElement {
+function TabContent({ page, assessment, wanted, metric, atMs }: TabContentProps): ReactElement {
   switch (page) {
     case "overview":
       return <Overview assessment={assessment} atMs={null} />;

@@ -1,16 +1,16 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import type { FactTable, WitnessTable } from "../../../contract/model/consistency";
-import type { Figure } from "../../../contract/model/figure";
+import type { DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { ObservedMetric } from "../../../contract/model/figure";
 
 /** Sorts agreement tables: disagreements first, then unknown results, then agreements. */
-export function byVerdict(tables: readonly WitnessTable[]): readonly WitnessTable[] {
+export function sortByVerdict(tables: readonly MemberAgreement[]): readonly MemberAgreement[] {
   const order = ["broken", "unknown", "holds"];
   return tables.toSorted((one, other) => order.indexOf(one.verdict) - order.indexOf(other.verdict));
 }
 
 /** Returns the value that the most members report, or null if no member reported a value. */
-export function saidByMost({ witnesses }: WitnessTable): (Figure & { state: "known" }) | null {
-  const counts = new Map<string, { figure: Figure & { state: "known" }; count: number }>();
+export function findMostCommonValue({ witnesses }: MemberAgreement): (ObservedMetric & { state: "known" }) | null {
+  const counts = new Map<string, { figure: ObservedMetric & { state: "known" }; count: number }>();
   for (const { says } of witnesses) {
     if (says.state !== "known") continue;
     const key = String(says.value);
@@ -20,9 +20,9 @@ export function saidByMost({ witnesses }: WitnessTable): (Figure & { state: "kno
 }
 
 /** Separates tables with rows from empty tables, which are shown as a single line. */
-export function filled(tables: Assessment["consistency"]["tables"]): {
-  readonly full: readonly FactTable[];
-  readonly empty: readonly FactTable[];
+export function partitionEmptyTables(tables: Assessment["consistency"]["tables"]): {
+  readonly full: readonly DetailTableData[];
+  readonly empty: readonly DetailTableData[];
 } {
   return { full: tables.filter(({ rows }) => rows.length > 0), empty: tables.filter(({ rows }) => rows.length === 0) };
 }

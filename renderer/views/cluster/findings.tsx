@@ -1,34 +1,34 @@
 import { Button } from "@mantine/core";
 import { IconArrowRight, IconChevronDown } from "@tabler/icons-react";
 import { Fragment, memo, type ReactElement } from "react";
-import { actsFor, choiceFor, type Act } from "../../../contract/logic/acts";
+import { listSuggestedActions, selectTopActions, type SuggestedAction } from "../../../contract/logic/acts";
 import type { Assessment } from "../../../contract/model/assessment";
-import { chainUnder, listDownMembers, saidOf, worstFirst } from "../../../contract/logic/findings";
-import { mostEvidence, type Finding } from "../../../contract/model/health";
-import { listNames } from "../../../contract/logic/verdicts";
-import { useActWords } from "../../i18n/act-words";
-import { useWords } from "../../i18n/words";
-import { useThen } from "../../state/clock";
+import { listConsequenceChain, listDownMembers, getFindingMessage, listRootFindings } from "../../../contract/logic/findings";
+import { maxEvidencePerFinding, type Finding } from "../../../contract/model/health";
+import { formatNameList } from "../../../contract/logic/verdicts";
+import { useActionLabels } from "../../i18n/act-words";
+import { useTranslator } from "../../i18n/words";
+import { useViewedTime } from "../../state/clock";
 import { useEvidence } from "../../components/evidence-drawer";
-import { LevelSign } from "../../components/level-sign";
-import { At, useBriefAge } from "../../components/time";
-import type { Wanted } from "../../state/place";
-import { go, useStore } from "../../state/store";
-import { UnmonitoredActions } from "../add-cluster/discover-again";
-import { useLastLag } from "../recovery/last-lag";
-import { useLastTime } from "../recovery/last-time";
+import { LevelIcon } from "../../components/level-sign";
+import { Timestamp, useBriefAge } from "../../components/time";
+import type { RecoveryChoice } from "../../state/place";
+import { navigate, useStore } from "../../state/store";
+import { UnmonitoredMemberActions } from "../add-cluster/discover-again";
+import { useCandidateLagText } from "../recovery/last-lag";
+import { useLastRunDuration } from "../recovery/last-time";
 
-const mostLinks = 4;
+const maxConsequences = 4;
 
-type FoundOf = Pick<Assessment, "clusterId" | "findings" | "recoveries"> & { readonly isOld: boolean };
+type FindingsData = Pick<Assessment, "clusterId" | "findings" | "recoveries"> & { readonly isOld: boolean };
 
 /**
  * Lists a cluster's findings: the most severe one with related findings and recovery actions, then the others on one
  * line each.
  */
-export const Findings = memo(function Findings(assessment: FoundOf): ReactElement | null {
-  const { word } = useWords();
-  const [worst, ...others] = worstFirst(assessment.findings);
+export const Findings = memo(function Findings(assessment: FindingsData): ReactElement | null {
+  const { word } = useTranslator();
+  const [worst, ...others] = listRootFindings(assessment.findings);
   if (worst === undefined) return null;
   return (
     <>
@@ -49,13 +49,13 @@ export const Findings = memo(function Findings(assessment: FoundOf): ReactElemen
 
 interface FindingProps {
   readonly finding: Finding;
-  readonly assessment: FoundOf;
+  readonly assessment: FindingsData;
 }
 
 function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
-  const { said, has, word } = useWords();
-  const isNow = useThen().atMs === undefined && !assessment.isOld;
-  const shown = choiceFor(finding, assessment.findings, assessment.recoveries);
+  const { said, has, word } = useTranslator();
+  const isNow = useViewedTime().atMs === undefined && !assessment.isOld;
+  const shown = selectTopActions(finding, assessment.findings, assessment.recoveries);
   // List the down members separately, because the headline describes the impact and often names the affected servers,
   // not the failed ones.
   const all = finding.subject.kind === "member" ? [] : listDownMembers(assessment.findings);
@@ -63,21 +63,21 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   const best = shown.find(({ objections }) => objections.length === 0);
   return (
     <section className="incident" data-level={finding.level} aria-label={word("ui/now")}>
-      <LevelSign level={finding.level} size={22} />
+      <LevelIcon level={finding.level} size={22} />
       <div style={{ gridColumn: "2 / 4" }}>
         <h2>
-          {said(saidOf(finding, has))} <For sinceMs={finding.firstSeenAt} />
+          {said(getFindingMessage(finding, has))} <FindingAge sinceMs={finding.firstSeenAt} />
         </h2>
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
-        {down.length > 0 && <p className="strong">{word("ui/servers-down", { members: listNames(down) })}</p>}
-        <Chain links={chainUnder(finding, assessment.findings)} />
-        <Meaning finding={finding} isRemedyShown={isNow && best === undefined} />
-        {isNow && <UnmonitoredActions clusterId={assessment.clusterId} code={finding.code} />}
+        {down.length > 0 && <p className="strong">{word("ui/servers-down", { members: formatNameList(down) })}</p>}
+        <ConsequenceChain links={listConsequenceChain(finding, assessment.findings)} />
+        <FindingDetails finding={finding} isRemedyShown={isNow && best === undefined} />
+        {isNow && <UnmonitoredMemberActions clusterId={assessment.clusterId} code={finding.code} />}
       </div>
       {shown.length > 0 && (
         <div className="below card acts">
           {shown.map((act) => (
-            <ActRow key={act.action} act={act} isBest={act === best} clusterId={assessment.clusterId} />
+            <ActionRow key={act.action} act={act} isBest={act === best} clusterId={assessment.clusterId} />
           ))}
         </div>
       )}
@@ -85,8 +85,8 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   );
 }
 
-function For({ sinceMs }: { readonly sinceMs: number }): ReactElement {
-  const { word } = useWords();
+function FindingAge({ sinceMs }: { readonly sinceMs: number }): ReactElement {
+  const { word } = useTranslator();
   return (
     <span className="dim" style={{ fontWeight: 500 }}>
       {word("ui/for-age", { age: useBriefAge(sinceMs) })}
@@ -98,22 +98,22 @@ function For({ sinceMs }: { readonly sinceMs: number }): ReactElement {
  * Lists a finding's consequences in the order in which they were detected. Findings with the same code are collapsed
  * into the first.
  */
-function Chain({ links }: { readonly links: readonly Finding[] }): ReactElement | null {
-  const { said, has, word } = useWords();
+function ConsequenceChain({ links }: { readonly links: readonly Finding[] }): ReactElement | null {
+  const { said, has, word } = useTranslator();
   if (links.length === 0) return null;
   const kinds = links.filter((one, at) => links.findIndex(({ code }) => code === one.code) === at);
   return (
     <div className="chain">
-      {kinds.slice(0, mostLinks).map((one, at) => {
+      {kinds.slice(0, maxConsequences).map((one, at) => {
         const others = links.filter(({ code }) => code === one.code).length - 1;
         return (
           <Fragment key={one.code}>
             {at > 0 && <IconArrowRight size={14} className="dim" aria-hidden />}
             <span>
               <span className="dim">
-                <At atMs={one.firstSeenAt} />
+                <Timestamp atMs={one.firstSeenAt} />
               </span>{" "}
-              {said(saidOf(one, has))}{" "}
+              {said(getFindingMessage(one, has))}{" "}
               {others > 0 && <span className="dim">{word("ui/alike", { count: others })}</span>}
             </span>
           </Fragment>
@@ -127,37 +127,37 @@ function Chain({ links }: { readonly links: readonly Finding[] }): ReactElement 
  * Shows a finding's impact and evidence in a collapsed section. The remedy is shown outside it if Evenkeel has no
  * recovery to offer.
  */
-function Meaning({
+function FindingDetails({
   finding,
   isRemedyShown,
 }: {
   readonly finding: Finding;
   readonly isRemedyShown: boolean;
 }): ReactElement {
-  const { word, said, has } = useWords();
+  const { word, said, has } = useTranslator();
   const show = useEvidence();
-  const more = (part: "meaning" | "remedy"): string => {
-    const one = saidOf(finding, has, part);
+  const getFindingText = (part: "meaning" | "remedy"): string => {
+    const one = getFindingMessage(finding, has, part);
     return has(one.code) ? said(one) : "";
   };
-  const remedy = more("remedy");
+  const remedy = getFindingText("remedy");
   const node = String(finding.facts["node"]);
   return (
     <>
       {isRemedyShown && remedy !== "" && <p style={{ marginTop: 4 }}>{remedy}</p>}
       {finding.code === "assess/InMaintenance" && (
-        <button type="button" className="plain-button link" onClick={() => go({ kind: "host", node })}>
+        <button type="button" className="plain-button link" onClick={() => navigate({ kind: "host", node })}>
           {word("ui/platform.open", { name: node })}
         </button>
       )}
       <details style={{ marginTop: 4 }}>
         <summary className="small dim">{word("ui/what-it-means")}</summary>
-        <p style={{ marginTop: 4 }}>{more("meaning")}</p>
+        <p style={{ marginTop: 4 }}>{getFindingText("meaning")}</p>
         {!isRemedyShown && <p>{remedy}</p>}
         {finding.evidence.length > 0 && (
           <p className="small row wraps" style={{ marginTop: 4 }}>
             <span className="dim">{word("ui/read-from")}</span>
-            {finding.evidence.slice(0, mostEvidence).map((id) => (
+            {finding.evidence.slice(0, maxEvidencePerFinding).map((id) => (
               <button key={id} type="button" className="plain-button link" onClick={() => show(id)}>
                 {id}
               </button>
@@ -169,37 +169,37 @@ function Meaning({
   );
 }
 
-interface ActRowProps {
-  readonly act: Act;
+interface ActionRowProps {
+  readonly act: SuggestedAction;
   readonly isBest: boolean;
   readonly clusterId: string;
 }
 
-function ActRow({ act, isBest, clusterId }: ActRowProps): ReactElement {
-  const { word, said } = useWords();
-  const { title, effect } = useActWords();
+function ActionRow({ act, isBest, clusterId }: ActionRowProps): ReactElement {
+  const { word, said } = useTranslator();
+  const { title, effect } = useActionLabels();
   const { action, target, objections } = act;
   const name = target === null ? word(action) : title({ action, target });
-  const isOpen = objections.length === 0 && target !== null;
+  const isAvailable = objections.length === 0 && target !== null;
   return (
     <div>
-      <span className={isOpen ? "strong" : "dim"}>{name}</span>
-      {isOpen ? (
+      <span className={isAvailable ? "strong" : "dim"}>{name}</span>
+      {isAvailable ? (
         <span>
           {effect({ action, target })}
-          <Cost clusterId={clusterId} act={{ action, target }} />
+          <RecoveryCost clusterId={clusterId} act={{ action, target }} />
         </span>
       ) : (
         <span className="dim">
           {word("ui/not-now-because", { reason: said(objections[0] ?? { code: "", facts: {} }) })}
         </span>
       )}
-      {isOpen ? (
+      {isAvailable ? (
         <Button
           variant={isBest ? "filled" : "default"}
           size="compact-sm"
           aria-label={word("ui/plan-of", { act: name })}
-          onClick={() => go({ kind: "cluster", clusterId, page: "recovery", wanted: { action, target } })}
+          onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery", wanted: { action, target } })}
         >
           {word("ui/plan-it")}
         </Button>
@@ -211,14 +211,14 @@ function ActRow({ act, isBest, clusterId }: ActRowProps): ReactElement {
 }
 
 /** Shows a recovery's expected cost: the candidate's replication lag and the duration of the previous run. */
-function Cost({ clusterId, act }: { readonly clusterId: string; readonly act: Wanted }): ReactElement | null {
+function RecoveryCost({ clusterId, act }: { readonly clusterId: string; readonly act: RecoveryChoice }): ReactElement | null {
   const assessment = useStore((state) => state.assessments[clusterId]);
-  return assessment === undefined ? null : <KnownCost assessment={assessment} act={act} />;
+  return assessment === undefined ? null : <RecoveryCostDetails assessment={assessment} act={act} />;
 }
 
-function KnownCost({ assessment, act }: { readonly assessment: Assessment; readonly act: Wanted }): ReactElement {
-  const lag = useLastLag(assessment, act, assessment.takenAt);
-  const lastTime = useLastTime(assessment.clusterId, act.action);
+function RecoveryCostDetails({ assessment, act }: { readonly assessment: Assessment; readonly act: RecoveryChoice }): ReactElement {
+  const lag = useCandidateLagText(assessment, act, assessment.takenAt);
+  const lastTime = useLastRunDuration(assessment.clusterId, act.action);
   return (
     <>
       {[lag, lastTime].map(
@@ -234,35 +234,35 @@ function KnownCost({ assessment, act }: { readonly assessment: Assessment; reado
 }
 
 function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
-  const { word, said, has } = useWords();
-  const { title } = useActWords();
+  const { word, said, has } = useTranslator();
+  const { title } = useActionLabels();
   const { clusterId, findings, recoveries } = assessment;
-  const [act] = actsFor(finding, findings, recoveries).filter(({ objections }) => objections.length === 0);
+  const [act] = listSuggestedActions(finding, findings, recoveries).filter(({ objections }) => objections.length === 0);
   const wanted = act?.target == null ? null : { action: act.action, target: act.target };
   const age = useBriefAge(finding.firstSeenAt);
   return (
     <li className="row" style={{ alignItems: "start" }}>
       <span style={{ paddingTop: 2 }}>
-        <LevelSign level={finding.level} />
+        <LevelIcon level={finding.level} />
       </span>
       <details className="grow bare">
         <summary>
           <span className="told" data-level={finding.level} style={{ fontWeight: 500 }}>
-            {said(saidOf(finding, has))}
+            {said(getFindingMessage(finding, has))}
           </span>{" "}
           <span className="dim small nowrap">{age}</span> <IconChevronDown size={12} className="dim" aria-hidden />
         </summary>
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
-        <Chain links={chainUnder(finding, findings)} />
-        <Meaning finding={finding} isRemedyShown />
-        <UnmonitoredActions clusterId={assessment.clusterId} code={finding.code} />
+        <ConsequenceChain links={listConsequenceChain(finding, findings)} />
+        <FindingDetails finding={finding} isRemedyShown />
+        <UnmonitoredMemberActions clusterId={assessment.clusterId} code={finding.code} />
       </details>
       {wanted !== null && (
         <Button
           variant="default"
           size="compact-sm"
           aria-label={word("ui/plan-of", { act: title(wanted) })}
-          onClick={() => go({ kind: "cluster", clusterId, page: "recovery", wanted })}
+          onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery", wanted })}
         >
           {title(wanted)}…
         </Button>

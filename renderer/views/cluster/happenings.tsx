@@ -1,70 +1,70 @@
 import { IconCrown, IconFileText, IconUser } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import { formatUnit } from "../../../contract/i18n/format";
-import type { Happening, Takeover } from "../../../contract/logic/story";
-import { useHappeningWords } from "../../i18n/happening-words";
-import { useWords } from "../../i18n/words";
-import { LevelSign } from "../../components/level-sign";
-import { At, useBriefAge } from "../../components/time";
-import { Why } from "./why";
+import type { TimelineEvent, Takeover } from "../../../contract/logic/story";
+import { useEventText } from "../../i18n/happening-words";
+import { useTranslator } from "../../i18n/words";
+import { LevelIcon } from "../../components/level-sign";
+import { Timestamp, useBriefAge } from "../../components/time";
+import { FailoverCause } from "./why";
 
-const fewest = 6;
+const collapsedEventCount = 6;
 
-interface HappeningsProps {
+interface EventListProps {
   readonly clusterId: string;
-  readonly all: readonly Happening[];
+  readonly all: readonly TimelineEvent[];
   /** Opens the cluster's state at the given time. */
   readonly show: (atMs: number) => void;
   readonly showLogs: (atMs: number) => void;
 }
 
 /** Lists a cluster's events, newest first. */
-export function Happenings({ clusterId, all, show, showLogs }: HappeningsProps): ReactElement | null {
-  const { word } = useWords();
-  const tell = useHappeningWords();
-  const [isWhole, setWhole] = useState(false);
+export function EventList({ clusterId, all, show, showLogs }: EventListProps): ReactElement | null {
+  const { word } = useTranslator();
+  const describeEvent = useEventText();
+  const [isExpanded, setExpanded] = useState(false);
   if (all.length === 0) return <p className="dim small">{word("ui/happened-nothing")}</p>;
   const newest = all.toReversed();
   // Always show the latest leader change, which the events that follow a failover would otherwise push out of the
   // collapsed list.
   const lastTakeover = newest.find(({ kind }) => kind === "leads");
-  const few = newest.filter((one, at) => at < fewest || one === lastTakeover);
-  const shown = isWhole ? newest : few;
+  const few = newest.filter((one, at) => at < collapsedEventCount || one === lastTakeover);
+  const shown = isExpanded ? newest : few;
   return (
     <>
       <ul className="events timed" aria-label={word("ui/what-happened")}>
         {shown.map((one) => (
-          <li key={`${one.fromMs} ${one.kind} ${tell(one)}`}>
+          <li key={`${one.fromMs} ${one.kind} ${describeEvent(one)}`}>
             <button type="button" className="plain-button link" onClick={() => show(one.fromMs)}>
-              <At atMs={one.fromMs} />
+              <Timestamp atMs={one.fromMs} />
             </button>
-            <Sign happening={one} />
+            <EventIcon happening={one} />
             <div>
-              {tell(one)} {one.kind === "finding" && <Course {...one} />}{" "}
+              {describeEvent(one)} {one.kind === "finding" && <FindingDuration {...one} />}{" "}
               <button
                 type="button"
                 className="plain-button link small"
-                aria-label={word("ui/log-of", { what: tell(one) })}
+                aria-label={word("ui/log-of", { what: describeEvent(one) })}
                 onClick={() => showLogs(one.fromMs)}
               >
                 {word("ui/log")}
               </button>{" "}
-              {one.kind === "leads" && <AskWhy clusterId={clusterId} takeover={one} />}
+              {one.kind === "leads" && <FailoverCauseToggle clusterId={clusterId} takeover={one} />}
             </div>
           </li>
         ))}
       </ul>
       {all.length > few.length && (
-        <button type="button" className="plain-button link small" onClick={() => setWhole(!isWhole)}>
-          {isWhole ? word("ui/happened-fewer") : word("ui/happened-more", { count: all.length - few.length })}
+        <button type="button" className="plain-button link small" onClick={() => setExpanded(!isExpanded)}>
+          {isExpanded ? word("ui/happened-fewer") : word("ui/happened-more", { count: all.length - few.length })}
         </button>
       )}
     </>
   );
 }
 
-function AskWhy(asked: { readonly clusterId: string; readonly takeover: Takeover }): ReactElement {
-  const { word } = useWords();
+function FailoverCauseToggle(props: { readonly clusterId: string; readonly takeover: Takeover }): ReactElement {
+  const { word } = useTranslator();
   const [isOpen, setOpen] = useState(false);
   return (
     <>
@@ -77,20 +77,20 @@ function AskWhy(asked: { readonly clusterId: string; readonly takeover: Takeover
       >
         {word("ui/why")}
       </button>
-      {isOpen && <Why {...asked} />}
+      {isOpen && <FailoverCause {...props} />}
     </>
   );
 }
 
-function Sign({ happening }: { readonly happening: Happening }): ReactElement {
-  if (happening.kind === "finding") return <LevelSign level={happening.finding.level} />;
+function EventIcon({ happening }: { readonly happening: TimelineEvent }): ReactElement {
+  if (happening.kind === "finding") return <LevelIcon level={happening.finding.level} />;
   if (happening.kind === "log") return <IconFileText size={16} aria-hidden />;
   return happening.kind === "run" ? <IconUser size={16} aria-hidden /> : <IconCrown size={16} aria-hidden />;
 }
 
 /** Shows how long a finding lasted. It is described as finished only if its end was observed. */
-function Course({ fromMs, untilMs, end, times }: Extract<Happening, { kind: "finding" }>): ReactElement {
-  const { word, language } = useWords();
+function FindingDuration({ fromMs, untilMs, end, times }: Extract<TimelineEvent, { kind: "finding" }>): ReactElement {
+  const { word, language } = useTranslator();
   // An ongoing finding shows the same live age as the incident card.
   const age = useBriefAge(fromMs);
   const length = end === "lasts" ? age : formatUnit(Math.max(1_000, untilMs - fromMs), "duration", language);

@@ -2,16 +2,16 @@ import { Anchor, Button, Checkbox, Group, Modal, NumberInput, Stack, Text, TextI
 import { useState, type ReactElement } from "react";
 import type { Login, LoginChange, Node } from "../../../contract/model/inventory";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
-import { ask } from "../../state/store";
+import { useTranslator } from "../../i18n/words";
+import { unwrapReply } from "../../state/store";
 import { TransportSelect } from "../../components/transport-select";
 
 /** A link that opens a dialog for changing a host's SSH user, port and client. */
 export function HostLogin({ clusterId, node }: { readonly clusterId: string; readonly node: string }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [nodes, setNodes] = useState<readonly Node[] | null>(null);
   const kept = nodes?.find((one) => one.node === node);
-  const open = async (): Promise<void> => setNodes(await ask(request("logins:read", { clusterId })));
+  const open = async (): Promise<void> => setNodes(await unwrapReply(request("logins:read", { clusterId })));
   return (
     <>
       <Anchor
@@ -34,7 +34,7 @@ export function HostLogin({ clusterId, node }: { readonly clusterId: string; rea
             kept={kept.login}
             save={async (change, isForAll) => {
               const names = isForAll ? (nodes ?? []).map((one) => one.node) : [node];
-              const changed = await ask(request("logins:change", { clusterId, nodes: names, change }));
+              const changed = await unwrapReply(request("logins:change", { clusterId, nodes: names, change }));
               if (changed !== null) setNodes(null);
             }}
           />
@@ -51,21 +51,21 @@ function LoginForm({
   readonly kept: Login;
   readonly save: (change: LoginChange, isForAll: boolean) => Promise<void>;
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [user, setUser] = useState(kept.user ?? "");
   const [port, setPort] = useState<number | string>(kept.port ?? "");
   const [transport, setTransport] = useState(kept.transport ?? "auto");
   const [isForAll, setForAll] = useState(false);
-  const wanted = {
+  const entered = {
     user: user.trim() === "" ? null : user.trim(),
     port: typeof port === "number" ? port : null,
     transport,
   };
   // Send only the changed fields, so that applying to all hosts does not overwrite their other settings.
   const change: LoginChange = {
-    ...(wanted.user !== (kept.user ?? null) && { user: wanted.user }),
-    ...(wanted.port !== (kept.port ?? null) && { port: wanted.port }),
-    ...(wanted.transport !== (kept.transport ?? "auto") && { transport }),
+    ...(entered.user !== (kept.user ?? null) && { user: entered.user }),
+    ...(entered.port !== (kept.port ?? null) && { port: entered.port }),
+    ...(entered.transport !== (kept.transport ?? "auto") && { transport }),
   };
   return (
     <form

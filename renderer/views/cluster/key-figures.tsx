@@ -1,29 +1,29 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { listMetrics, type Metric } from "../../../contract/logic/metrics";
-import { formatShort } from "../../charts/axis-model";
+import { listMetrics, type ChartMetric } from "../../../contract/logic/metrics";
+import { formatCompactValue } from "../../charts/axis-model";
 import { useMetricLabel } from "../../charts/shared";
-import { useWords } from "../../i18n/words";
-import { useThen } from "../../state/clock";
-import { go } from "../../state/store";
+import { useTranslator } from "../../i18n/words";
+import { useViewedTime } from "../../state/clock";
+import { navigate } from "../../state/store";
 import { pickKeyMetrics, summarizeMetric } from "../metrics/key-metrics";
 
 /** Shows the engine's key metrics as tiles. Clicking a tile opens the metric's history. */
-export function KeyFigures({ assessment }: { readonly assessment: Assessment }): ReactElement {
-  const { word } = useWords();
+export function KeyMetricTiles({ assessment }: { readonly assessment: Assessment }): ReactElement {
+  const { word } = useTranslator();
   return (
     <div className="tiles" role="group" aria-label={word("ui/key-figures")}>
       {pickKeyMetrics(assessment.engine, listMetrics(assessment)).map((metric) => (
-        <Tile key={metric.id} metric={metric} clusterId={assessment.clusterId} />
+        <MetricTile key={metric.id} metric={metric} clusterId={assessment.clusterId} />
       ))}
     </div>
   );
 }
 
-function Tile({ metric, clusterId }: { readonly metric: Metric; readonly clusterId: string }): ReactElement {
-  const { word, language } = useWords();
+function MetricTile({ metric, clusterId }: { readonly metric: ChartMetric; readonly clusterId: string }): ReactElement {
+  const { word, language } = useTranslator();
   const label = useMetricLabel()(metric);
-  const then = useThen();
+  const timeFields = useViewedTime();
   const { value, isTotal, subject, unreadCount } = summarizeMetric(metric);
   const note =
     value === null || metric.lines.length === 1
@@ -38,11 +38,11 @@ function Tile({ metric, clusterId }: { readonly metric: Metric; readonly cluster
       type="button"
       className="card tile"
       title={`${label} ${note}`}
-      onClick={() => go({ kind: "cluster", clusterId, page: "metrics", metric: metric.id, ...then })}
+      onClick={() => navigate({ kind: "cluster", clusterId, page: "metrics", metric: metric.id, ...timeFields })}
     >
       <span className="dim small cut">{label}</span>
       <span className={value === null ? "big dim" : "big"}>
-        {value !== null ? formatShort(value, metric.unit, language) : unreadCount > 0 ? word("ui/missing") : "–"}
+        {value !== null ? formatCompactValue(value, metric.unit, language) : unreadCount > 0 ? word("ui/missing") : "–"}
       </span>
       <span className="dim small cut">{note}</span>
     </button>

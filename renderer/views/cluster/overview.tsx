@@ -1,20 +1,20 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { topologyOf } from "../../../contract/logic/topology-of";
-import type { Verdict } from "../../../contract/logic/verdicts";
-import { useWords } from "../../i18n/words";
-import { Then } from "../../state/clock";
+import { buildTopology } from "../../../contract/logic/topology-of";
+import type { AspectVerdict } from "../../../contract/logic/verdicts";
+import { useTranslator } from "../../i18n/words";
+import { ViewedTimeContext } from "../../state/clock";
 import { useIsStale } from "../../components/level-sign";
-import { TopologyDrawing } from "../../components/topology/topology";
+import { TopologyDiagram } from "../../components/topology/topology";
 import { VerdictBanner } from "../../components/verdict-banner";
-import { useUnchanged } from "../../state/use-unchanged";
+import { useStableValue } from "../../state/use-unchanged";
 import { Findings } from "./findings";
-import { KeyFigures } from "./key-figures";
-import { LikelyCauses, Platform } from "./platform";
-import { Servers } from "./servers";
+import { KeyMetricTiles } from "./key-figures";
+import { LikelyCauses, ColocatedClusters } from "./platform";
+import { ServerTable } from "./servers";
 import { Timeline } from "./timeline";
-import { loadOf } from "./timeline-model";
-import { WhatIf } from "./what-if";
+import { selectWorkloadMetric } from "./timeline-model";
+import { FailureImpactCard } from "./what-if";
 
 /** No recoveries are offered while the data is stale. */
 const noRecoveries: Assessment["recoveries"] = [];
@@ -30,17 +30,17 @@ interface OverviewProps {
  * time.
  */
 export function Overview({ assessment, atMs }: OverviewProps): ReactElement {
-  const load = useUnchanged(loadOf(assessment));
+  const load = useStableValue(selectWorkloadMetric(assessment));
   return (
     <>
       {atMs === null && assessment.level !== "ok" && <LikelyCauses clusterId={assessment.clusterId} />}
-      <Known assessment={assessment} />
+      <HealthSummary assessment={assessment} />
       {/* The timeline always ends at the present, even in a historical view. */}
-      <Then.Provider value={null}>
+      <ViewedTimeContext.Provider value={null}>
         <Timeline clusterId={assessment.clusterId} load={load} atMs={atMs} />
-      </Then.Provider>
-      <Servers assessment={assessment} />
-      {atMs === null && <Platform clusterId={assessment.clusterId} />}
+      </ViewedTimeContext.Provider>
+      <ServerTable assessment={assessment} />
+      {atMs === null && <ColocatedClusters clusterId={assessment.clusterId} />}
     </>
   );
 }
@@ -49,7 +49,7 @@ export function Overview({ assessment, atMs }: OverviewProps): ReactElement {
  * Builds the verdict for a cluster without findings. It mentions any findings that are suppressed because of
  * maintenance.
  */
-function describeHealthy({ level, members, setAside }: Assessment): Verdict {
+function describeHealthy({ level, members, setAside }: Assessment): AspectVerdict {
   const detail =
     setAside.length > 0
       ? { code: "ui/healthy.set-aside", facts: { count: setAside.length } }
@@ -57,13 +57,13 @@ function describeHealthy({ level, members, setAside }: Assessment): Verdict {
   return { level, headline: { code: `ui/level.${level}`, facts: {} }, details: [detail], findings: [], action: null };
 }
 
-function Known({ assessment }: { readonly assessment: Assessment }): ReactElement {
-  const { word } = useWords();
+function HealthSummary({ assessment }: { readonly assessment: Assessment }): ReactElement {
+  const { word } = useTranslator();
   const { clusterId, findings, recoveries, tolerances, ifGone } = assessment;
   const isOld = useIsStale(assessment);
-  const topology = useUnchanged(topologyOf(isOld ? { ...assessment, recoveries: noRecoveries } : assessment));
-  const members = useUnchanged(assessment.members.map(({ member, role, level }) => ({ member, role, level })));
-  const isCopied = topology.groups.some(({ title, links }) => title === null && links.length > 0);
+  const topology = useStableValue(buildTopology(isOld ? { ...assessment, recoveries: noRecoveries } : assessment));
+  const members = useStableValue(assessment.members.map(({ member, role, level }) => ({ member, role, level })));
+  const hasReplication = topology.groups.some(({ title, links }) => title === null && links.length > 0);
   return (
     <>
       <Findings
@@ -73,13 +73,13 @@ function Known({ assessment }: { readonly assessment: Assessment }): ReactElemen
         recoveries={isOld ? noRecoveries : recoveries}
       />
       {findings.length === 0 && <VerdictBanner verdict={describeHealthy(assessment)} assessment={assessment} />}
-      <KeyFigures assessment={assessment} />
+      <KeyMetricTiles assessment={assessment} />
       <div className="columns">
         <section className="card pad">
-          <h2 style={{ marginBottom: 10 }}>{word(isCopied ? "ui/topology" : "ui/topology-roles")}</h2>
-          <TopologyDrawing topology={topology} members={members} />
+          <h2 style={{ marginBottom: 10 }}>{word(hasReplication ? "ui/topology" : "ui/topology-roles")}</h2>
+          <TopologyDiagram topology={topology} members={members} />
         </section>
-        <WhatIf clusterId={clusterId} tolerances={tolerances} ifGone={ifGone} />
+        <FailureImpactCard clusterId={clusterId} tolerances={tolerances} ifGone={ifGone} />
       </div>
     </>
   );

@@ -1,12 +1,12 @@
 import { Alert, Button } from "@mantine/core";
 import { memo, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { saidOf } from "../../../contract/logic/findings";
+import { getFindingMessage } from "../../../contract/logic/findings";
 import { findNeighbours, type Neighbour } from "../../../contract/logic/platform";
-import { listNames } from "../../../contract/logic/verdicts";
-import { useWords } from "../../i18n/words";
-import { LevelSign, useIsStale, useLevelNow } from "../../components/level-sign";
-import { go, useStore } from "../../state/store";
+import { formatNameList } from "../../../contract/logic/verdicts";
+import { useTranslator } from "../../i18n/words";
+import { LevelIcon, useIsStale, useCurrentLevel } from "../../components/level-sign";
+import { navigate, useStore } from "../../state/store";
 
 const maxNeighbours = 12;
 
@@ -30,16 +30,16 @@ export const LikelyCauses = memo(function LikelyCauses({ clusterId }: { readonly
 });
 
 function LikelyCause({ cluster }: { readonly cluster: ClusterSummary }): ReactElement | null {
-  const { word, said, has } = useWords();
+  const { word, said, has } = useTranslator();
   const { clusterId, name, engine, worstFinding } = cluster;
   if (useIsStale(cluster)) return null;
   return (
     <Alert color="orange" title={word("ui/platform.cause", { name, engine: `${engine}/title` })}>
       <div className="row between">
         <span>
-          {worstFinding !== null && said(saidOf(worstFinding, has))} {word("ui/platform.cause.help")}
+          {worstFinding !== null && said(getFindingMessage(worstFinding, has))} {word("ui/platform.cause.help")}
         </span>
-        <Button variant="default" flex="none" onClick={() => go({ kind: "cluster", clusterId, page: "overview" })}>
+        <Button variant="default" flex="none" onClick={() => navigate({ kind: "cluster", clusterId, page: "overview" })}>
           {word("ui/platform.open", { name })}
         </Button>
       </div>
@@ -48,8 +48,8 @@ function LikelyCause({ cluster }: { readonly cluster: ClusterSummary }): ReactEl
 }
 
 /** Lists the other clusters that run on this cluster's hosts. */
-export const Platform = memo(function Platform({ clusterId }: { readonly clusterId: string }): ReactElement | null {
-  const { word } = useWords();
+export const ColocatedClusters = memo(function ColocatedClusters({ clusterId }: { readonly clusterId: string }): ReactElement | null {
+  const { word } = useTranslator();
   const neighbours = useNeighbours(clusterId);
   if (neighbours.length === 0) return null;
   return (
@@ -68,23 +68,23 @@ export const Platform = memo(function Platform({ clusterId }: { readonly cluster
 });
 
 function NeighbourRow({ cluster, sharedHosts, relation }: Neighbour<ClusterSummary>): ReactElement {
-  const { word, has } = useWords();
+  const { word, has } = useTranslator();
   const { clusterId, name, engine } = cluster;
   return (
     <li>
       <span className="row">
-        <LevelSign level={useLevelNow(cluster)} />
+        <LevelIcon level={useCurrentLevel(cluster)} />
         <button
           type="button"
           className="plain-button link strong"
-          onClick={() => go({ kind: "cluster", clusterId, page: "overview" })}
+          onClick={() => navigate({ kind: "cluster", clusterId, page: "overview" })}
         >
           {name}
         </button>
         <span className="dim small">{has(`${engine}/title`) ? word(`${engine}/title`) : engine}</span>
       </span>
       <span className="row">
-        <span className="dim">{listNames(sharedHosts)}</span>
+        <span className="dim">{formatNameList(sharedHosts)}</span>
         {relation !== "none" && <span className="tag">{word(`ui/platform.${relation}`)}</span>}
       </span>
     </li>

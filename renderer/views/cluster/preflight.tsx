@@ -1,7 +1,7 @@
 import { Alert, Button, Group, Loader, Modal, Stack, Text } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import type { Reply } from "../../../contract/ipc/channels";
-import type { Level } from "../../../contract/model/health";
+import type { RequestReply } from "../../../contract/ipc/channels";
+import type { HealthLevel } from "../../../contract/model/health";
 import {
   countByStatus,
   groupBlockers,
@@ -9,21 +9,21 @@ import {
   type PreflightRecovery,
   type PreflightStatus,
 } from "../../../contract/model/preflight";
-import { visible } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
-import { LevelSign } from "../../components/level-sign";
+import { useTranslator } from "../../i18n/words";
+import { LevelIcon } from "../../components/level-sign";
 
-const levels: Readonly<Record<PreflightStatus, Level>> = {
+const levelByStatus: Readonly<Record<PreflightStatus, HealthLevel>> = {
   blocked: "degraded",
   partly: "watch",
   "would-work": "ok",
   "not-checked": "unknown",
 };
-const wrapped = { whiteSpace: "pre-wrap", overflowWrap: "anywhere" } as const;
+const wrappingStyle = { whiteSpace: "pre-wrap", overflowWrap: "anywhere" } as const;
 
 export function PreflightCard({ clusterId }: { readonly clusterId: string }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
     <Group component="section" className="card" justify="space-between" wrap="nowrap" px={14} py={10}>
       <Text size="sm">{word("discover/preflight.purpose")}</Text>
@@ -35,11 +35,11 @@ export function PreflightCard({ clusterId }: { readonly clusterId: string }): Re
 interface ReportProps {
   readonly clusterId: string;
   /** An existing result to show instead of running the check. */
-  readonly result?: Reply<"preflight:run">;
+  readonly result?: RequestReply<"preflight:run">;
 }
 
 function PreflightButton(props: ReportProps): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [isOpen, setOpen] = useState(false);
   return (
     <>
@@ -60,7 +60,7 @@ function PreflightButton(props: ReportProps): ReactElement {
 }
 
 function PreflightReport({ clusterId, result }: ReportProps): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const [reply, runAgain] = usePreflight(clusterId, result);
   if (reply === null) return <PreflightRunning />;
   const again = (
@@ -84,7 +84,7 @@ function PreflightReport({ clusterId, result }: ReportProps): ReactElement {
       </Group>
       <Text size="sm">{word("discover/preflight.method")}</Text>
       {problems.map((problem, at) => (
-        <Alert key={at} color="orange" style={wrapped}>
+        <Alert key={at} color="orange" style={wrappingStyle}>
           {said(problem)}
         </Alert>
       ))}
@@ -99,7 +99,7 @@ function PreflightReport({ clusterId, result }: ReportProps): ReactElement {
 
 /** A one-line preflight summary for a newly added cluster, with a button that opens the full report. */
 export function PreflightNotice(props: { readonly clusterId: string; readonly dismiss: () => void }): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const [reply] = usePreflight(props.clusterId);
   const counts = reply?.ok === true ? countByStatus(reply.value) : null;
   const isMissing = reply !== null && (!reply.ok || counts?.blocked !== 0 || reply.value.problems.length > 0);
@@ -131,9 +131,9 @@ export function PreflightNotice(props: { readonly clusterId: string; readonly di
 
 function usePreflight(
   clusterId: string,
-  result?: Reply<"preflight:run">,
-): readonly [Reply<"preflight:run"> | null, () => void] {
-  const [reply, setReply] = useState<Reply<"preflight:run"> | null>(result ?? null);
+  result?: RequestReply<"preflight:run">,
+): readonly [RequestReply<"preflight:run"> | null, () => void] {
+  const [reply, setReply] = useState<RequestReply<"preflight:run"> | null>(result ?? null);
   const isPending = reply === null;
   useEffect(() => {
     if (!isPending) return undefined;
@@ -145,7 +145,7 @@ function usePreflight(
 }
 
 function PreflightRunning(): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
     <Group gap="xs" aria-live="polite">
       <Loader size="xs" />
@@ -155,7 +155,7 @@ function PreflightRunning(): ReactElement {
 }
 
 function RecoveryRow({ recovery }: { readonly recovery: PreflightRecovery }): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const { action, status, checks, reasons } = recovery;
   const working = listWorkingTargets(recovery);
   const scenarios = new Set(checks.flatMap(({ scenario }) => (scenario === null ? [] : [said(scenario)])));
@@ -164,7 +164,7 @@ function RecoveryRow({ recovery }: { readonly recovery: PreflightRecovery }): Re
   return (
     <Group component="li" align="start" wrap="nowrap" gap="xs" aria-label={word(action)}>
       <Group gap={6} w={150} wrap="nowrap" flex="none">
-        <LevelSign level={levels[status]} size={16} />
+        <LevelIcon level={levelByStatus[status]} size={16} />
         <Text size="sm" fw={600}>
           {word(`discover/preflight.${status}`)}
         </Text>
@@ -174,18 +174,18 @@ function RecoveryRow({ recovery }: { readonly recovery: PreflightRecovery }): Re
           {word(action)}
         </Text>
         {groupBlockers(recovery).map(({ blocker, targets }, at) => (
-          <Text key={at} size="sm" style={wrapped}>
-            [{visible(targets.join(", "))}] {said(blocker)}
+          <Text key={at} size="sm" style={wrappingStyle}>
+            [{escapeInvisibleChars(targets.join(", "))}] {said(blocker)}
           </Text>
         ))}
-        <Text size="sm" className={status === "blocked" && checks.length === 0 ? "" : "dim"} style={wrapped}>
+        <Text size="sm" className={status === "blocked" && checks.length === 0 ? "" : "dim"} style={wrappingStyle}>
           {[...planned, ...scenarios, ...reasons.map(said)].join(" ")}
         </Text>
         {warnings.size > 0 && (
           <details>
             <summary className="small dim">{word("discover/preflight.warnings", { count: warnings.size })}</summary>
             {[...warnings].map((warning) => (
-              <Text key={warning} size="sm" style={wrapped}>
+              <Text key={warning} size="sm" style={wrappingStyle}>
                 {warning}
               </Text>
             ))}

@@ -2,24 +2,24 @@ import { Anchor } from "@mantine/core";
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { NodeView } from "../../../contract/model/health";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { HostLogin } from "./host-login";
-import { LevelSign } from "../../components/level-sign";
-import { At } from "../../components/time";
-import { go } from "../../state/store";
-import { Servers } from "./servers";
+import { LevelIcon } from "../../components/level-sign";
+import { Timestamp } from "../../components/time";
+import { navigate } from "../../state/store";
+import { ServerTable } from "./servers";
 
 /** The Servers tab: the members, and their hosts with SSH connection details. */
 export function ServersPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
     <>
-      <Servers assessment={assessment} />
+      <ServerTable assessment={assessment} />
       <section className="card">
         <h2 style={{ padding: "10px 14px 4px" }}>{word("ui/nodes")}</h2>
         <div className="rows hosts" role="table" aria-label={word("ui/nodes")}>
           {assessment.nodes.map((node) => (
-            <Host key={node.node} node={node} clusterId={assessment.clusterId} />
+            <HostRow key={node.node} node={node} clusterId={assessment.clusterId} />
           ))}
         </div>
       </section>
@@ -31,14 +31,14 @@ export function ServersPage({ assessment }: { readonly assessment: Assessment })
  * Shows a host's reachability and SSH client. If no connection is open, the client is labelled as that of the last
  * attempt.
  */
-function Host({ node, clusterId }: { readonly node: NodeView; readonly clusterId: string }): ReactElement {
-  const { word, said } = useWords();
+function HostRow({ node, clusterId }: { readonly node: NodeView; readonly clusterId: string }): ReactElement {
+  const { word, said } = useTranslator();
   const { reachability, transport, address } = node;
   const how = transport === null ? "" : said(transport.how);
   return (
     <div role="row">
       <span role="rowheader" className="row">
-        <LevelSign level={node.level} />
+        <LevelIcon level={node.level} />
         <span className="strong cut" title={address}>
           {node.node}
         </span>
@@ -46,7 +46,7 @@ function Host({ node, clusterId }: { readonly node: NodeView; readonly clusterId
       <span role="cell">
         {reachability.state === "unreachable" ? (
           <span className="told" data-level="unknown">
-            {said(reachability.reason)} <At atMs={reachability.since} />
+            {said(reachability.reason)} <Timestamp atMs={reachability.since} />
           </span>
         ) : (
           <span className="dim">{word(`ui/${reachability.state}`)}</span>
@@ -61,7 +61,7 @@ function Host({ node, clusterId }: { readonly node: NodeView; readonly clusterId
           type="button"
           size="xs"
           aria-label={word("ui/stop-host.of", { node: node.node })}
-          onClick={() => go({ kind: "host", node: node.node })}
+          onClick={() => navigate({ kind: "host", node: node.node })}
         >
           {word("ui/stop-host")}
         </Anchor>

@@ -2,30 +2,30 @@ import { Button, Menu } from "@mantine/core";
 import { IconCheck, IconChevronDown, IconChevronUp, IconColumns3 } from "@tabler/icons-react";
 import { memo, useState, type CSSProperties, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Figure } from "../../../contract/model/figure";
-import { useWords } from "../../i18n/words";
-import { FigureText } from "../../components/figure-text";
-import { LevelSign } from "../../components/level-sign";
-import { useUnchanged } from "../../state/use-unchanged";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import { useTranslator } from "../../i18n/words";
+import { MetricValueText } from "../../components/figure-text";
+import { LevelIcon } from "../../components/level-sign";
+import { useStableValue } from "../../state/use-unchanged";
 import {
-  columnsOf,
-  isUse,
-  limitBeside,
-  ordered,
-  serverRows,
-  standardColumns,
-  type Order,
+  listColumns,
+  isUtilisationMetric,
+  findMetricLimit,
+  sortServerRows,
+  buildServerRows,
+  getDefaultColumns,
+  type SortOrder,
   type ServerRow,
 } from "./servers-model";
-import { useKeptColumns } from "./kept-columns";
+import { useSavedColumns } from "./kept-columns";
 
 /** A sortable table with one row per member and user-selectable columns. */
-export function Servers({ assessment }: { readonly assessment: Assessment }): ReactElement {
-  const { word } = useWords();
-  const rows = serverRows(assessment);
-  const all = useUnchanged(columnsOf(rows));
-  const [columns, keepColumns] = useKeptColumns(assessment.engine, all, standardColumns);
-  const [order, setOrder] = useState<Order | null>(null);
+export function ServerTable({ assessment }: { readonly assessment: Assessment }): ReactElement {
+  const { word } = useTranslator();
+  const rows = buildServerRows(assessment);
+  const all = useStableValue(listColumns(rows));
+  const [columns, saveColumns] = useSavedColumns(assessment.engine, all, getDefaultColumns);
+  const [order, setOrder] = useState<SortOrder | null>(null);
   const turn = (column: string | null): void =>
     setOrder(order?.column === column && !order.isFalling ? { column, isFalling: true } : { column, isFalling: false });
   const style = {
@@ -36,19 +36,19 @@ export function Servers({ assessment }: { readonly assessment: Assessment }): Re
     <section className="card">
       <div className="row between" style={{ padding: "10px 14px 4px" }}>
         <h2>{word("ui/servers")}</h2>
-        <ColumnChoice all={all} chosen={columns} choose={keepColumns} />
+        <ColumnPicker all={all} chosen={columns} choose={saveColumns} />
       </div>
       <div className="scrolls" tabIndex={0} role="group" aria-label={word("ui/servers")}>
         <div className="rows" role="table" aria-label={word("ui/servers")} style={style}>
           <div className="head" role="row">
-            <Heading column={null} label={word("ui/server")} order={order} turn={turn} />
+            <SortableHeader column={null} label={word("ui/server")} order={order} turn={turn} />
             <span role="columnheader">{word("ui/role")}</span>
             {columns.map((name) => (
-              <Heading key={name} column={name} label={word(name)} order={order} turn={turn} />
+              <SortableHeader key={name} column={name} label={word(name)} order={order} turn={turn} />
             ))}
           </div>
-          {ordered(rows, order).map((row) => (
-            <Row key={row.member} row={row} columns={columns} />
+          {sortServerRows(rows, order).map((row) => (
+            <ServerTableRow key={row.member} row={row} columns={columns} />
           ))}
         </div>
       </div>
@@ -56,13 +56,13 @@ export function Servers({ assessment }: { readonly assessment: Assessment }): Re
   );
 }
 
-function Heading(parts: {
+function SortableHeader(props: {
   readonly column: string | null;
   readonly label: string;
-  readonly order: Order | null;
+  readonly order: SortOrder | null;
   readonly turn: (column: string | null) => void;
 }): ReactElement {
-  const { column, label, order, turn } = parts;
+  const { column, label, order, turn } = props;
   const isOrdered = order !== null && order.column === column;
   const Sign = order?.isFalling === true ? IconChevronDown : IconChevronUp;
   return (
@@ -76,18 +76,18 @@ function Heading(parts: {
 }
 
 /** A member's row. If none of its metrics could be read, the reason is shown once across all columns. */
-function Row({ row, columns }: { readonly row: ServerRow; readonly columns: readonly string[] }): ReactElement {
-  const { said } = useWords();
+function ServerTableRow({ row, columns }: { readonly row: ServerRow; readonly columns: readonly string[] }): ReactElement {
+  const { said } = useTranslator();
   return (
     <div role="row">
       <span role="rowheader" className="row">
-        <LevelSign level={row.level} />
+        <LevelIcon level={row.level} />
         <span className="strong cut" title={row.member}>
           {row.member}
         </span>
       </span>
       <span role="cell">
-        <FigureText figure={row.role} />
+        <MetricValueText figure={row.role} />
       </span>
       {row.silent !== null ? (
         <span role="cell" className="dim cut" style={{ gridColumn: "3 / -1" }} title={said(row.silent)}>
@@ -96,7 +96,7 @@ function Row({ row, columns }: { readonly row: ServerRow; readonly columns: read
       ) : (
         columns.map((name) => (
           <span key={name} role="cell">
-            <Cell figure={row.figures.get(name)} isUse={isUse(name)} limit={limitBeside(name, row)} />
+            <MetricCell figure={row.figures.get(name)} isUse={isUtilisationMetric(name)} limit={findMetricLimit(name, row)} />
           </span>
         ))
       )}
@@ -104,40 +104,40 @@ function Row({ row, columns }: { readonly row: ServerRow; readonly columns: read
   );
 }
 
-const nearlyFull = 0.8;
-const full = 0.95;
+const warningUsageRatio = 0.8;
+const criticalUsageRatio = 0.95;
 
 /** A metric cell. Utilisation metrics and metrics with a limit also get a usage bar. */
-function Cell(parts: {
-  readonly figure: Figure | undefined;
+function MetricCell(props: {
+  readonly figure: ObservedMetric | undefined;
   readonly isUse: boolean;
   readonly limit: number | null;
 }): ReactElement | null {
-  const { figure, isUse: isShare, limit } = parts;
+  const { figure, isUse: isShare, limit } = props;
   if (figure === undefined) return null;
   const value = figure.state === "known" && typeof figure.value === "number" ? figure.value : null;
   const share = value === null ? null : limit !== null ? value / limit : isShare ? value : null;
-  if (share === null) return <FigureText figure={figure} />;
-  const level = share >= full ? "critical" : share >= nearlyFull ? "watch" : undefined;
+  if (share === null) return <MetricValueText figure={figure} />;
+  const level = share >= criticalUsageRatio ? "critical" : share >= warningUsageRatio ? "watch" : undefined;
   return (
     <span className="row">
       <span className="bar" aria-hidden>
         <div data-level={level} style={{ width: `${Math.min(100, share * 100)}%` }} />
       </span>
-      <FigureText figure={figure} />
+      <MetricValueText figure={figure} />
     </span>
   );
 }
 
-interface ColumnChoiceProps {
+interface ColumnPickerProps {
   readonly all: readonly string[];
   readonly chosen: readonly string[];
   readonly choose: (columns: readonly string[]) => void;
 }
 
-const ColumnChoice = memo(function ColumnChoice(parts: ColumnChoiceProps): ReactElement {
-  const { word } = useWords();
-  const { all, chosen, choose } = parts;
+const ColumnPicker = memo(function ColumnPicker(props: ColumnPickerProps): ReactElement {
+  const { word } = useTranslator();
+  const { all, chosen, choose } = props;
   return (
     <Menu closeOnItemClick={false}>
       <Menu.Target>

@@ -1,23 +1,23 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Unit } from "../../../contract/model/figure";
-import type { Level } from "../../../contract/model/health";
-import type { History } from "../../../contract/model/history";
-import { bySeverity } from "../../../contract/logic/level";
+import type { MetricUnit } from "../../../contract/model/figure";
+import type { HealthLevel } from "../../../contract/model/health";
+import type { MetricHistory } from "../../../contract/model/history";
+import { compareSeverity } from "../../../contract/logic/level";
 import { listMetrics } from "../../../contract/logic/metrics";
-import { dateFormat } from "../../../contract/i18n/format";
+import { getDateFormat } from "../../../contract/i18n/format";
 import type { Language } from "../../../contract/i18n/message";
-import type { Span } from "../../charts/history-model";
-import { clockTime } from "../../charts/time-model";
+import type { TimeSpan } from "../../charts/history-model";
+import { formatLocalTime } from "../../charts/time-model";
 
 /** The metric that represents a cluster's workload, with the series that are summed to compute it. */
-export interface Load {
+export interface WorkloadMetric {
   readonly figure: string;
-  readonly unit: Unit;
+  readonly unit: MetricUnit;
   readonly series: readonly string[];
 }
 
 /** Workload metrics in order of preference: a request rate, then a count of connections or containers, then CPU. */
-const workMetrics = [/\.(?:commandRate|requests|commits|messages)$/, /\.(?:connections|containers)$/, /\.cpu$/];
+const workloadPatterns = [/\.(?:commandRate|requests|commits|messages)$/, /\.(?:connections|containers)$/, /\.cpu$/];
 /** One history request carries at most 200 series. */
 const maxLoadSeries = 199;
 
@@ -25,16 +25,16 @@ const maxLoadSeries = 199;
  * Selects the cluster's workload metric, or returns null if there is none. Metrics with too many series are skipped,
  * because a partial sum would be misleading.
  */
-export function loadOf(assessment: Assessment): Load | null {
+export function selectWorkloadMetric(assessment: Assessment): WorkloadMetric | null {
   const metrics = listMetrics(assessment).filter(
     ({ group, lines }) => (group === "servers" || group === "hosts") && lines.length <= maxLoadSeries,
   );
-  const [first] = workMetrics.flatMap((pattern) => metrics.filter(({ id }) => pattern.test(id)));
+  const [first] = workloadPatterns.flatMap((pattern) => metrics.filter(({ id }) => pattern.test(id)));
   if (first === undefined) return null;
   return { figure: first.labels[0] ?? "", unit: first.unit, series: first.lines.map(({ series }) => series) };
 }
 
-export interface LoadPoint {
+export interface WorkloadPoint {
   readonly atMs: number;
   readonly value: number;
 }
@@ -43,7 +43,7 @@ export interface LoadPoint {
  * Returns the sum over all members for each time step, or the mean if the metric is a ratio. Steps without data are
  * omitted.
  */
-export function loadPoints(history: History, { series, unit }: Load): readonly LoadPoint[] {
+export function computeWorkloadPoints(history: MetricHistory, { series, unit }: WorkloadMetric): readonly WorkloadPoint[] {
   const steps = new Map<number, { sum: number; count: number }>();
   for (const one of history.series) {
     if (!series.includes(one.series)) continue;
@@ -60,68 +60,68 @@ export function loadPoints(history: History, { series, unit }: Load): readonly L
 
 const dayMs = 86_400_000;
 const tickStepsMs = [60_000, 300_000, 600_000, 1_800_000, 3_600_000, 14_400_000];
-const tickStepMs = ({ fromMs, untilMs }: Span): number =>
+const getTickStepMs = ({ fromMs, untilMs }: TimeSpan): number =>
   tickStepsMs.find((one) => (untilMs - fromMs) / one <= 8) ?? dayMs;
 
 /** Returns up to eight axis ticks at round local times. */
-export function ticksOf(whole: Span): readonly number[] {
-  const { fromMs, untilMs } = whole;
-  const stepMs = tickStepMs(whole);
+export function computeTimeTicks(range: TimeSpan): readonly number[] {
+  const { fromMs, untilMs } = range;
+  const stepMs = getTickStepMs(range);
   const shiftMs = new Date(untilMs).getTimezoneOffset() * 60_000;
   const first = Math.ceil((fromMs - shiftMs) / stepMs) * stepMs + shiftMs;
   return Array.from({ length: Math.max(0, Math.ceil((untilMs - first) / stepMs)) }, (_, at) => first + at * stepMs);
 }
 
 /** Formats an axis tick in local time. Midnight is shown as the date. */
-export function tickText(atMs: number, whole: Span, language: Language): string {
+export function formatTimeTick(atMs: number, range: TimeSpan, language: Language): string {
   const date = new Date(atMs);
-  const isDay = tickStepMs(whole) === dayMs || (date.getHours() === 0 && date.getMinutes() === 0);
+  const isDay = getTickStepMs(range) === dayMs || (date.getHours() === 0 && date.getMinutes() === 0);
   return isDay
-    ? dateFormat(language, { day: "numeric", month: "short" }).format(date)
-    : clockTime(atMs, atMs, language, false);
+    ? getDateFormat(language, { day: "numeric", month: "short" }).format(date)
+    : formatLocalTime(atMs, atMs, language, false);
 }
 
 /** An event marker on the time axis. */
-export interface Mark {
+export interface TimelineMarker {
   readonly atMs: number;
   readonly text: string;
-  readonly level: Level;
+  readonly level: HealthLevel;
 }
 
-export interface PlacedMark extends Mark {
+export interface PositionedMarker extends TimelineMarker {
   readonly x: number;
   /** The marker's label and the side of the line on which it is drawn. Null if there is no room for a label. */
   readonly name: { readonly text: string; readonly side: "left" | "right" } | null;
 }
 
-const letter = 6.2;
-const wideLetter = 12;
-const besideMark = 8;
-const mostLetters = 44;
-const mostMarks = 24;
+const charWidthPx = 6.2;
+const wideCharWidthPx = 12;
+const labelPaddingPx = 8;
+const maxLabelLength = 44;
+const maxMarkers = 24;
 
 /**
  * Positions the markers from left to right. The most severe get labels first, and no label overlaps another label or a
  * labelled marker.
  */
-export function placedMarks(marks: readonly Mark[], whole: Span, width: number): readonly PlacedMark[] {
-  const x = ({ atMs }: Mark): number => ((atMs - whole.fromMs) / (whole.untilMs - whole.fromMs)) * width;
+export function positionMarkers(marks: readonly TimelineMarker[], range: TimeSpan, width: number): readonly PositionedMarker[] {
+  const x = ({ atMs }: TimelineMarker): number => ((atMs - range.fromMs) / (range.untilMs - range.fromMs)) * width;
   const taken: { from: number; until: number }[] = [];
   return marks
-    .filter(({ atMs }) => atMs > whole.fromMs && atMs < whole.untilMs)
-    .toSorted((one, other) => bySeverity(one.level, other.level) || other.atMs - one.atMs)
-    .slice(0, mostMarks)
-    .map((mark): PlacedMark => {
+    .filter(({ atMs }) => atMs > range.fromMs && atMs < range.untilMs)
+    .toSorted((one, other) => compareSeverity(one.level, other.level) || other.atMs - one.atMs)
+    .slice(0, maxMarkers)
+    .map((mark): PositionedMarker => {
       const at = x(mark);
-      const text = mark.text.length > mostLetters ? `${mark.text.slice(0, mostLetters - 1)}…` : mark.text;
-      const length = besideMark + widthOf(text);
+      const text = mark.text.length > maxLabelLength ? `${mark.text.slice(0, maxLabelLength - 1)}…` : mark.text;
+      const length = labelPaddingPx + estimateTextWidth(text);
       const places = [
-        { side: "right", from: at - besideMark, until: at + length },
-        { side: "left", from: at - length, until: at + besideMark },
+        { side: "right", from: at - labelPaddingPx, until: at + length },
+        { side: "left", from: at - length, until: at + labelPaddingPx },
       ] as const;
       const place = places.find(
         ({ from, until }) =>
-          from >= -besideMark && until <= width && taken.every((one) => one.until <= from || one.from >= until),
+          from >= -labelPaddingPx && until <= width && taken.every((one) => one.until <= from || one.from >= until),
       );
       if (place === undefined) return { ...mark, x: at, name: null };
       taken.push(place);
@@ -130,7 +130,7 @@ export function placedMarks(marks: readonly Mark[], whole: Span, width: number):
     .sort((one, other) => one.x - other.x);
 }
 
-function widthOf(text: string): number {
+function estimateTextWidth(text: string): number {
   const wide = text.match(/[\u2e80-\uffff]/g)?.length ?? 0;
-  return wide * wideLetter + (text.length - wide) * letter;
+  return wide * wideCharWidthPx + (text.length - wide) * charWidthPx;
 }

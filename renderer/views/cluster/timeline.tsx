@@ -3,43 +3,43 @@ import { useElementSize } from "@mantine/hooks";
 import { IconHistory } from "@tabler/icons-react";
 import { memo, useState, type ReactElement } from "react";
 import { formatUnit } from "../../../contract/i18n/format";
-import { seriesId, type History } from "../../../contract/model/history";
-import type { Past } from "../../../contract/model/past";
-import { happeningsOf, levelOfHappening, type Happening } from "../../../contract/logic/story";
-import { useHappeningWords } from "../../i18n/happening-words";
-import { useWords } from "../../i18n/words";
+import { buildSeriesId, type MetricHistory } from "../../../contract/model/history";
+import type { EventHistory } from "../../../contract/model/past";
+import { buildEventTimeline, getTimelineEventLevel, type TimelineEvent } from "../../../contract/logic/story";
+import { useEventText } from "../../i18n/happening-words";
+import { useTranslator } from "../../i18n/words";
 import { AreaLine } from "./area-line";
 import { LevelStrip } from "../../components/day-strip";
-import { levelSpans, wholeSpan, type Span } from "../../charts/history-model";
-import { useHistory } from "../../state/use-history";
-import { usePast } from "../../state/use-past";
-import { go, lookAt, useStore } from "../../state/store";
-import { Happenings } from "./happenings";
-import { loadPoints, placedMarks, tickText, ticksOf, type Load, type Mark, type PlacedMark } from "./timeline-model";
+import { buildLevelSpans, getChartTimeSpan, type TimeSpan } from "../../charts/history-model";
+import { useMetricHistory } from "../../state/use-history";
+import { useEventHistory } from "../../state/use-past";
+import { navigate, showClusterAtTime, useStore } from "../../state/store";
+import { EventList } from "./happenings";
+import { computeWorkloadPoints, positionMarkers, formatTimeTick, computeTimeTicks, type WorkloadMetric, type TimelineMarker, type PositionedMarker } from "./timeline-model";
 
 const spansMs = { hour: 3_600_000, day: 86_400_000, week: 7 * 86_400_000 } as const;
 type SpanName = keyof typeof spansMs;
-const level = seriesId({ kind: "level" });
+const levelSeriesId = buildSeriesId({ kind: "level" });
 /** How far in the past the historical view opens if the user has not chosen a time. */
-const lookBackMs = 10 * 60_000;
+const defaultLookbackMs = 10 * 60_000;
 
 interface TimelineProps {
   readonly clusterId: string;
   /** The cluster's workload metric, or null if the engine has none. */
-  readonly load: Load | null;
+  readonly load: WorkloadMetric | null;
   /** The viewed timestamp, or null for the live view. */
   readonly atMs: number | null;
 }
 
 /** Shows health, workload and events on one time axis. Clicking the axis opens the cluster's state at that time. */
 export const Timeline = memo(function Timeline({ clusterId, load, atMs }: TimelineProps): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const [span, setSpan] = useState<SpanName>("hour");
-  const history = useHistory(clusterId, [level, ...(load?.series ?? [])], spansMs[span]);
-  const past = usePast(clusterId, spansMs[span]);
-  const happened = useHappened(clusterId, past);
-  const tell = useHappeningWords();
-  const marks = happened.map((one): Mark => ({ atMs: one.fromMs, text: tell(one), level: levelOfHappening(one) }));
+  const history = useMetricHistory(clusterId, [levelSeriesId, ...(load?.series ?? [])], spansMs[span]);
+  const past = useEventHistory(clusterId, spansMs[span]);
+  const events = useClusterEvents(clusterId, past);
+  const describeEvent = useEventText();
+  const marks = events.map((one): TimelineMarker => ({ atMs: one.fromMs, text: describeEvent(one), level: getTimelineEventLevel(one) }));
   return (
     <section className="card pad">
       <div className="row between" style={{ marginBottom: 8 }}>
@@ -60,7 +60,7 @@ export const Timeline = memo(function Timeline({ clusterId, load, atMs }: Timeli
             </button>
           ))}
           {atMs === null && (
-            <button type="button" className="chip" onClick={() => lookAt(clusterId, Date.now() - lookBackMs)}>
+            <button type="button" className="chip" onClick={() => showClusterAtTime(clusterId, Date.now() - defaultLookbackMs)}>
               <IconHistory size={14} aria-hidden />
               {word("ui/look-back")}
             </button>
@@ -78,21 +78,21 @@ export const Timeline = memo(function Timeline({ clusterId, load, atMs }: Timeli
       {history === null ? (
         <p className="dim">{word("ui/loading")}</p>
       ) : (
-        <Drawing
+        <TimelineChart
           history={history}
-          whole={wholeSpan(history, level, spansMs[span])}
+          whole={getChartTimeSpan(history, levelSeriesId, spansMs[span])}
           load={load}
           marks={marks}
           atMs={atMs}
-          choose={(chosenMs) => lookAt(clusterId, chosenMs)}
+          choose={(chosenMs) => showClusterAtTime(clusterId, chosenMs)}
         />
       )}
       {past !== null && (
-        <Happenings
+        <EventList
           clusterId={clusterId}
-          all={happened}
-          show={(chosenMs) => lookAt(clusterId, chosenMs)}
-          showLogs={(chosenMs) => go({ kind: "cluster", clusterId, page: "logs", atMs: chosenMs })}
+          all={events}
+          show={(chosenMs) => showClusterAtTime(clusterId, chosenMs)}
+          showLogs={(chosenMs) => navigate({ kind: "cluster", clusterId, page: "logs", atMs: chosenMs })}
         />
       )}
     </section>
@@ -100,44 +100,44 @@ export const Timeline = memo(function Timeline({ clusterId, load, atMs }: Timeli
 });
 
 /** Merges the event history with the recovery runs from the journal. */
-function useHappened(clusterId: string, past: Past | null): readonly Happening[] {
+function useClusterEvents(clusterId: string, past: EventHistory | null): readonly TimelineEvent[] {
   const runs = useStore((state) => state.runs);
   if (past === null) return [];
   const own = Object.values(runs).filter((run) => run.clusterId === clusterId && run.approvedAt >= past.fromMs);
-  return happeningsOf(past, own);
+  return buildEventTimeline(past, own);
 }
 
 const heights = { marks: 22, strip: 6, label: 22, load: 74, ticks: 18 };
 
 /** Ticks within this many pixels of an edge are omitted, because their labels would be clipped. */
-const tickRoom = 24;
+const tickMarginPx = 24;
 
-interface DrawingProps {
-  readonly history: History;
-  readonly whole: Span;
-  readonly load: Load | null;
-  readonly marks: readonly Mark[];
+interface TimelineChartProps {
+  readonly history: MetricHistory;
+  readonly whole: TimeSpan;
+  readonly load: WorkloadMetric | null;
+  readonly marks: readonly TimelineMarker[];
   readonly atMs: number | null;
   readonly choose: (atMs: number) => void;
 }
 
-function Drawing({ history, whole, load, marks, atMs, choose }: DrawingProps): ReactElement {
-  const { word, language } = useWords();
+function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineChartProps): ReactElement {
+  const { word, language } = useTranslator();
   const { ref, width } = useElementSize();
   const x = (atMs: number): number => ((atMs - whole.fromMs) / (whole.untilMs - whole.fromMs)) * width;
-  const points = load === null ? [] : loadPoints(history, load);
-  const spans = levelSpans(
-    history.series.find(({ series }) => series === level)?.points ?? [],
+  const points = load === null ? [] : computeWorkloadPoints(history, load);
+  const spans = buildLevelSpans(
+    history.series.find(({ series }) => series === levelSeriesId)?.points ?? [],
     history.stepMs,
     history.gapMs,
   );
   const top = heights.marks + heights.strip + heights.label;
   const bottom = top + (points.length > 0 ? heights.load : 0);
-  const most = Math.max(...points.map(({ value }) => value), 0) * 1.1 || 1;
-  const y = (value: number): number => bottom - (value / most) * (bottom - top);
+  const maxValue = Math.max(...points.map(({ value }) => value), 0) * 1.1 || 1;
+  const y = (value: number): number => bottom - (value / maxValue) * (bottom - top);
   const now = points.at(-1);
   // Round counts, because the mean of a time step can be fractional.
-  const told = (value: number): string =>
+  const formatValue = (value: number): string =>
     formatUnit(load?.unit === "count" ? Math.round(value) : value, load?.unit ?? "count", language);
   return (
     // This chart is mouse-only. Keyboard users choose a time from the event list below.
@@ -154,13 +154,13 @@ function Drawing({ history, whole, load, marks, atMs, choose }: DrawingProps): R
         {width > 0 && <LevelStrip whole={whole} spans={spans} width={width} height={heights.strip} />}
       </div>
       <svg className="timeline" width={width} height={bottom + heights.ticks} aria-hidden>
-        {ticksOf(whole)
-          .filter((atMs) => x(atMs) > tickRoom && x(atMs) < width - tickRoom)
+        {computeTimeTicks(whole)
+          .filter((atMs) => x(atMs) > tickMarginPx && x(atMs) < width - tickMarginPx)
           .map((atMs) => (
             <g key={atMs}>
               <line x1={x(atMs)} x2={x(atMs)} y1={top} y2={bottom} stroke="var(--line)" />
               <text x={x(atMs)} y={bottom + 13} textAnchor="middle">
-                {tickText(atMs, whole, language)}
+                {formatTimeTick(atMs, whole, language)}
               </text>
             </g>
           ))}
@@ -170,13 +170,13 @@ function Drawing({ history, whole, load, marks, atMs, choose }: DrawingProps): R
             {word(load.figure)}
             {word("ui/comma")}
             {word("ui/now-and-most", {
-              now: told(now.value),
-              most: told(most / 1.1),
+              now: formatValue(now.value),
+              most: formatValue(maxValue / 1.1),
             })}
           </text>
         )}
-        {placedMarks(marks, whole, width).map((mark) => (
-          <MarkLine key={`${mark.atMs} ${mark.text}`} mark={mark} bottom={bottom} />
+        {positionMarkers(marks, whole, width).map((mark) => (
+          <MarkerLine key={`${mark.atMs} ${mark.text}`} mark={mark} bottom={bottom} />
         ))}
         {atMs !== null && atMs >= whole.fromMs && (
           <line className="shown-moment" x1={x(atMs)} x2={x(atMs)} y1={heights.marks - 4} y2={bottom} />
@@ -186,7 +186,7 @@ function Drawing({ history, whole, load, marks, atMs, choose }: DrawingProps): R
   );
 }
 
-function MarkLine({ mark, bottom }: { readonly mark: PlacedMark; readonly bottom: number }): ReactElement {
+function MarkerLine({ mark, bottom }: { readonly mark: PositionedMarker; readonly bottom: number }): ReactElement {
   const { x, name } = mark;
   // An unlabelled marker starts lower, so that it does not cross other markers' labels.
   const top = name === null ? heights.marks + heights.strip / 2 : 8;

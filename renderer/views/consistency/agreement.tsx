@@ -1,10 +1,10 @@
 import { IconCheck } from "@tabler/icons-react";
 import { memo, type ReactElement } from "react";
-import type { WitnessTable } from "../../../contract/model/consistency";
-import { useWords } from "../../i18n/words";
+import type { MemberAgreement } from "../../../contract/model/consistency";
+import { useTranslator } from "../../i18n/words";
 import { useEvidence } from "../../components/evidence-drawer";
-import { FigureText } from "../../components/figure-text";
-import { byVerdict, saidByMost } from "../cluster/data-model";
+import { MetricValueText } from "../../components/figure-text";
+import { sortByVerdict, findMostCommonValue } from "../cluster/data-model";
 
 /** With more servers than this, each check shows a count instead of one column per server. */
 const maxColumns = 8;
@@ -14,12 +14,12 @@ const maxExceptions = 12;
  * Compares the values that the servers report for each check. It shows no health level, because agreement does not
  * prove that the data is intact.
  */
-export const Agreement = memo(function Agreement({
+export const AgreementTable = memo(function AgreementTable({
   tables,
 }: {
-  readonly tables: readonly WitnessTable[];
+  readonly tables: readonly MemberAgreement[];
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const all = [...new Set(tables.flatMap(({ witnesses }) => witnesses.map(({ member }) => member)))];
   const members = all.length <= maxColumns ? all : [];
   return (
@@ -44,8 +44,8 @@ export const Agreement = memo(function Agreement({
             </tr>
           </thead>
           <tbody>
-            {byVerdict(tables).map((table) => (
-              <Check key={table.claim} table={table} members={members} />
+            {sortByVerdict(tables).map((table) => (
+              <AgreementRow key={table.claim} table={table} members={members} />
             ))}
           </tbody>
         </table>
@@ -54,16 +54,16 @@ export const Agreement = memo(function Agreement({
   );
 });
 
-function Check({
+function AgreementRow({
   table,
   members,
 }: {
-  readonly table: WitnessTable;
+  readonly table: MemberAgreement;
   readonly members: readonly string[];
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const { claim, verdict, witnesses } = table;
-  const common = saidByMost(table);
+  const common = findMostCommonValue(table);
   const all = witnesses.length;
   const exceptions = witnesses
     .filter(({ agrees }) => agrees === false || (agrees === null && members.length === 0))
@@ -73,19 +73,19 @@ function Check({
     <tr>
       <th scope="row">{word(claim)}</th>
       <td>
-        {common === null ? <span className="dim">{word("ui/missing")}</span> : <FigureText figure={common} />}
+        {common === null ? <span className="dim">{word("ui/missing")}</span> : <MetricValueText figure={common} />}
         {exceptions.slice(0, maxExceptions).map(({ member, says, agrees }) => (
           <div key={member} className="told" data-level={agrees === null ? "unknown" : "degraded"}>
             <b>{member}</b>
             {word("ui/colon")}
-            <FigureText figure={says} />
+            <MetricValueText figure={says} />
           </div>
         ))}
         {exceptions.length > maxExceptions && word("ui/and-more", { count: exceptions.length - maxExceptions })}
       </td>
       {members.map((member) => (
         <td key={member} className="mark">
-          <Mark witness={witnesses.find((one) => one.member === member)} />
+          <AgreementMark witness={witnesses.find((one) => one.member === member)} />
         </td>
       ))}
       <td className="told nowrap" data-level={{ holds: undefined, broken: "degraded", unknown: "unknown" }[verdict]}>
@@ -97,8 +97,8 @@ function Check({
   );
 }
 
-function Mark({ witness }: { readonly witness: WitnessTable["witnesses"][number] | undefined }): ReactElement | null {
-  const { word, said, known } = useWords();
+function AgreementMark({ witness }: { readonly witness: MemberAgreement["witnesses"][number] | undefined }): ReactElement | null {
+  const { word, said, known } = useTranslator();
   const showEvidence = useEvidence();
   if (witness === undefined) return null;
   const { member, says, agrees } = witness;

@@ -1,37 +1,37 @@
 import { memo, useMemo, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { FactTable } from "../../../contract/model/consistency";
+import type { DetailTableData } from "../../../contract/model/consistency";
 import { listMetrics } from "../../../contract/logic/metrics";
-import { describesReplicas, judgeConsistency } from "../../../contract/logic/verdicts";
+import { describesReplicas, evaluateConsistency } from "../../../contract/logic/verdicts";
 import { MetricCard } from "../../charts/metric-card";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { DataTable, type DataColumn } from "../../components/data-table";
-import { FigureText } from "../../components/figure-text";
+import { MetricValueText } from "../../components/figure-text";
 import { SlotRing } from "../../components/topology/slot-ring";
 import { VerdictBanner } from "../../components/verdict-banner";
-import { useUnchanged } from "../../state/use-unchanged";
-import { filled } from "../cluster/data-model";
+import { useStableValue } from "../../state/use-unchanged";
+import { partitionEmptyTables } from "../cluster/data-model";
 import { pickLagMetric } from "../metrics/key-metrics";
-import { Agreement } from "./agreement";
+import { AgreementTable } from "./agreement";
 import { Partitions } from "./partitions";
 import { StateCounts } from "./state-counts";
-import { Topics } from "./topics";
+import { TopicTable } from "./topics";
 
 /** The Consistency tab: the state of the data, the agreement between servers, and the engine's detail tables. */
 export function ConsistencyPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const { witnesses, tables, maps, states = [], partitions } = assessment.consistency;
-  const { full, empty } = filled(tables);
+  const { full, empty } = partitionEmptyTables(tables);
   // Tables about data integrity come first. The partition table is omitted if the partition map shows the same data.
-  const ofData = full.filter(({ name }) => /\.(?:lostFiles|replicas|repairs)$/.test(name));
+  const integrityTables = full.filter(({ name }) => /\.(?:lostFiles|replicas|repairs)$/.test(name));
   const others = full
-    .filter((table) => !ofData.includes(table) && !(partitions !== undefined && table.name.endsWith(".partitions")))
+    .filter((table) => !integrityTables.includes(table) && !(partitions !== undefined && table.name.endsWith(".partitions")))
     .toSorted((one, other) => Number(describesReplicas(other)) - Number(describesReplicas(one)));
   const lag = pickLagMetric(listMetrics(assessment));
-  const members = useUnchanged(assessment.members.map(({ member, role }) => ({ member, role })));
+  const members = useStableValue(assessment.members.map(({ member, role }) => ({ member, role })));
   return (
     <>
-      <VerdictBanner verdict={judgeConsistency(assessment)} assessment={assessment} />
+      <VerdictBanner verdict={evaluateConsistency(assessment)} assessment={assessment} />
       {states.map((one) =>
         one.of === "partitions" && partitions !== undefined ? (
           <Partitions key={one.of} states={one} map={partitions} />
@@ -45,14 +45,14 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
       {maps.map((map) => (
         <SlotRing key={map.name} map={map} members={members} />
       ))}
-      {ofData.map((table) => (
-        <Facts key={table.name} table={table} />
+      {integrityTables.map((table) => (
+        <DetailTable key={table.name} table={table} />
       ))}
       {lag !== undefined && <MetricCard assessment={assessment} metric={lag} span="hour" />}
-      {witnesses.length > 0 && <Agreement tables={witnesses} />}
-      {partitions !== undefined && partitions.topics.length > 0 && <Topics topics={partitions.topics} />}
+      {witnesses.length > 0 && <AgreementTable tables={witnesses} />}
+      {partitions !== undefined && partitions.topics.length > 0 && <TopicTable topics={partitions.topics} />}
       {others.map((table) => (
-        <Facts key={table.name} table={table} />
+        <DetailTable key={table.name} table={table} />
       ))}
       {empty.length > 0 && (
         <section className="card pad">
@@ -70,18 +70,18 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
   );
 }
 
-type FactRow = FactTable["rows"][number];
+type DetailRow = DetailTableData["rows"][number];
 
-const Facts = memo(function Facts({ table }: { readonly table: FactTable }): ReactElement {
-  const { word, known } = useWords();
+const DetailTable = memo(function DetailTable({ table }: { readonly table: DetailTableData }): ReactElement {
+  const { word, known } = useTranslator();
   const columns = useMemo(
-    (): readonly DataColumn<FactRow>[] => [
+    (): readonly DataColumn<DetailRow>[] => [
       { label: word("ui/name"), value: ({ subject }) => subject },
-      ...table.columns.map(({ name }, at): DataColumn<FactRow> => ({
+      ...table.columns.map(({ name }, at): DataColumn<DetailRow> => ({
         label: word(name),
         value: ({ cells: { [at]: figure } }) =>
           figure?.state !== "known" ? undefined : typeof figure.value === "number" ? figure.value : known(figure),
-        cell: ({ cells: { [at]: figure } }) => figure !== undefined && <FigureText figure={figure} />,
+        cell: ({ cells: { [at]: figure } }) => figure !== undefined && <MetricValueText figure={figure} />,
       })),
     ],
     [table.columns, word, known],

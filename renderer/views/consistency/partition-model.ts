@@ -1,10 +1,10 @@
 import { partitionStates, type PartitionMap } from "../../../contract/model/consistency";
-import { matches } from "../fleet/fleet-model";
+import { matchesSearch } from "../fleet/fleet-model";
 
-const inSync = String(partitionStates.indexOf("in-sync"));
+const inSyncDigit = String(partitionStates.indexOf("in-sync"));
 
 /** One line of the partition map. A topic with many partitions spans several lines. */
-export interface MapLine {
+export interface PartitionMapLine {
   readonly topic: string;
   readonly firstIndex: number;
   readonly states: string;
@@ -13,9 +13,9 @@ export interface MapLine {
 }
 
 /** Splits the topics that match the filter into lines of `perLine` partitions, least healthy topic first. */
-export function layOutTopics({ topics }: PartitionMap, text: string, perLine: number): readonly MapLine[] {
+export function layOutTopics({ topics }: PartitionMap, text: string, perLine: number): readonly PartitionMapLine[] {
   return topics
-    .filter(({ topic }) => text === "" || matches(text, [topic]))
+    .filter(({ topic }) => text === "" || matchesSearch(text, [topic]))
     .map((one) => ({ ...one, worst: partitionStates.findIndex((_state, at) => one.states.includes(String(at))) }))
     .sort(
       (one, other) =>
@@ -25,7 +25,7 @@ export function layOutTopics({ topics }: PartitionMap, text: string, perLine: nu
         (one.topic < other.topic ? -1 : 1),
     )
     .flatMap(({ topic, states }) => {
-      const inSyncCount = states.split(inSync).length - 1;
+      const inSyncCount = states.split(inSyncDigit).length - 1;
       return Array.from({ length: Math.ceil(states.length / perLine) }, (_, line) => ({
         topic,
         firstIndex: line * perLine,
@@ -36,13 +36,13 @@ export function layOutTopics({ topics }: PartitionMap, text: string, perLine: nu
     });
 }
 
-export function readState(states: string, index: number): (typeof partitionStates)[number] | undefined {
+export function readPartitionState(states: string, index: number): (typeof partitionStates)[number] | undefined {
   return partitionStates[Number(states[index] ?? NaN)];
 }
 
 /** Returns the first partition in the worst state, which is selected by default. */
 export function findWorstPartition(
-  lines: readonly MapLine[],
+  lines: readonly PartitionMapLine[],
 ): { readonly topic: string; readonly index: number } | null {
   for (const state of partitionStates.keys()) {
     const line = lines.find(({ states }) => states.includes(String(state)));

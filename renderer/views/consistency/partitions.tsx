@@ -2,14 +2,14 @@ import { useElementSize } from "@mantine/hooks";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { memo, useMemo, useRef, useState, type KeyboardEvent, type ReactElement } from "react";
 import type { DataStates, PartitionMap } from "../../../contract/model/consistency";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { useEvidence } from "../../components/evidence-drawer";
-import { LevelSign } from "../../components/level-sign";
+import { LevelIcon } from "../../components/level-sign";
 import { SearchField } from "../../components/search-field";
-import { findWorstPartition, layOutTopics, readState, type MapLine } from "./partition-model";
+import { findWorstPartition, layOutTopics, readPartitionState, type PartitionMapLine } from "./partition-model";
 import { StateCounts } from "./state-counts";
 
-interface Selected {
+interface SelectedPartition {
   readonly topic: string;
   readonly index: number;
 }
@@ -19,7 +19,7 @@ const cellWidth = 18;
 /** The total width in pixels of the topic name and count columns. */
 const labelsWidth = 236;
 /** Each problem state has a symbol, so that it does not depend on colour alone. */
-const marks = { offline: "×", "below-min-isr": "!", "under-replicated": "–", "in-sync": "" } as const;
+const stateSymbols = { offline: "×", "below-min-isr": "!", "under-replicated": "–", "in-sync": "" } as const;
 
 interface PartitionsProps {
   readonly states: DataStates;
@@ -30,9 +30,9 @@ interface PartitionsProps {
  * Shows each partition as a cell, grouped by topic with the least healthy first, and the selected partition's replicas.
  */
 export const Partitions = memo(function Partitions({ states, map }: PartitionsProps): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [text, setText] = useState("");
-  const [picked, pick] = useState<Selected | null>(null);
+  const [picked, pick] = useState<SelectedPartition | null>(null);
   const { ref, width } = useElementSize();
   const perLine = Math.max(8, Math.floor((width - labelsWidth) / cellWidth));
   const lines = useMemo(() => layOutTopics(map, text, perLine), [map, text, perLine]);
@@ -45,7 +45,7 @@ export const Partitions = memo(function Partitions({ states, map }: PartitionsPr
     overscan: 4,
   });
 
-  function move(event: KeyboardEvent): void {
+  function moveSelection(event: KeyboardEvent): void {
     const [down, right] =
       { ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] }[event.key] ?? [];
     if (down === undefined || right === undefined || selected === null || event.altKey) return;
@@ -76,14 +76,14 @@ export const Partitions = memo(function Partitions({ states, map }: PartitionsPr
           tabIndex={0}
           role="group"
           aria-label={word("ui/partitions.map")}
-          onKeyDown={move}
+          onKeyDown={moveSelection}
         >
           <div style={{ height: virtual.getTotalSize(), position: "relative" }}>
             {virtual.getVirtualItems().map(({ index, start }) => {
               const line = lines[index];
               return (
                 line !== undefined && (
-                  <Line
+                  <PartitionLine
                     key={index}
                     line={line}
                     top={start}
@@ -97,19 +97,19 @@ export const Partitions = memo(function Partitions({ states, map }: PartitionsPr
           {lines.length === 0 && <p className="dim">{word(text === "" ? "ui/partitions.none" : "ui/find.nothing")}</p>}
         </div>
       </section>
-      {selected !== null && <Detail selected={selected} map={map} states={states} />}
+      {selected !== null && <PartitionDetails selected={selected} map={map} states={states} />}
     </div>
   );
 });
 
-const Line = memo(function Line(props: {
-  readonly line: MapLine;
+const PartitionLine = memo(function PartitionLine(props: {
+  readonly line: PartitionMapLine;
   readonly top: number;
   readonly selectedIndex: number | null;
-  readonly pick: (selected: Selected) => void;
+  readonly pick: (selected: SelectedPartition) => void;
 }): ReactElement {
   const { line, top, selectedIndex, pick } = props;
-  const { word } = useWords();
+  const { word } = useTranslator();
   const { topic, firstIndex, states } = line;
   const isFirst = firstIndex === 0;
   return (
@@ -120,14 +120,14 @@ const Line = memo(function Line(props: {
       {/* The cells are hidden from screen readers. Keyboard users select a partition with the arrow keys, and the adjacent card describes it. */}
       <span className="cells" aria-hidden>
         {Array.from(states, (_state, at) => {
-          const state = readState(states, at);
+          const state = readPartitionState(states, at);
           const index = firstIndex + at;
           return (
             <i
               key={at}
               className={index === selectedIndex ? "cell selected" : "cell"}
               data-state={state}
-              data-mark={state === undefined ? "?" : marks[state]}
+              data-mark={state === undefined ? "?" : stateSymbols[state]}
               title={`${topic}-${index}`}
               onClick={() => pick({ topic, index })}
             />
@@ -141,11 +141,11 @@ const Line = memo(function Line(props: {
   );
 });
 
-function Detail({ selected, map, states }: PartitionsProps & { readonly selected: Selected }): ReactElement {
-  const { word } = useWords();
+function PartitionDetails({ selected, map, states }: PartitionsProps & { readonly selected: SelectedPartition }): ReactElement {
+  const { word } = useTranslator();
   const showEvidence = useEvidence();
   const { topic, index } = selected;
-  const state = readState(map.topics.find((one) => one.topic === topic)?.states ?? "", index);
+  const state = readPartitionState(map.topics.find((one) => one.topic === topic)?.states ?? "", index);
   const level = states.counts.find((one) => one.state === state)?.level ?? "unknown";
   const detail = map.details.find((one) => one.topic === topic && one.index === index);
   return (
@@ -166,7 +166,7 @@ function Detail({ selected, map, states }: PartitionsProps & { readonly selected
             return (
               <li key={broker}>
                 <span className="row strong">
-                  <LevelSign level={isInSync ? "ok" : "critical"} />
+                  <LevelIcon level={isInSync ? "ok" : "critical"} />
                   {broker}
                 </span>
                 <span className="right">{word(`ui/partitions.${role}`)}</span>

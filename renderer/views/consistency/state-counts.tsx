@@ -1,22 +1,22 @@
 import type { ReactElement } from "react";
 import { readNumber } from "../../../contract/logic/balance-limits";
 import type { DataStates } from "../../../contract/model/consistency";
-import { useWords } from "../../i18n/words";
-import { FigureText } from "../../components/figure-text";
+import { useTranslator } from "../../i18n/words";
+import { MetricValueText } from "../../components/figure-text";
 
 /**
  * Shows the number of partitions or blocks in each state. A problem state is highlighted only if its count is above
  * zero.
  */
 export function StateCounts({ states }: { readonly states: DataStates }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
     <div className="state-counts">
       {states.counts.map(({ state, level, count }) => (
         <div key={state} data-level={level !== "ok" && (readNumber(count) ?? 0) > 0 ? level : undefined}>
           {states.of === "partitions" && <i className="cell" data-state={state} />}
           <span className={count.state === "known" ? "big" : undefined}>
-            <FigureText figure={count} />
+            <MetricValueText figure={count} />
           </span>
           <span className="small">{word(`report/state.${state}`)}</span>
         </div>

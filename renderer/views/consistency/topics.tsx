@@ -1,13 +1,13 @@
 import { memo, useMemo, type ReactElement } from "react";
 import { partitionStates, type PartitionMap } from "../../../contract/model/consistency";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { DataTable, type DataColumn } from "../../components/data-table";
 
 type Topic = PartitionMap["topics"][number];
 
 /** A table of topics with their partition counts by state. */
-export const Topics = memo(function Topics({ topics }: Pick<PartitionMap, "topics">): ReactElement {
-  const { word } = useWords();
+export const TopicTable = memo(function TopicTable({ topics }: Pick<PartitionMap, "topics">): ReactElement {
+  const { word } = useTranslator();
   const columns = useMemo(
     (): readonly DataColumn<Topic>[] => [
       { label: word("ui/name"), value: ({ topic }) => topic },

@@ -1,40 +1,40 @@
 import { memo, useRef, useState, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { saidOf } from "../../../contract/logic/findings";
+import { getFindingMessage } from "../../../contract/logic/findings";
 import { environments, type Environment } from "../../../contract/model/inventory";
-import { ageStatus, unknownStatus } from "../../../contract/model/status";
-import { useWords } from "../../i18n/words";
+import { applyStaleness, unknownStatus } from "../../../contract/model/status";
+import { useTranslator } from "../../i18n/words";
 import { AutomaticTag } from "../../components/automatic-tag";
-import { useClock, useThen } from "../../state/clock";
+import { useClock, useViewedTime } from "../../state/clock";
 import { DayStrip } from "../../components/day-strip";
-import { LevelSign, useIsStale, useLevelNow } from "../../components/level-sign";
-import { MutedSign } from "../../components/mute-menu";
-import { At, useBriefAge } from "../../components/time";
-import { useFilterKey } from "../../search/keys";
-import { go } from "../../state/store";
-import { matches, type FleetParts } from "./fleet-model";
+import { LevelIcon, useIsStale, useCurrentLevel } from "../../components/level-sign";
+import { MuteIcon } from "../../components/mute-menu";
+import { Timestamp, useBriefAge } from "../../components/time";
+import { useFilterShortcut } from "../../search/keys";
+import { navigate } from "../../state/store";
+import { matchesSearch, type FleetStatusGroups } from "./fleet-model";
 
 interface FleetListProps {
-  readonly parts: FleetParts;
+  readonly parts: FleetStatusGroups;
   /** Clusters already shown as incident cards. The list includes them only while a text filter is set. */
   readonly cards: readonly ClusterSummary[];
 }
 
 /** Lists the clusters one per row, with those that need attention first and healthy ones de-emphasised. */
 export function FleetList({ parts, cards }: FleetListProps): ReactElement {
-  const { word, said, has } = useWords();
+  const { word, said, has } = useTranslator();
   const [environment, setEnvironment] = useState<Environment | null>(null);
   const [text, setText] = useState("");
-  const isNow = useThen().atMs === undefined;
+  const isNow = useViewedTime().atMs === undefined;
   const filter = useRef<HTMLInputElement>(null);
-  useFilterKey(filter);
+  useFilterShortcut(filter);
   const all = [...parts.critical, ...parts.needLook, ...parts.unread, ...parts.well];
   const used = environments.filter((one) => all.some((cluster) => cluster.environment === one));
   const isShown = (one: ClusterSummary): boolean =>
     (environment === null || one.environment === environment) &&
     (text === "" ||
-      matches(text, [one.name, titleOf(one), one.worstFinding === null ? "" : said(saidOf(one.worstFinding, has))]));
-  const titleOf = ({ engine }: ClusterSummary): string => (has(`${engine}/title`) ? word(`${engine}/title`) : engine);
+      matchesSearch(text, [one.name, getEngineTitle(one), one.worstFinding === null ? "" : said(getFindingMessage(one.worstFinding, has))]));
+  const getEngineTitle = ({ engine }: ClusterSummary): string => (has(`${engine}/title`) ? word(`${engine}/title`) : engine);
   const critical = parts.critical.filter((one) => text !== "" || !cards.includes(one));
   const groups = [
     { code: "ui/part.need-look", rows: [...critical, ...parts.needLook].filter(isShown) },
@@ -96,7 +96,7 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
               <span role="cell">{word(code, { count: rows.length })}</span>
             </div>
             {rows.map((one) => (
-              <FleetRow key={one.clusterId} cluster={one} engine={titleOf(one)} />
+              <FleetRow key={one.clusterId} cluster={one} engine={getEngineTitle(one)} />
             ))}
           </div>
         ))}
@@ -115,22 +115,22 @@ const FleetRow = memo(function FleetRow({
   readonly cluster: ClusterSummary;
   readonly engine: string;
 }): ReactElement {
-  const { word } = useWords();
-  const level = useLevelNow(cluster);
-  const then = useThen();
+  const { word } = useTranslator();
+  const level = useCurrentLevel(cluster);
+  const timeFields = useViewedTime();
   const { clusterId, nodes } = cluster;
   const isOld = useIsStale(cluster);
   const { tolerates, reachableNodeCount } = isOld ? { tolerates: null, reachableNodeCount: null } : cluster;
-  const isWhole = reachableNodeCount === nodes.length;
+  const areAllReachable = reachableNodeCount === nodes.length;
   return (
     <div role="row" className={level === "ok" ? "leads calm" : "leads"}>
       <span role="cell" className="row">
-        <LevelSign level={level} />
+        <LevelIcon level={level} />
         <button
           type="button"
           className="plain-button strong cut covers-row"
           title={cluster.name}
-          onClick={() => go({ kind: "cluster", clusterId, page: "overview", ...then })}
+          onClick={() => navigate({ kind: "cluster", clusterId, page: "overview", ...timeFields })}
         >
           {cluster.name}
         </button>
@@ -139,18 +139,18 @@ const FleetRow = memo(function FleetRow({
             {word("ui/environment-short.production")}
           </span>
         )}
-        {then.atMs === undefined && <AutomaticTag clusterId={clusterId} isShort />}
-        <MutedSign mute={cluster.mute} />
+        {timeFields.atMs === undefined && <AutomaticTag clusterId={clusterId} isShort />}
+        <MuteIcon mute={cluster.mute} />
         <span className="dim small cut gives-way" title={engine}>
           {engine}
         </span>
       </span>
       <span role="cell">
-        <Now cluster={cluster} isOld={isOld} />
+        <ClusterStatusCell cluster={cluster} isOld={isOld} />
       </span>
       <AspectCell cluster={cluster} aspect="balance" />
       <AspectCell cluster={cluster} aspect="consistency" />
-      <span role="cell">{then.atMs === undefined && <DayStrip clusterId={clusterId} />}</span>
+      <span role="cell">{timeFields.atMs === undefined && <DayStrip clusterId={clusterId} />}</span>
       <span
         role="cell"
         className={tolerates !== null && tolerates <= 0 ? "right strong told" : "right"}
@@ -158,7 +158,7 @@ const FleetRow = memo(function FleetRow({
       >
         {tolerates === null ? <span title={word("ui/missing")}>?</span> : Math.max(0, tolerates)}
       </span>
-      <span role="cell" className={isWhole ? "right dim" : "right strong"}>
+      <span role="cell" className={areAllReachable ? "right dim" : "right strong"}>
         {reachableNodeCount ?? "?"}/{nodes.length}
       </span>
     </div>
@@ -170,30 +170,30 @@ function AspectCell(props: {
   readonly aspect: "balance" | "consistency";
 }): ReactElement {
   const { cluster, aspect } = props;
-  const { word } = useWords();
-  const level = useClock((now) => ageStatus(cluster.status ?? unknownStatus, cluster, now)[aspect]);
+  const { word } = useTranslator();
+  const level = useClock((now) => applyStaleness(cluster.status ?? unknownStatus, cluster, now)[aspect]);
   const text = word(`ui/${aspect}`) + word("ui/colon") + word(`ui/level.${level}`);
   return (
     <span role="cell" className="aspect" aria-label={text}>
       <span className="row" aria-hidden>
-        <LevelSign level={level} />
+        <LevelIcon level={level} />
       </span>
     </span>
   );
 }
 
 /** Shows a cluster's worst finding or, for a healthy cluster, the members that have no failover candidate. */
-function Now({ cluster, isOld }: { readonly cluster: ClusterSummary; readonly isOld: boolean }): ReactElement | null {
-  const { word, said, has } = useWords();
+function ClusterStatusCell({ cluster, isOld }: { readonly cluster: ClusterSummary; readonly isOld: boolean }): ReactElement | null {
+  const { word, said, has } = useTranslator();
   const { worstFinding, takenAt } = cluster;
   // In a very large fleet, healthy clusters are polled minutes apart.
-  const isSeldom = cluster.staleAfterMs > 120_000;
+  const isPolledRarely = cluster.staleAfterMs > 120_000;
   if (takenAt === null) return <span className="dim">{word("ui/never")}</span>;
-  const text = worstFinding === null ? word(`ui/level.${cluster.level}`) : said(saidOf(worstFinding, has));
+  const text = worstFinding === null ? word(`ui/level.${cluster.level}`) : said(getFindingMessage(worstFinding, has));
   if (isOld)
     return (
       <div className="dim cut" title={text}>
-        {word("ui/last-read")} <At atMs={takenAt} />
+        {word("ui/last-read")} <Timestamp atMs={takenAt} />
         {word("ui/colon")}
         {text}
       </div>
@@ -201,8 +201,8 @@ function Now({ cluster, isOld }: { readonly cluster: ClusterSummary; readonly is
   if (worstFinding === null)
     return (
       <span className="row">
-        <NoSuccessor members={cluster.withoutSuccessor} />
-        {isSeldom && <ReadLongAgo atMs={takenAt} />}
+        <NoCandidateNote members={cluster.withoutSuccessor} />
+        {isPolledRarely && <LastPollTime atMs={takenAt} />}
       </span>
     );
   return (
@@ -210,13 +210,13 @@ function Now({ cluster, isOld }: { readonly cluster: ClusterSummary; readonly is
       <span className="cut told" data-level={worstFinding.level} style={{ fontWeight: 500 }} title={text}>
         {text}
       </span>
-      <Since atMs={worstFinding.firstSeenAt} />
+      <FindingAge atMs={worstFinding.firstSeenAt} />
     </span>
   );
 }
 
-function NoSuccessor({ members }: { readonly members: readonly string[] }): ReactElement | null {
-  const { word } = useWords();
+function NoCandidateNote({ members }: { readonly members: readonly string[] }): ReactElement | null {
+  const { word } = useTranslator();
   if (members.length === 0) return null;
   const text = word("ui/no-successor", { members: members.join(", ") });
   return (
@@ -226,15 +226,15 @@ function NoSuccessor({ members }: { readonly members: readonly string[] }): Reac
   );
 }
 
-function ReadLongAgo({ atMs }: { readonly atMs: number }): ReactElement | null {
-  const { word } = useWords();
+function LastPollTime({ atMs }: { readonly atMs: number }): ReactElement | null {
+  const { word } = useTranslator();
   return useClock((now) => now - atMs > 60_000) ? (
     <span className="dim small">
-      {word("ui/last-read")} <At atMs={atMs} />
+      {word("ui/last-read")} <Timestamp atMs={atMs} />
     </span>
   ) : null;
 }
 
-function Since({ atMs }: { readonly atMs: number }): ReactElement {
+function FindingAge({ atMs }: { readonly atMs: number }): ReactElement {
   return <span className="dim small nowrap">{useBriefAge(atMs)}</span>;
 }

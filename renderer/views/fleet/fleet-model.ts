@@ -1,7 +1,7 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import type { Level } from "../../../contract/model/health";
+import type { HealthLevel } from "../../../contract/model/health";
 import { environments, type Environment } from "../../../contract/model/inventory";
-import { bySeverity } from "../../../contract/logic/level";
+import { compareSeverity } from "../../../contract/logic/level";
 
 export interface EnvironmentGroup<T> {
   /** Null for clusters that have no environment assigned. */
@@ -9,14 +9,14 @@ export interface EnvironmentGroup<T> {
   readonly clusters: readonly T[];
 }
 
-type Placed = Pick<ClusterSummary, "environment" | "level" | "name">;
+type SortableCluster = Pick<ClusterSummary, "environment" | "level" | "name">;
 
 /** Groups clusters by environment, production first. Each group is sorted by severity, then by name. */
-export function byEnvironment<T extends Placed>(fleet: readonly T[]): readonly EnvironmentGroup<T>[] {
+export function groupByEnvironment<T extends SortableCluster>(fleet: readonly T[]): readonly EnvironmentGroup<T>[] {
   return [...environments, null]
     .map((environment) => ({
       environment,
-      clusters: worstFirst(fleet.filter((one) => one.environment === environment)),
+      clusters: sortClustersBySeverity(fleet.filter((one) => one.environment === environment)),
     }))
     .filter(({ clusters }) => clusters.length > 0);
 }
@@ -24,11 +24,11 @@ export function byEnvironment<T extends Placed>(fleet: readonly T[]): readonly E
 /**
  * Sorts clusters by severity at their last poll, then by name, so that rows do not move when their data becomes stale.
  */
-export function worstFirst<T extends Placed>(fleet: readonly T[]): readonly T[] {
-  return fleet.toSorted((one, other) => bySeverity(one.level, other.level) || one.name.localeCompare(other.name));
+export function sortClustersBySeverity<T extends SortableCluster>(fleet: readonly T[]): readonly T[] {
+  return fleet.toSorted((one, other) => compareSeverity(one.level, other.level) || one.name.localeCompare(other.name));
 }
 
-export interface FleetParts {
+export interface FleetStatusGroups {
   readonly critical: readonly ClusterSummary[];
   readonly needLook: readonly ClusterSummary[];
   /** Clusters with no known problem that have not been polled since startup or since the computer woke up. */
@@ -37,11 +37,11 @@ export interface FleetParts {
 }
 
 /** Groups clusters by status. `levels` holds each cluster's current level, in the same order as `fleet`. */
-export function partsOf(fleet: readonly ClusterSummary[], levels: readonly Level[]): FleetParts {
+export function groupFleetByStatus(fleet: readonly ClusterSummary[], levels: readonly HealthLevel[]): FleetStatusGroups {
   const now = new Map(fleet.map((one, at) => [one, levels[at] ?? one.level]));
   const sorted = fleet.toSorted(
     (one, other) =>
-      bySeverity(now.get(one) ?? "unknown", now.get(other) ?? "unknown") || one.name.localeCompare(other.name),
+      compareSeverity(now.get(one) ?? "unknown", now.get(other) ?? "unknown") || one.name.localeCompare(other.name),
   );
   const isUnread = (one: ClusterSummary): boolean => one.staleAfterMs <= 0 && now.get(one) === "unknown";
   return {
@@ -53,10 +53,10 @@ export function partsOf(fleet: readonly ClusterSummary[], levels: readonly Level
 }
 
 /** Returns true if every word of the search text occurs in the given fields, ignoring case. */
-export function matches(text: string, parts: readonly string[]): boolean {
-  const whole = parts.join(" ").toLowerCase();
+export function matchesSearch(text: string, fields: readonly string[]): boolean {
+  const haystack = fields.join(" ").toLowerCase();
   return text
     .toLowerCase()
     .split(/\s+/)
-    .every((word) => whole.includes(word));
+    .every((word) => haystack.includes(word));
 }

@@ -2,40 +2,40 @@ import { Button } from "@mantine/core";
 import { IconFileImport, IconPlus } from "@tabler/icons-react";
 import { lazy, Suspense, useMemo, useRef, useState, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import type { Level } from "../../../contract/model/health";
-import { levelNow } from "../../../contract/logic/level";
-import { useWords } from "../../i18n/words";
+import type { HealthLevel } from "../../../contract/model/health";
+import { getCurrentLevel } from "../../../contract/logic/level";
+import { useTranslator } from "../../i18n/words";
 import { useClock } from "../../state/clock";
 import { ReportMenu } from "../../components/report-menu";
 import { useStore } from "../../state/store";
-import { partsOf } from "./fleet-model";
+import { groupFleetByStatus } from "./fleet-model";
 import { FleetList } from "./fleet-list";
-import { Headline } from "./headline";
+import { FleetHeadline } from "./headline";
 import { IncidentCard } from "./incident-card";
-import { SinceLooked } from "./since-looked";
+import { SinceLastVisit } from "./since-looked";
 
 const AddCluster = lazy(() => import("../add-cluster/add-cluster").then((file) => ({ default: file.AddCluster })));
 const ImportHosts = lazy(() => import("../hosts/import-hosts").then((file) => ({ default: file.ImportHosts })));
 
 /** The maximum number of incident cards. Further critical clusters appear as ordinary rows. */
-const mostCards = 4;
+const maxIncidentCards = 4;
 
 /** The fleet overview: overall status, current incidents with recommended actions, and the list of clusters. */
 export function FleetView(): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const known = useStore((state) => state.fleet);
   const fleet = useMemo(() => known && [...known.values()], [known]);
-  const levels = useClock((now) => (fleet ?? []).map((one) => levelNow(one, now)).join(" "));
+  const levels = useClock((now) => (fleet ?? []).map((one) => getCurrentLevel(one, now)).join(" "));
   const [dialog, setDialog] = useState<"add" | "import" | null>(null);
   const importButton = useRef<HTMLButtonElement>(null);
-  const parts = partsOf(fleet ?? [], levels.split(" ") as Level[]);
-  const cards = parts.critical.slice(0, mostCards);
+  const parts = groupFleetByStatus(fleet ?? [], levels.split(" ") as HealthLevel[]);
+  const cards = parts.critical.slice(0, maxIncidentCards);
   return (
     <>
       <div className="row between" style={{ alignItems: "start" }}>
         <div>
-          <Headline parts={parts} isRead={fleet !== null} />
-          {fleet !== null && fleet.length > 0 && <Size fleet={fleet} />}
+          <FleetHeadline parts={parts} isRead={fleet !== null} />
+          {fleet !== null && fleet.length > 0 && <FleetCounts fleet={fleet} />}
         </div>
         <div className="row">
           {fleet !== null && fleet.length > 0 && <ReportMenu clusterId={null} />}
@@ -63,7 +63,7 @@ export function FleetView(): ReactElement {
       {fleet !== null && fleet.length > 0 && (
         <div className="fleet-wide stack">
           <FleetList parts={parts} cards={cards} />
-          <SinceLooked fleet={fleet} />
+          <SinceLastVisit fleet={fleet} />
         </div>
       )}
       <Suspense>
@@ -80,10 +80,10 @@ export function FleetView(): ReactElement {
   );
 }
 
-function Size({ fleet }: { readonly fleet: readonly ClusterSummary[] }): ReactElement {
-  const { word } = useWords();
+function FleetCounts({ fleet }: { readonly fleet: readonly ClusterSummary[] }): ReactElement {
+  const { word } = useTranslator();
   const hosts = fleet.reduce((sum, { nodes }) => sum + nodes.length, 0);
-  const silent = fleet.reduce(
+  const unreachableCount = fleet.reduce(
     (sum, { nodes, reachableNodeCount }) => sum + nodes.length - (reachableNodeCount ?? nodes.length),
     0,
   );
@@ -92,7 +92,7 @@ function Size({ fleet }: { readonly fleet: readonly ClusterSummary[] }): ReactEl
       {word("ui/count-clusters", { count: fleet.length })}
       {word("ui/comma")}
       {word("ui/count-hosts", { count: hosts })}
-      {silent > 0 && `${word("ui/comma")}${word("ui/count-silent", { count: silent })}`}
+      {unreachableCount > 0 && `${word("ui/comma")}${word("ui/count-silent", { count: unreachableCount })}`}
     </p>
   );
 }

@@ -1,10 +1,10 @@
 import type { ReactElement } from "react";
-import { useWords } from "../../i18n/words";
-import type { FleetParts } from "./fleet-model";
+import { useTranslator } from "../../i18n/words";
+import type { FleetStatusGroups } from "./fleet-model";
 
 /** The fleet page's heading, which states how many clusters are critical or need attention. */
-export function Headline({ parts, isRead }: { readonly parts: FleetParts; readonly isRead: boolean }): ReactElement {
-  const { word } = useWords();
+export function FleetHeadline({ parts, isRead }: { readonly parts: FleetStatusGroups; readonly isRead: boolean }): ReactElement {
+  const { word } = useTranslator();
   const { critical, needLook, unread, well } = parts;
   if (!isRead) return <h1>{word("ui/loading")}</h1>;
   if (critical.length + needLook.length + unread.length + well.length === 0) return <h1>{word("ui/empty")}</h1>;

@@ -1,8 +1,8 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { LevelSpan } from "../../charts/history-model";
-import type { Day } from "../../state/days";
+import type { DailyHealth } from "../../state/days";
 
-export interface Trouble {
+export interface ProblemSpan {
   readonly cluster: ClusterSummary;
   readonly span: LevelSpan;
   /**
@@ -12,28 +12,28 @@ export interface Trouble {
   readonly end: "over" | "changed" | "lasts" | "unseen";
 }
 
-const worth = ["critical", "degraded", "unknown"];
+const problemLevels = ["critical", "degraded", "unknown"];
 
 /** Lists the critical, degraded and unknown spans that ended after `sinceMs`, newest first. */
-export function troublesSince(
+export function listProblemsSince(
   fleet: readonly ClusterSummary[],
-  days: Readonly<Record<string, Day>>,
+  days: Readonly<Record<string, DailyHealth>>,
   sinceMs: number,
-): readonly Trouble[] {
+): readonly ProblemSpan[] {
   return fleet
     .flatMap((cluster) =>
-      (days[cluster.clusterId]?.spans ?? []).map((span, at, all): Trouble => ({
+      (days[cluster.clusterId]?.spans ?? []).map((span, at, all): ProblemSpan => ({
         cluster,
         span,
-        end: endOf(span, all[at + 1], cluster),
+        end: classifyProblemEnd(span, all[at + 1], cluster),
       })),
     )
-    .filter(({ span }) => span.untilMs > sinceMs && worth.includes(span.level))
+    .filter(({ span }) => span.untilMs > sinceMs && problemLevels.includes(span.level))
     .sort((one, other) => other.span.fromMs - one.span.fromMs);
 }
 
-function endOf(span: LevelSpan, next: LevelSpan | undefined, now: ClusterSummary): Trouble["end"] {
+function classifyProblemEnd(span: LevelSpan, next: LevelSpan | undefined, now: ClusterSummary): ProblemSpan["end"] {
   if (next === undefined) return now.level === span.level && now.staleAfterMs > 0 ? "lasts" : "unseen";
   if (next.fromMs > span.untilMs) return "unseen";
-  return worth.includes(next.level) ? "changed" : "over";
+  return problemLevels.includes(next.level) ? "changed" : "over";
 }

@@ -1,20 +1,20 @@
 import { useEffect, useState } from "react";
 import { request } from "../../api";
-import type { Day } from "../../state/days";
+import type { DailyHealth } from "../../state/days";
 
 /**
  * Returns 24-hour health histories with exact times from the event history, matching reports and receipts (the metric
  * history rounds to minutes). A cluster is omitted until its events have loaded. Reloads whenever `days` changes.
  */
-export function useExactDays(
+export function useExactDailyHealth(
   clusterIds: readonly string[],
-  days: Readonly<Record<string, Day>>,
-): Readonly<Record<string, Day>> {
-  const [exact, setExact] = useState<Readonly<Record<string, Day>>>({});
-  const wanted = [...new Set(clusterIds)].sort().join("\n");
+  days: Readonly<Record<string, DailyHealth>>,
+): Readonly<Record<string, DailyHealth>> {
+  const [exact, setExact] = useState<Readonly<Record<string, DailyHealth>>>({});
+  const idsKey = [...new Set(clusterIds)].sort().join("\n");
   useEffect(() => {
-    let isGone = false;
-    const read = async (clusterId: string): Promise<readonly (readonly [string, Day])[]> => {
+    let isCancelled = false;
+    const read = async (clusterId: string): Promise<readonly (readonly [string, DailyHealth])[]> => {
       const whole = days[clusterId]?.whole;
       const reply = whole === undefined ? null : await request("past:read", { clusterId, ...whole });
       if (whole === undefined || reply?.ok !== true || reply.value.problem !== null) return [];
@@ -23,10 +23,10 @@ export function useExactDays(
       );
       return spans.length === 0 ? [] : [[clusterId, { whole, spans }]];
     };
-    void Promise.all(wanted.split("\n").map(read)).then((all) => isGone || setExact(Object.fromEntries(all.flat())));
+    void Promise.all(idsKey.split("\n").map(read)).then((all) => isCancelled || setExact(Object.fromEntries(all.flat())));
     return () => {
-      isGone = true;
+      isCancelled = true;
     };
-  }, [wanted, days]);
+  }, [idsKey, days]);
   return exact;
 }

@@ -1,30 +1,30 @@
 import { useEffect, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Gives } from "../../../contract/ipc/channels";
+import type { RequestOutput } from "../../../contract/ipc/channels";
 import type { RunRecord } from "../../../contract/model/recovery";
-import type { Sentence } from "../../../contract/i18n/message";
+import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useActWords } from "../../i18n/act-words";
-import { useWords } from "../../i18n/words";
-import { Then } from "../../state/clock";
-import { At } from "../../components/time";
-import type { Page } from "../../state/place";
+import { useActionLabels } from "../../i18n/act-words";
+import { useTranslator } from "../../i18n/words";
+import { ViewedTimeContext } from "../../state/clock";
+import { Timestamp } from "../../components/time";
+import type { ClusterTab } from "../../state/place";
 import { useStore } from "../../state/store";
 import { BalancePage } from "../balance/balance-page";
 import { Overview } from "../cluster/overview";
-import { Servers } from "../cluster/servers";
+import { ServerTable } from "../cluster/servers";
 import { ConsistencyPage } from "../consistency/consistency-page";
 
-interface ClusterThenProps {
+interface HistoricalClusterViewProps {
   readonly clusterId: string;
-  readonly page: Exclude<Page, "logs" | "metrics">;
+  readonly page: Exclude<ClusterTab, "logs" | "metrics">;
   readonly atMs: number;
 }
 
 /** Shows a cluster's tabs as of a past time. No actions are offered, because the state may have changed since. */
-export function ClusterThen({ clusterId, page, atMs }: ClusterThenProps): ReactElement {
-  const { word, said } = useWords();
-  const known = useKnownThen(clusterId, atMs);
+export function HistoricalClusterView({ clusterId, page, atMs }: HistoricalClusterViewProps): ReactElement {
+  const { word, said } = useTranslator();
+  const known = useHistoricalAssessment(clusterId, atMs);
   if (known === null) return <p className="dim">{word("ui/loading")}</p>;
   if ("code" in known) return <p>{said(known)}</p>;
   const { assessment, problem } = known;
@@ -34,64 +34,64 @@ export function ClusterThen({ clusterId, page, atMs }: ClusterThenProps): ReactE
       {assessment === null ? (
         <section className="card pad">{word("ui/as-of.unwatched")}</section>
       ) : (
-        <Then.Provider value={atMs}>
+        <ViewedTimeContext.Provider value={atMs}>
           <p className="dim small">
-            {word("ui/as-of.read")} <At atMs={assessment.takenAt} withSeconds />
+            {word("ui/as-of.read")} <Timestamp atMs={assessment.takenAt} withSeconds />
           </p>
-          <PageThen page={page} assessment={assessment} atMs={atMs} />
-        </Then.Provider>
+          <HistoricalTab page={page} assessment={assessment} atMs={atMs} />
+        </ViewedTimeContext.Provider>
       )}
     </>
   );
 }
 
 /** Loads the stored assessment for a past time. Returns an error message on failure, or null while loading. */
-function useKnownThen(clusterId: string, atMs: number): Gives<"cluster:then"> | Sentence | null {
-  const [known, setKnown] = useState<{ readonly of: string; readonly told: Gives<"cluster:then"> | Sentence } | null>(
+function useHistoricalAssessment(clusterId: string, atMs: number): RequestOutput<"cluster:then"> | Message | null {
+  const [known, setKnown] = useState<{ readonly of: string; readonly told: RequestOutput<"cluster:then"> | Message } | null>(
     null,
   );
   const of = `${clusterId} ${atMs}`;
   useEffect(() => {
-    let isGone = false;
+    let isCancelled = false;
     void request("cluster:then", { clusterId, atMs }).then((reply) => {
-      if (!isGone) setKnown({ of, told: reply.ok ? reply.value : reply.sentence });
+      if (!isCancelled) setKnown({ of, told: reply.ok ? reply.value : reply.sentence });
     });
     return () => {
-      isGone = true;
+      isCancelled = true;
     };
   }, [clusterId, atMs, of]);
   // Ignore a response that belongs to a previously viewed time.
   return known?.of === of ? known.told : null;
 }
 
-function PageThen({
+function HistoricalTab({
   page,
   assessment,
   atMs,
-}: Omit<ClusterThenProps, "clusterId"> & { readonly assessment: Assessment }): ReactElement {
+}: Omit<HistoricalClusterViewProps, "clusterId"> & { readonly assessment: Assessment }): ReactElement {
   switch (page) {
     case "overview":
       return <Overview assessment={assessment} atMs={atMs} />;
     case "servers":
-      return <Servers assessment={assessment} />;
+      return <ServerTable assessment={assessment} />;
     case "balance":
       return <BalancePage assessment={assessment} />;
     case "consistency":
       return <ConsistencyPage assessment={assessment} />;
     case "recovery":
-      return <RunsThen clusterId={assessment.clusterId} atMs={atMs} />;
+      return <HistoricalRuns clusterId={assessment.clusterId} atMs={atMs} />;
   }
 }
 
 /** Lists the runs started by the given time, each with its state at that time. */
-function RunsThen({ clusterId, atMs }: { readonly clusterId: string; readonly atMs: number }): ReactElement {
-  const { word } = useWords();
-  const { title } = useActWords();
+function HistoricalRuns({ clusterId, atMs }: { readonly clusterId: string; readonly atMs: number }): ReactElement {
+  const { word } = useTranslator();
+  const { title } = useActionLabels();
   const runs = useStore((state) => state.runs);
   const own = Object.values(runs)
     .filter((run) => run.clusterId === clusterId && run.approvedAt <= atMs)
     .toSorted((one, other) => other.approvedAt - one.approvedAt);
-  const stateThen = ({ endedAt, state }: RunRecord): RunRecord["state"] =>
+  const getHistoricalState = ({ endedAt, state }: RunRecord): RunRecord["state"] =>
     endedAt !== null && endedAt <= atMs ? state : "running";
   return (
     <section className="card pad">
@@ -100,8 +100,8 @@ function RunsThen({ clusterId, atMs }: { readonly clusterId: string; readonly at
       <ul className="events timed">
         {own.map((run) => (
           <li key={run.runId}>
-            <At atMs={run.approvedAt} />
-            <span className="tag">{word(`ui/run.${stateThen(run)}`)}</span>
+            <Timestamp atMs={run.approvedAt} />
+            <span className="tag">{word(`ui/run.${getHistoricalState(run)}`)}</span>
             <span>
               <span className="strong">{title(run)}</span>{" "}
               <span className="dim">

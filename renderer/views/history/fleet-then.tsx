@@ -1,54 +1,54 @@
 import { useEffect, useMemo, useState, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { levelNow } from "../../../contract/logic/level";
+import { getCurrentLevel } from "../../../contract/logic/level";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
-import { Then } from "../../state/clock";
-import { ask } from "../../state/store";
+import { useTranslator } from "../../i18n/words";
+import { ViewedTimeContext } from "../../state/clock";
+import { unwrapReply } from "../../state/store";
 import { FleetList } from "../fleet/fleet-list";
-import { partsOf } from "../fleet/fleet-model";
-import { Headline } from "../fleet/headline";
+import { groupFleetByStatus } from "../fleet/fleet-model";
+import { FleetHeadline } from "../fleet/headline";
 import { IncidentCard } from "../fleet/incident-card";
-import { MomentBar } from "./moment-bar";
+import { HistoryTimeBar } from "./moment-bar";
 
 /** Shows the state of all clusters at a past time. */
-export function FleetThen({ atMs }: { readonly atMs: number }): ReactElement {
-  const { word } = useWords();
-  const [told, setTold] = useState<{ readonly atMs: number; readonly fleet: readonly ClusterSummary[] } | null>(null);
+export function HistoricalFleetView({ atMs }: { readonly atMs: number }): ReactElement {
+  const { word } = useTranslator();
+  const [loaded, setLoaded] = useState<{ readonly atMs: number; readonly fleet: readonly ClusterSummary[] } | null>(null);
   useEffect(() => {
-    let isGone = false;
-    void ask(request("fleet:then", { atMs })).then((fleet) => {
-      if (!isGone && fleet !== null) setTold({ atMs, fleet });
+    let isCancelled = false;
+    void unwrapReply(request("fleet:then", { atMs })).then((fleet) => {
+      if (!isCancelled && fleet !== null) setLoaded({ atMs, fleet });
     });
     return () => {
-      isGone = true;
+      isCancelled = true;
     };
   }, [atMs]);
-  const fleet = told?.atMs === atMs ? told.fleet : null;
-  const parts = useMemo(
+  const fleet = loaded?.atMs === atMs ? loaded.fleet : null;
+  const groups = useMemo(
     () =>
       fleet &&
-      partsOf(
+      groupFleetByStatus(
         fleet,
-        fleet.map((one) => levelNow(one, atMs)),
+        fleet.map((one) => getCurrentLevel(one, atMs)),
       ),
     [fleet, atMs],
   );
   return (
     <>
-      <MomentBar atMs={atMs} look={(chosenMs) => ({ kind: "fleet", atMs: chosenMs })} />
-      {parts === null ? (
+      <HistoryTimeBar atMs={atMs} look={(chosenMs) => ({ kind: "fleet", atMs: chosenMs })} />
+      {groups === null ? (
         <p className="dim">{word("ui/loading")}</p>
       ) : (
-        <Then.Provider value={atMs}>
-          <Headline parts={parts} isRead />
-          {parts.critical.map((one) => (
+        <ViewedTimeContext.Provider value={atMs}>
+          <FleetHeadline parts={groups} isRead />
+          {groups.critical.map((one) => (
             <IncidentCard key={one.clusterId} cluster={one} />
           ))}
           <div className="fleet-wide stack">
-            <FleetList parts={parts} cards={parts.critical} />
+            <FleetList parts={groups} cards={groups.critical} />
           </div>
-        </Then.Provider>
+        </ViewedTimeContext.Provider>
       )}
     </>
   );

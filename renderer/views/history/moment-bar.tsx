@@ -1,29 +1,29 @@
 import { Button, TextInput } from "@mantine/core";
 import { IconHistory } from "@tabler/icons-react";
 import type { ReactElement } from "react";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { useClock } from "../../state/clock";
-import { clockTime, fieldTime } from "../../charts/time-model";
-import type { Place } from "../../state/place";
-import { go, stay } from "../../state/store";
+import { formatLocalTime, formatInputTime } from "../../charts/time-model";
+import type { Route } from "../../state/place";
+import { navigate, navigateInPlace } from "../../state/store";
 
-interface MomentBarProps {
+interface HistoryTimeBarProps {
   readonly atMs: number;
   /** Returns the route of the same page at another time. */
-  readonly look: (atMs: number) => Place;
+  readonly look: (atMs: number) => Route;
 }
 
 /**
  * The banner of a historical view. It shows the viewed time, with controls to change the time, view all clusters, or
  * return to the live view.
  */
-export function MomentBar({ atMs, look }: MomentBarProps): ReactElement {
-  const { word, language } = useWords();
-  const time = useClock((now) => clockTime(atMs, now, language, false));
-  const latest = useClock(fieldTime);
-  const here = look(atMs);
-  const now: Place =
-    here.kind === "cluster" ? { kind: "cluster", clusterId: here.clusterId, page: here.page } : { kind: "fleet" };
+export function HistoryTimeBar({ atMs, look }: HistoryTimeBarProps): ReactElement {
+  const { word, language } = useTranslator();
+  const time = useClock((now) => formatLocalTime(atMs, now, language, false));
+  const latest = useClock(formatInputTime);
+  const currentRoute = look(atMs);
+  const now: Route =
+    currentRoute.kind === "cluster" ? { kind: "cluster", clusterId: currentRoute.clusterId, page: currentRoute.page } : { kind: "fleet" };
   return (
     <div className="then row between wraps" role="status">
       <span className="row strong">
@@ -31,8 +31,8 @@ export function MomentBar({ atMs, look }: MomentBarProps): ReactElement {
         {word("ui/as-of", { time })}
       </span>
       <span className="row">
-        {here.kind === "cluster" && (
-          <Button size="xs" variant="default" onClick={() => go({ kind: "fleet", atMs })}>
+        {currentRoute.kind === "cluster" && (
+          <Button size="xs" variant="default" onClick={() => navigate({ kind: "fleet", atMs })}>
             {word("ui/as-of.fleet")}
           </Button>
         )}
@@ -40,14 +40,14 @@ export function MomentBar({ atMs, look }: MomentBarProps): ReactElement {
           type="datetime-local"
           size="xs"
           aria-label={word("ui/as-of.choose")}
-          value={fieldTime(atMs)}
+          value={formatInputTime(atMs)}
           max={latest}
           onChange={(event) => {
             const chosen = new Date(event.currentTarget.value).getTime();
-            if (chosen <= Date.now()) stay(look(chosen));
+            if (chosen <= Date.now()) navigateInPlace(look(chosen));
           }}
         />
-        <Button size="xs" onClick={() => go(now)}>
+        <Button size="xs" onClick={() => navigate(now)}>
           {word("ui/as-of.back")}
         </Button>
       </span>

@@ -3,7 +3,7 @@ import { listMetrics } from "../../../contract/logic/metrics";
 import { MetricCard } from "../../charts/metric-card";
 import { useStore } from "../../state/store";
 
-const shown = ["node/linux/figure.cpu", "node/linux/figure.memoryUsed"];
+const chartedMetricIds = ["node/linux/figure.cpu", "node/linux/figure.memoryUsed"];
 
 /**
  * Charts a host's last hour. Every cluster on the host stores the same host metrics, so the first cluster's are used.
@@ -18,7 +18,7 @@ export function HostCharts({ node }: { readonly node: string }): ReactElement | 
   return (
     <div className="pair">
       {listMetrics({ ...assessment, members: [], nodes })
-        .filter(({ id }) => shown.includes(id))
+        .filter(({ id }) => chartedMetricIds.includes(id))
         .map((metric) => (
           <MetricCard key={metric.id} assessment={assessment} metric={metric} span="hour" />
         ))}

@@ -1,16 +1,16 @@
 import { Button, SegmentedControl, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { saidOf } from "../../../contract/logic/findings";
-import { changedSince, type Changed, type Maintenance } from "../../../contract/model/maintenance";
+import { getFindingMessage } from "../../../contract/logic/findings";
+import { listChangedMembers, type ChangedMember, type Maintenance } from "../../../contract/model/maintenance";
 import { request } from "../../api";
-import { useActWords } from "../../i18n/act-words";
-import { useWords } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/act-words";
+import { useTranslator } from "../../i18n/words";
 import { useClock } from "../../state/clock";
-import { At } from "../../components/time";
-import { ask, go, useStore } from "../../state/store";
+import { Timestamp } from "../../components/time";
+import { unwrapReply, navigate, useStore } from "../../state/store";
 
-const hours = [1, 4, 8, 24];
+const durationHours = [1, 4, 8, 24];
 export const hourMs = 3_600_000;
 
 interface Props {
@@ -25,22 +25,22 @@ export function HostMaintenance({
   assessments,
   planBack,
 }: Props & { readonly planBack: ReactElement }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const known = useStore((state) => state.maintenance.find((one) => one.node === node));
   return (
     <section className="card pad" aria-label={word("ui/maintenance")}>
       <h2 style={{ marginBottom: 8 }}>{word("ui/maintenance")}</h2>
       {known === undefined ? (
-        <Begin node={node} />
+        <StartMaintenanceForm node={node} />
       ) : (
-        <Known known={known} assessments={assessments} planBack={planBack} />
+        <ActiveMaintenance known={known} assessments={assessments} planBack={planBack} />
       )}
     </section>
   );
 }
 
-function Begin({ node }: { readonly node: string }): ReactElement {
-  const { word } = useWords();
+function StartMaintenanceForm({ node }: { readonly node: string }): ReactElement {
+  const { word } = useTranslator();
   const [forMs, setForMs] = useState(hourMs);
   const [reason, setReason] = useState("");
   return (
@@ -51,7 +51,7 @@ function Begin({ node }: { readonly node: string }): ReactElement {
         style={{ marginTop: 8 }}
         onSubmit={(event) => {
           event.preventDefault();
-          void ask(request("maintenance:begin", { node, forMs, reason: reason.trim() }));
+          void unwrapReply(request("maintenance:begin", { node, forMs, reason: reason.trim() }));
         }}
       >
         <TextInput
@@ -61,7 +61,7 @@ function Begin({ node }: { readonly node: string }): ReactElement {
           value={reason}
           onChange={(event) => setReason(event.currentTarget.value)}
         />
-        <HowLong forMs={forMs} choose={setForMs} />
+        <MaintenanceDurationPicker forMs={forMs} choose={setForMs} />
         <Button type="submit" disabled={reason.trim() === ""}>
           {word("ui/maintenance.begin")}
         </Button>
@@ -70,25 +70,25 @@ function Begin({ node }: { readonly node: string }): ReactElement {
   );
 }
 
-export function HowLong({
+export function MaintenanceDurationPicker({
   forMs,
   choose,
 }: {
   readonly forMs: number;
   readonly choose: (forMs: number) => void;
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
     <SegmentedControl
       aria-label={word("ui/maintenance.for")}
       value={String(forMs)}
       onChange={(value) => choose(Number(value))}
-      data={hours.map((one) => ({ value: String(one * hourMs), label: word("ui/maintenance.hours", { hours: one }) }))}
+      data={durationHours.map((one) => ({ value: String(one * hourMs), label: word("ui/maintenance.hours", { hours: one }) }))}
     />
   );
 }
 
-function Known({
+function ActiveMaintenance({
   known,
   assessments,
   planBack,
@@ -97,25 +97,25 @@ function Known({
   readonly known: Maintenance;
   readonly assessments: readonly Assessment[];
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const isOver = useClock((now) => known.untilMs <= now);
-  const changed = changedSince(known, assessments);
+  const changed = listChangedMembers(known, assessments);
   return (
     <>
       <div className="row between wraps">
         <span>
-          {word(isOver ? "ui/maintenance.over" : "ui/maintenance.until")} <At atMs={known.untilMs} />
+          {word(isOver ? "ui/maintenance.over" : "ui/maintenance.until")} <Timestamp atMs={known.untilMs} />
           {word("ui/colon")}
           {known.reason} <span className="dim">({known.operator})</span>
         </span>
-        <Button variant="default" onClick={() => void ask(request("maintenance:end", { node: known.node }))}>
+        <Button variant="default" onClick={() => void unwrapReply(request("maintenance:end", { node: known.node }))}>
           {word("ui/maintenance.end")}
         </Button>
       </div>
       <p className="dim" style={{ margin: "8px 0 4px" }}>
         {word(`ui/maintenance.${changed === null ? "untold" : changed.length === 0 ? "as-before" : "not-as-before"}`)}
       </p>
-      <Aside node={known.node} assessments={assessments} />
+      <SuppressedFindings node={known.node} assessments={assessments} />
       {changed !== null && changed.length > 0 && (
         <div className="acts">
           {changed.map((one) => (
@@ -129,8 +129,8 @@ function Known({
 }
 
 /** Lists the host's findings that are suppressed during maintenance. */
-function Aside({ node, assessments }: Props): ReactElement | null {
-  const { word, said, has } = useWords();
+function SuppressedFindings({ node, assessments }: Props): ReactElement | null {
+  const { word, said, has } = useTranslator();
   const found = assessments.flatMap(({ clusterId, setAside, members }) => {
     const own = members.filter((one) => one.node === node).map(({ member }) => member);
     return setAside
@@ -145,7 +145,7 @@ function Aside({ node, assessments }: Props): ReactElement | null {
       <summary>{word("ui/maintenance.aside", { count: found.length })}</summary>
       <ul className="plain-list">
         {found.map(({ key, finding }) => (
-          <li key={key}>{said(saidOf(finding, has))}</li>
+          <li key={key}>{said(getFindingMessage(finding, has))}</li>
         ))}
       </ul>
     </details>
@@ -155,10 +155,10 @@ function Aside({ node, assessments }: Props): ReactElement | null {
 function ChangedServer({
   changed: { clusterId, name, member, before, now, act },
 }: {
-  readonly changed: Changed;
+  readonly changed: ChangedMember;
 }): ReactElement {
-  const { word, has } = useWords();
-  const { title } = useActWords();
+  const { word, has } = useTranslator();
+  const { title } = useActionLabels();
   const role = (code: string): string => (has(code) ? word(code) : code);
   return (
     <div>
@@ -174,7 +174,7 @@ function ChangedServer({
         <Button
           variant="default"
           size="compact-sm"
-          onClick={() => go({ kind: "cluster", clusterId, page: "recovery", wanted: act })}
+          onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery", wanted: act })}
         >
           {title(act)}…
         </Button>

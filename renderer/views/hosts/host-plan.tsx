@@ -1,30 +1,30 @@
 import { Alert, Button, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { HostPlan } from "../../../contract/model/maintenance";
-import type { Sentence } from "../../../contract/i18n/message";
+import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useActWords } from "../../i18n/act-words";
-import { useWords } from "../../i18n/words";
-import { ask, go, useStore } from "../../state/store";
+import { useActionLabels } from "../../i18n/act-words";
+import { useTranslator } from "../../i18n/words";
+import { unwrapReply, navigate, useStore } from "../../state/store";
 import { ApproveButton, TypedConfirmation } from "../recovery/confirm";
 import { RiskText } from "../recovery/offers";
 import { PlanSteps } from "../recovery/plan-steps";
-import { HowLong, hourMs } from "./host-maintenance";
+import { MaintenanceDurationPicker, hourMs } from "./host-maintenance";
 
-export interface PlannedHost {
+export interface HostPlanSelection {
   readonly plan: HostPlan;
   readonly way: "away" | "back";
 }
 
-interface Props extends PlannedHost {
+interface Props extends HostPlanSelection {
   readonly node: string;
   /** Called with the reason why the plan did not complete, or with null. */
-  readonly close: (problem: Sentence | null) => void;
+  readonly close: (problem: Message | null) => void;
 }
 
 /** Shows the plans of all clusters on a host for review and a single approval. */
 export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const [typed, setTyped] = useState("");
   const [reason, setReason] = useState("");
   const [forMs, setForMs] = useState(hourMs);
@@ -33,7 +33,7 @@ export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
 
   async function approve(): Promise<void> {
     setRunning(true);
-    close(await ask(request("maintenance:approve", { node, hostPlanId, typed, reason: reason.trim(), forMs })));
+    close(await unwrapReply(request("maintenance:approve", { node, hostPlanId, typed, reason: reason.trim(), forMs })));
   }
 
   return (
@@ -45,7 +45,7 @@ export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
         </p>
       </div>
       {parts.map((part, at) => (
-        <Part key={part.plan.planId} {...part} number={at + 1} />
+        <ClusterPlanSection key={part.plan.planId} {...part} number={at + 1} />
       ))}
       <div className="foot">
         {objections.map((one, at) => (
@@ -63,7 +63,7 @@ export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
             value={reason}
             onChange={(event) => setReason(event.currentTarget.value)}
           />
-          {way === "away" && <HowLong forMs={forMs} choose={setForMs} />}
+          {way === "away" && <MaintenanceDurationPicker forMs={forMs} choose={setForMs} />}
           <TypedConfirmation text={node} typed={typed} type={setTyped} />
           <Button variant="default" size="sm" onClick={() => close(null)}>
             {word("ui/cancel")}
@@ -81,9 +81,9 @@ export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
   );
 }
 
-function Part({ name, plan, number }: HostPlan["parts"][number] & { readonly number: number }): ReactElement {
-  const { word, said } = useWords();
-  const { title, effect } = useActWords();
+function ClusterPlanSection({ name, plan, number }: HostPlan["parts"][number] & { readonly number: number }): ReactElement {
+  const { word, said } = useTranslator();
+  const { title, effect } = useActionLabels();
   const { clusterId } = plan;
   const state = useStore(
     ({ runs }) =>
@@ -109,7 +109,7 @@ function Part({ name, plan, number }: HostPlan["parts"][number] & { readonly num
           <Button
             variant="light"
             size="compact-sm"
-            onClick={() => go({ kind: "cluster", clusterId, page: "recovery" })}
+            onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery" })}
           >
             {word(`ui/run.${state}`)}
           </Button>

@@ -1,12 +1,12 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import type { Level } from "../../../contract/model/health";
-import { levelOf } from "../../../contract/logic/level";
+import type { HealthLevel } from "../../../contract/model/health";
+import { getMostSevereLevel } from "../../../contract/logic/level";
 
 type HostSummary = NonNullable<ClusterSummary["hosts"]>[number];
 
 export interface HostRow extends Pick<HostSummary, "cpu" | "memory" | "disk" | "load"> {
   readonly node: string;
-  readonly level: Level;
+  readonly level: HealthLevel;
   readonly clusters: readonly {
     readonly clusterId: string;
     readonly name: string;
@@ -29,7 +29,7 @@ export function listHosts(fleet: readonly ClusterSummary[], staleIds: ReadonlySe
       const before = rows.get(node);
       rows.set(node, {
         node,
-        level: levelOf([
+        level: getMostSevereLevel([
           before ?? { level: "ok" },
           read ?? { level: "unknown" },
           { level: isStale ? "unknown" : "ok" },

@@ -1,14 +1,14 @@
 import { useThrottledValue } from "@mantine/hooks";
 import { useMemo, type ReactElement } from "react";
-import type { Unit } from "../../../contract/model/figure";
+import type { MetricUnit } from "../../../contract/model/figure";
 import { formatUnit } from "../../../contract/i18n/format";
-import { bySeverity, isStale } from "../../../contract/logic/level";
-import { useWords } from "../../i18n/words";
+import { compareSeverity, isStale } from "../../../contract/logic/level";
+import { useTranslator } from "../../i18n/words";
 import { useClock } from "../../state/clock";
 import { DataTable, type DataColumn } from "../../components/data-table";
-import { LevelSign } from "../../components/level-sign";
-import { At } from "../../components/time";
-import { go, useStore } from "../../state/store";
+import { LevelIcon } from "../../components/level-sign";
+import { Timestamp } from "../../components/time";
+import { navigate, useStore } from "../../state/store";
 import { listHosts, type HostRow } from "./hosts-model";
 
 /** Updates are throttled because a large fleet sends many per second, and each would re-sort the whole list. */
@@ -16,7 +16,7 @@ const redrawMs = 2_000;
 
 /** Lists the hosts of all clusters with their roles, resource usage and maintenance status. */
 export function HostsView(): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const known = useThrottledValue(
     useStore((state) => state.fleet),
     redrawMs,
@@ -27,7 +27,7 @@ export function HostsView(): ReactElement {
     () =>
       listHosts(fleet, new Set(staleIds.split("\n"))).toSorted(
         (one, other) =>
-          bySeverity(one.level, other.level) || one.node.localeCompare(other.node, "en", { numeric: true }),
+          compareSeverity(one.level, other.level) || one.node.localeCompare(other.node, "en", { numeric: true }),
       ),
     [fleet, staleIds],
   );
@@ -45,7 +45,7 @@ export function HostsView(): ReactElement {
 }
 
 function useColumns(): readonly DataColumn<HostRow>[] {
-  const { word, has, language } = useWords();
+  const { word, has, language } = useTranslator();
   const maintenance = useStore((state) => state.maintenance);
   const activeNodes = useClock((now) => maintenance.flatMap((one) => (one.untilMs > now ? [one.node] : [])).join("\n"));
   return useMemo(() => {
@@ -59,7 +59,7 @@ function useColumns(): readonly DataColumn<HostRow>[] {
           return names.length === 0 ? name : `${name} (${names.join(word("ui/comma"))})`;
         })
         .join(word("ui/semicolon"));
-    const metric = (key: "cpu" | "memory" | "disk" | "load", code: string, unit: Unit): DataColumn<HostRow> => ({
+    const createMetricColumn = (key: "cpu" | "memory" | "disk" | "load", code: string, unit: MetricUnit): DataColumn<HostRow> => ({
       label: word(code),
       value: (row) => row[key] ?? undefined,
       cell: ({ [key]: value }) =>
@@ -82,8 +82,8 @@ function useColumns(): readonly DataColumn<HostRow>[] {
         value: ({ node }) => node,
         cell: ({ node, level }) => (
           <span className="row">
-            <LevelSign level={level} />
-            <button type="button" className="plain-button link strong" onClick={() => go({ kind: "host", node })}>
+            <LevelIcon level={level} />
+            <button type="button" className="plain-button link strong" onClick={() => navigate({ kind: "host", node })}>
               {node}
             </button>
           </span>
@@ -98,10 +98,10 @@ function useColumns(): readonly DataColumn<HostRow>[] {
           </div>
         ),
       },
-      metric("cpu", "linux/figure.cpu", "ratio"),
-      metric("memory", "linux/figure.memoryUsed", "ratio"),
-      metric("disk", "linux/figure.fullestDisk", "ratio"),
-      metric("load", "linux/figure.load", "count"),
+      createMetricColumn("cpu", "linux/figure.cpu", "ratio"),
+      createMetricColumn("memory", "linux/figure.memoryUsed", "ratio"),
+      createMetricColumn("disk", "linux/figure.fullestDisk", "ratio"),
+      createMetricColumn("load", "linux/figure.load", "count"),
       {
         label: word("ui/maintenance"),
         value: ({ node }) => active.get(node)?.untilMs,
@@ -110,7 +110,7 @@ function useColumns(): readonly DataColumn<HostRow>[] {
           return (
             own !== undefined && (
               <span className="nowrap" title={own.reason}>
-                {word("ui/maintenance.until")} <At atMs={own.untilMs} />
+                {word("ui/maintenance.until")} <Timestamp atMs={own.untilMs} />
               </span>
             )
           );

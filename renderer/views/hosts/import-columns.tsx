@@ -6,8 +6,8 @@ import {
   type ColumnMeaning,
   type ImportColumn,
 } from "../../../contract/model/hosts";
-import { visible } from "../../../contract/logic/visible";
-import { useWords } from "../../i18n/words";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { useTranslator } from "../../i18n/words";
 
 interface ImportColumnsProps {
   readonly columns: readonly ImportColumn[];
@@ -16,7 +16,7 @@ interface ImportColumnsProps {
 
 /** Shows the detected meaning of each column in an imported table, and lets the user correct it. */
 export function ImportColumns({ columns, change }: ImportColumnsProps): ReactElement | null {
-  const { word } = useWords();
+  const { word } = useTranslator();
   if (columns.length === 0) return null;
   // A meaning can belong to only one column, so the column that had it is set to "ignore".
   const choose = (changed: number, chosen: ColumnMeaning): void =>
@@ -36,8 +36,8 @@ export function ImportColumns({ columns, change }: ImportColumnsProps): ReactEle
           heading === "" && example === "" ? null : (
             <NativeSelect
               key={index}
-              label={visible(heading) || word("ui/import.column", { number: index + 1 })}
-              description={visible(example)}
+              label={escapeInvisibleChars(heading) || word("ui/import.column", { number: index + 1 })}
+              description={escapeInvisibleChars(example)}
               inputWrapperOrder={["label", "input", "description"]}
               data={columnMeanings.map((value) => ({ value, label: word(`ui/import.meaning.${value}`) }))}
               value={meaning}

@@ -1,7 +1,7 @@
 import type { ImportPreview } from "../../../contract/model/hosts";
 import type { Login } from "../../../contract/model/inventory";
 
-export interface Changes {
+export interface ImportChangeCounts {
   readonly added: number;
   readonly changed: number;
   readonly removed: number;
@@ -11,7 +11,7 @@ export interface Changes {
 }
 
 /** Counts the hosts that an import would add, change, remove or leave unchanged. */
-export function changesOf({ added, changed, gone, unchangedCount }: ImportPreview): Changes {
+export function countImportChanges({ added, changed, gone, unchangedCount }: ImportPreview): ImportChangeCounts {
   const removed = gone.filter(({ kept }) => kept === null).length;
   return {
     added: added.length,
@@ -23,7 +23,7 @@ export function changesOf({ added, changed, gone, unchangedCount }: ImportPrevie
 }
 
 /** Formats a login as ssh command-line arguments. */
-export function shownLogin({ host, user, port, identityFile, jump }: Login): string {
+export function formatSshLogin({ host, user, port, identityFile, jump }: Login): string {
   return [
     `${user === undefined ? "" : `${user}@`}${host}`,
     ...(port === undefined ? [] : [`-p ${port}`]),

@@ -24,16 +24,16 @@ import {
   type ImportPreview,
   type ImportProblem,
 } from "../../../contract/model/hosts";
-import type { Sentence } from "../../../contract/i18n/message";
-import { visible } from "../../../contract/logic/visible";
+import type { Message } from "../../../contract/i18n/message";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { ImportColumns } from "./import-columns";
-import { changesOf, shownLogin } from "./import-hosts-model";
+import { countImportChanges, formatSshLogin } from "./import-hosts-model";
 
 /** The dialog for importing hosts from a file. It shows a preview and changes nothing until the user accepts it. */
 export function ImportHosts({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
     <Modal
       opened={isOpen}
@@ -45,17 +45,17 @@ export function ImportHosts({ isOpen, close }: { readonly isOpen: boolean; reado
       closeButtonProps={{ "aria-label": word("ui/close") }}
       scrollAreaComponent={ScrollArea.Autosize}
     >
-      <Import />
+      <ImportForm />
     </Modal>
   );
 }
 
-function Import(): ReactElement {
-  const { word, said } = useWords();
+function ImportForm(): ReactElement {
+  const { word, said } = useTranslator();
   const [format, setFormat] = useState("");
   const [preview, setPreview] = useState<ImportPreview | null>(null);
   const [outcome, setOutcome] = useState<ImportOutcome | null>(null);
-  const [refusal, setRefusal] = useState<Sentence | null>(null);
+  const [refusal, setRefusal] = useState<Message | null>(null);
   const [work, setWork] = useState<"reading" | "accepting" | null>(null);
   const chooser = useRef<HTMLButtonElement>(null);
   // A button loses the focus while it is loading, so restore the focus for keyboard users.
@@ -68,10 +68,10 @@ function Import(): ReactElement {
     // Skip the loading state for a column change, so that the focus stays on that column.
     if (columns === undefined) setWork("reading");
     setRefusal(null);
-    const asked = format === "" ? null : (format as ImportFormat);
+    const selectedFormat = format === "" ? null : (format as ImportFormat);
     const found = await request(
       "hosts:preview-import",
-      columns ? { format: null, columns: [...columns], isSameFile: true } : { format: asked },
+      columns ? { format: null, columns: [...columns], isSameFile: true } : { format: selectedFormat },
     );
     setWork(null);
     if (!found.ok) return setRefusal(found.sentence);
@@ -91,8 +91,8 @@ function Import(): ReactElement {
     setOutcome(done.value);
   }
 
-  const changes = preview === null ? null : changesOf(preview);
-  const isToApply = changes !== null && changes.total > 0;
+  const changes = preview === null ? null : countImportChanges(preview);
+  const hasChanges = changes !== null && changes.total > 0;
   return (
     <Stack>
       <Text size="sm">{word("ui/import.help")}</Text>
@@ -124,16 +124,16 @@ function Import(): ReactElement {
       </Group>
       <div aria-live="polite">
         {outcome !== null && <Alert color="green">{word("ui/import.done", { ...outcome })}</Alert>}
-        {preview !== null && <Preview preview={preview} changeColumns={(columns) => void choose(columns)} />}
+        {preview !== null && <ImportPreviewPanel preview={preview} changeColumns={(columns) => void choose(columns)} />}
       </div>
-      {(refusal !== null || isToApply) && (
+      {(refusal !== null || hasChanges) && (
         <Stack className="dialog-foot" gap="sm">
           {refusal !== null && (
             <Alert color="red" role="alert">
               {said(refusal)}
             </Alert>
           )}
-          {preview !== null && isToApply && (
+          {preview !== null && hasChanges && (
             <Group justify="space-between">
               <Text size="sm">{word("ui/import.summary", { ...changes })}</Text>
               <Button
@@ -151,21 +151,21 @@ function Import(): ReactElement {
   );
 }
 
-function Preview({
+function ImportPreviewPanel({
   preview,
   changeColumns,
 }: {
   readonly preview: ImportPreview;
   readonly changeColumns: (columns: readonly ColumnChoice[]) => void;
 }): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const { added, changed, gone, unchangedCount, unreadable, notTaken } = preview;
-  const isSame = changesOf(preview).total === 0;
+  const isSame = countImportChanges(preview).total === 0;
   const isNothing = isSame && unchangedCount === 0 && gone.length === 0;
   return (
     <Stack>
       <Text size="sm">
-        <Code>{visible(preview.path)}</Code> {word(`ui/import.format.${preview.format}`)}
+        <Code>{escapeInvisibleChars(preview.path)}</Code> {word(`ui/import.format.${preview.format}`)}
         {preview.encoding !== null && ` · ${preview.encoding}`}
       </Text>
       <ImportColumns columns={preview.columns} change={changeColumns} />
@@ -173,34 +173,34 @@ function Preview({
         <Alert color="orange">{word(unreadable.length > 0 ? "ui/import.nothing-read" : "ui/import.no-hosts")}</Alert>
       )}
       {isSame && !isNothing && <Alert color="blue">{word("ui/import.no-change", { count: unchangedCount })}</Alert>}
-      <Problems code="ui/import.unreadable" colour="red" problems={unreadable} />
-      <Hosts
+      <ImportProblems code="ui/import.unreadable" colour="red" problems={unreadable} />
+      <HostTable
         code="ui/import.added"
         about="ui/import.login"
         colour="green"
-        rows={added.map((host) => ({ host, about: shownLogin(host.login) }))}
+        rows={added.map((host) => ({ host, about: formatSshLogin(host.login) }))}
       />
-      <Hosts
+      <HostTable
         code="ui/import.changed"
         about="ui/import.change"
         colour="blue"
-        rows={changed.map(({ host, changes }) => ({ host, about: <Changes changes={changes} /> }))}
+        rows={changed.map(({ host, changes }) => ({ host, about: <FieldChanges changes={changes} /> }))}
       />
-      <Hosts
+      <HostTable
         code="ui/import.gone"
         about="ui/import.fate"
         colour="orange"
         rows={gone.map(({ host, kept }) => ({ host, about: kept === null ? word("ui/import.removed") : said(kept) }))}
       />
-      <Problems code="ui/import.not-taken" colour="gray" problems={notTaken} />
+      <ImportProblems code="ui/import.not-taken" colour="gray" problems={notTaken} />
     </Stack>
   );
 }
 
 /** The maximum number of rows rendered per section. The count in the heading still includes all rows. */
-const mostRows = 500;
+const maxRows = 500;
 
-function Part({
+function PreviewSection({
   code,
   colour,
   count,
@@ -211,7 +211,7 @@ function Part({
   readonly count: number;
   readonly children: ReactNode;
 }): ReactElement | null {
-  const { word } = useWords();
+  const { word } = useTranslator();
   if (count === 0) return null;
   return (
     <section aria-label={word(code)}>
@@ -224,12 +224,12 @@ function Part({
         </Badge>
       </Group>
       {children}
-      {count > mostRows && <Text size="sm">{word("ui/import.more", { count: count - mostRows })}</Text>}
+      {count > maxRows && <Text size="sm">{word("ui/import.more", { count: count - maxRows })}</Text>}
     </section>
   );
 }
 
-function Hosts({
+function HostTable({
   code,
   about,
   colour,
@@ -241,9 +241,9 @@ function Hosts({
   readonly colour: string;
   readonly rows: readonly { readonly host: ImportedHost; readonly about: ReactNode }[];
 }): ReactElement | null {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
-    <Part code={code} colour={colour} count={rows.length}>
+    <PreviewSection code={code} colour={colour} count={rows.length}>
       <Table verticalSpacing={4} layout="fixed">
         <Table.Thead>
           <Table.Tr>
@@ -253,37 +253,37 @@ function Hosts({
           </Table.Tr>
         </Table.Thead>
         <Table.Tbody>
-          {rows.slice(0, mostRows).map(({ host, about }) => (
+          {rows.slice(0, maxRows).map(({ host, about }) => (
             <Table.Tr key={host.name}>
-              <Table.Td style={{ overflowWrap: "anywhere" }}>{visible(host.name)}</Table.Td>
+              <Table.Td style={{ overflowWrap: "anywhere" }}>{escapeInvisibleChars(host.name)}</Table.Td>
               <Table.Td style={{ overflowWrap: "anywhere" }}>
-                {typeof about === "string" ? visible(about) : about}
+                {typeof about === "string" ? escapeInvisibleChars(about) : about}
               </Table.Td>
-              <Table.Td style={{ overflowWrap: "anywhere" }}>{visible(host.groups.join(", "))}</Table.Td>
+              <Table.Td style={{ overflowWrap: "anywhere" }}>{escapeInvisibleChars(host.groups.join(", "))}</Table.Td>
             </Table.Tr>
           ))}
         </Table.Tbody>
       </Table>
-    </Part>
+    </PreviewSection>
   );
 }
 
-function Changes({ changes }: { readonly changes: readonly HostChange[] }): ReactElement {
-  const { word } = useWords();
-  const shown = (value: string | null): string =>
-    value === null || value === "" ? word("ui/import.left-out") : visible(value);
+function FieldChanges({ changes }: { readonly changes: readonly HostChange[] }): ReactElement {
+  const { word } = useTranslator();
+  const formatValue = (value: string | null): string =>
+    value === null || value === "" ? word("ui/import.left-out") : escapeInvisibleChars(value);
   return (
     <>
       {changes.map(({ field, before, after }) => (
         <Text key={field} size="sm">
-          {`${word(`ui/import.field.${field}`)}: ${shown(before)} → ${shown(after)}`}
+          {`${word(`ui/import.field.${field}`)}: ${formatValue(before)} → ${formatValue(after)}`}
         </Text>
       ))}
     </>
   );
 }
 
-function Problems({
+function ImportProblems({
   code,
   colour,
   problems,
@@ -292,16 +292,16 @@ function Problems({
   readonly colour: string;
   readonly problems: readonly ImportProblem[];
 }): ReactElement | null {
-  const { said } = useWords();
+  const { said } = useTranslator();
   return (
-    <Part code={code} colour={colour} count={problems.length}>
+    <PreviewSection code={code} colour={colour} count={problems.length}>
       <Stack gap={4}>
-        {problems.slice(0, mostRows).map(({ file, line, what }, at) => (
+        {problems.slice(0, maxRows).map(({ file, line, what }, at) => (
           <Text key={at} size="sm" style={{ overflowWrap: "anywhere" }}>
-            <Code>{visible(line === null ? file : `${file}:${line}`)}</Code> {said(what)}
+            <Code>{escapeInvisibleChars(line === null ? file : `${file}:${line}`)}</Code> {said(what)}
           </Text>
         ))}
       </Stack>
-    </Part>
+    </PreviewSection>
   );
 }

@@ -1,12 +1,12 @@
 import { Badge } from "@mantine/core";
 import { IconAlertTriangle, IconCircleCheck, IconCircleX, IconEye, IconHelpCircle } from "@tabler/icons-react";
 import type { ReactElement } from "react";
-import type { Level } from "../../../contract/model/health";
-import { levelNow, type Seen } from "../../../contract/logic/level";
-import { useWords } from "../../i18n/words";
+import type { HealthLevel } from "../../../contract/model/health";
+import { getCurrentLevel, type PollFreshness } from "../../../contract/logic/level";
+import { useTranslator } from "../../i18n/words";
 import { useNow } from "../../state/clock";
 
-export const levelColours: Readonly<Record<Level, string>> = {
+export const levelColours: Readonly<Record<HealthLevel, string>> = {
   ok: "teal",
   watch: "yellow",
   degraded: "orange",
@@ -26,10 +26,10 @@ export function LevelBadge({
   level,
   size = "md",
 }: {
-  readonly level: Level;
+  readonly level: HealthLevel;
   readonly size?: "sm" | "md" | "lg";
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const Icon = icons[level];
   return (
     <Badge
@@ -45,12 +45,12 @@ export function LevelBadge({
 }
 
 /** Shows a cluster's current health level, updated automatically when the data becomes stale. */
-export function LevelNowBadge({
+export function CurrentLevelBadge({
   seen,
   size = "md",
 }: {
-  readonly seen: Seen & { readonly level: Level };
+  readonly seen: PollFreshness & { readonly level: HealthLevel };
   readonly size?: "md" | "lg";
 }): ReactElement {
-  return <LevelBadge level={levelNow(seen, useNow())} size={size} />;
+  return <LevelBadge level={getCurrentLevel(seen, useNow())} size={size} />;
 }

@@ -1,4 +1,4 @@
-import { mostFollowedLines, type LogLine, type Logs } from "../../../contract/model/logs";
+import { maxFollowedLines, type LogLine, type Logs } from "../../../contract/model/logs";
 
 export interface LogFilter {
   /** The member whose lines are shown, or null for all members. */
@@ -11,67 +11,67 @@ export interface LogFilter {
  * Returns true for a Java stack frame in the unfiltered view. These are hidden because a daemon that has lost a peer
  * can log forty per second, burying the other lines.
  */
-export function isHiddenFrame({ text, explanation }: LogLine, filter: LogFilter): boolean {
+export function isHiddenStackFrame({ text, explanation }: LogLine, filter: LogFilter): boolean {
   if (filter.member !== null || filter.text !== "" || filter.onlyExplained || explanation !== null) return false;
   return /^\s+(?:at [^\s(]+\(.*\)|\.\.\. \d+ more$)/.test(text);
 }
 
 /** Returns the lines that match the filter, newest first. */
-export function linesFor(lines: readonly LogLine[], filter: LogFilter): readonly LogLine[] {
-  const wanted = filter.text.toLowerCase();
+export function filterLogLines(lines: readonly LogLine[], filter: LogFilter): readonly LogLine[] {
+  const searchText = filter.text.toLowerCase();
   return lines
     .filter(
       (line) =>
-        !isHiddenFrame(line, filter) &&
+        !isHiddenStackFrame(line, filter) &&
         (filter.member === null || line.member === filter.member) &&
         (!filter.onlyExplained || line.explanation !== null) &&
-        (wanted === "" || line.text.toLowerCase().includes(wanted)),
+        (searchText === "" || line.text.toLowerCase().includes(searchText)),
     )
     .toReversed();
 }
 
 /** Merges newly fetched log lines into the loaded logs. */
-export function followed(known: Logs, news: Logs): Logs {
-  const lines = [...known.lines, ...news.lines];
+export function appendLogs(known: Logs, update: Logs): Logs {
+  const lines = [...known.lines, ...update.lines];
   // Members respond at different times, so a new line may be older than an existing one. The stable sort keeps each
   // log's own order.
-  if (news.lines.length > 0) lines.sort((one, other) => (one.at ?? 0) - (other.at ?? 0));
+  if (update.lines.length > 0) lines.sort((one, other) => (one.at ?? 0) - (other.at ?? 0));
   return {
-    takenAt: news.takenAt,
-    lines: news.lines.length === 0 ? known.lines : lines.slice(-mostFollowedLines),
-    sources: known.sources.map((one) => news.sources.find(({ member }) => member === one.member) ?? one),
+    takenAt: update.takenAt,
+    lines: update.lines.length === 0 ? known.lines : lines.slice(-maxFollowedLines),
+    sources: known.sources.map((one) => update.sources.find(({ member }) => member === one.member) ?? one),
   };
 }
 
 /** Lists the members whose loaded logs do not reach back to `atMs`. */
-export function notReadBackTo(atMs: number, { sources, lines }: Logs): readonly string[] {
+export function listMembersStartingAfter(atMs: number, { sources, lines }: Logs): readonly string[] {
   const others = new Set(lines.filter(({ at }) => at !== null && at <= atMs).map(({ member }) => member));
-  for (const member of withoutTime(lines)) others.add(member);
+  for (const member of listUntimedMembers(lines)) others.add(member);
   return sources.map(({ member }) => member).filter((member) => !others.has(member));
 }
 
 /** Lists the members whose log lines have no timestamps. */
-export function withoutTime(lines: readonly LogLine[]): readonly string[] {
+export function listUntimedMembers(lines: readonly LogLine[]): readonly string[] {
   const timed = new Set(lines.filter(({ at }) => at !== null).map(({ member }) => member));
   return [...new Set(lines.map(({ member }) => member))].filter((member) => !timed.has(member));
 }
 
 /** Lists the members whose logs were read but cannot be followed for new lines. */
-export function notFollowed({ sources }: Logs): readonly string[] {
+export function listNonLiveMembers({ sources }: Logs): readonly string[] {
   return sources.filter(({ reason, cursor }) => reason === null && cursor === null).map(({ member }) => member);
 }
 
 /** Counts the lines that are newer than `newest`. Returns null if so many have arrived that `newest` was dropped. */
-export function newSince(newest: LogLine | undefined, lines: readonly LogLine[]): number | null {
+export function countNewLines(newest: LogLine | undefined, lines: readonly LogLine[]): number | null {
   if (newest === undefined) return 0;
-  const place = lines.indexOf(newest);
-  return place < 0 ? null : place;
+  const index = lines.indexOf(newest);
+  return index < 0 ? null : index;
 }
 
 /**
  * Returns the index of the newest line at or before `atMs`, or -1 if there is none. `lines` must be sorted newest
  * first.
  */
-export function placeOf(lines: readonly LogLine[], atMs: number): number {
+export function findLineIndexAt(lines: readonly LogLine[], atMs: number): number {
   return lines.findIndex(({ at }) => at !== null && at <= atMs);
 }

@@ -3,22 +3,22 @@ import { IconRefresh } from "@tabler/icons-react";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useEffect, useRef, useState, type CSSProperties, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { dateOf, formatUnit } from "../../../contract/i18n/format";
+import { toValidDate, formatUnit } from "../../../contract/i18n/format";
 import type { LogLine, Logs } from "../../../contract/model/logs";
-import { visible } from "../../../contract/logic/visible";
-import { useFilterKey } from "../../search/keys";
-import { useWords } from "../../i18n/words";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { useFilterShortcut } from "../../search/keys";
+import { useTranslator } from "../../i18n/words";
 import { useClock } from "../../state/clock";
 import { LevelBadge } from "./level-badge";
-import { clockTime, preciseTime } from "../../charts/time-model";
+import { formatLocalTime, formatPreciseTime } from "../../charts/time-model";
 import {
-  isHiddenFrame,
-  linesFor,
-  newSince,
-  notFollowed,
-  notReadBackTo,
-  placeOf,
-  withoutTime,
+  isHiddenStackFrame,
+  filterLogLines,
+  countNewLines,
+  listNonLiveMembers,
+  listMembersStartingAfter,
+  findLineIndexAt,
+  listUntimedMembers,
   type LogFilter,
 } from "./logs-model";
 import { useLogs } from "./use-logs";
@@ -31,13 +31,13 @@ interface LogsViewProps {
 
 /** The Logs tab: all members' logs merged by time, with explanations for recognised lines and live updates. */
 export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const [isLive, setLive] = useState(true);
   const { logs, isReading, readAgain, readings } = useLogs(assessment.clusterId, isLive, atMs);
   const [filter, setFilter] = useState<LogFilter>({ member: null, text: "", onlyExplained: false });
   const field = useRef<HTMLInputElement>(null);
-  useFilterKey(field);
-  const shown = linesFor(logs?.lines ?? [], filter);
+  useFilterShortcut(field);
+  const shown = filterLogLines(logs?.lines ?? [], filter);
   return (
     <Stack>
       <Group align="end">
@@ -83,35 +83,35 @@ export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
         .filter(({ reason }) => reason !== null)
         .map(({ member, reason, ask: command }) => (
           <Alert key={member} color="orange">
-            {reason === null ? "" : said(reason)} {command !== "" && <Code>{visible(command)}</Code>}
+            {reason === null ? "" : said(reason)} {command !== "" && <Code>{escapeInvisibleChars(command)}</Code>}
           </Alert>
         ))}
       {logs === null && isReading && <Loader role="status" aria-label={word("ui/loading")} />}
-      {logs !== null && <Limits logs={logs} atMs={atMs} isLive={isLive} />}
-      {logs?.lines.some((line) => isHiddenFrame(line, filter)) === true && (
+      {logs !== null && <LogCoverageNotes logs={logs} atMs={atMs} isLive={isLive} />}
+      {logs?.lines.some((line) => isHiddenStackFrame(line, filter)) === true && (
         <Text size="sm">{word("ui/log-frames-hidden")}</Text>
       )}
       {logs?.sources.some(({ reason }) => reason === null) === true && shown.length === 0 && (
         <Text>{word("ui/log-none")}</Text>
       )}
-      {shown.length > 0 && <Lines key={JSON.stringify([readings, filter])} lines={shown} atMs={atMs} />}
+      {shown.length > 0 && <LogLineList key={JSON.stringify([readings, filter])} lines={shown} atMs={atMs} />}
     </Stack>
   );
 }
 
-interface LimitsProps {
+interface LogCoverageNotesProps {
   readonly logs: Logs;
   readonly atMs: number | null;
   readonly isLive: boolean;
 }
 
 /** Names the members whose logs are incomplete, so that missing lines are not mistaken for inactivity. */
-function Limits({ logs, atMs, isLive }: LimitsProps): ReactElement {
-  const { word, language } = useWords();
-  const time = useClock((now) => clockTime(atMs ?? now, now, language, true));
-  const late = atMs === null ? [] : notReadBackTo(atMs, logs);
-  const untimed = withoutTime(logs.lines);
-  const unfollowed = isLive ? notFollowed(logs) : [];
+function LogCoverageNotes({ logs, atMs, isLive }: LogCoverageNotesProps): ReactElement {
+  const { word, language } = useTranslator();
+  const time = useClock((now) => formatLocalTime(atMs ?? now, now, language, true));
+  const late = atMs === null ? [] : listMembersStartingAfter(atMs, logs);
+  const untimed = listUntimedMembers(logs.lines);
+  const unfollowed = isLive ? listNonLiveMembers(logs) : [];
   return (
     <>
       {late.length > 0 && <Text size="sm">{word("ui/log-begins-later", { time, members: late.join(", ") })}</Text>}
@@ -123,7 +123,7 @@ function Limits({ logs, atMs, isLive }: LimitsProps): ReactElement {
   );
 }
 
-interface LinesProps {
+interface LogLineListProps {
   readonly lines: readonly LogLine[];
   readonly atMs: number | null;
 }
@@ -132,15 +132,15 @@ interface LinesProps {
  * Lists log lines, newest first. While the user is scrolled down, the list is frozen and a button shows the number of
  * new lines.
  */
-function Lines({ lines: all, atMs }: LinesProps): ReactElement {
-  const { word } = useWords();
+function LogLineList({ lines: all, atMs }: LogLineListProps): ReactElement {
+  const { word } = useTranslator();
   const frame = useRef<HTMLDivElement>(null);
-  const [held, setHeld] = useState<readonly LogLine[] | null>(null);
-  const lines = held ?? all;
-  const news = newSince(held?.[0], all);
-  const wanted = atMs === null ? null : placeOf(lines, atMs);
+  const [frozenLines, setFrozenLines] = useState<readonly LogLine[] | null>(null);
+  const lines = frozenLines ?? all;
+  const newLineCount = countNewLines(frozenLines?.[0], all);
+  const targetIndex = atMs === null ? null : findLineIndexAt(lines, atMs);
   const oldest = lines.findLast(({ at }) => at !== null)?.at ?? null;
-  const isOfToday = useClock((now) => oldest === null || preciseTime(oldest, now).length <= "00:00:00.000".length);
+  const isOfToday = useClock((now) => oldest === null || formatPreciseTime(oldest, now).length <= "00:00:00.000".length);
   const memberWidth = Math.min(22, Math.max(...lines.map(({ member }) => member.length)) + 2);
   const rows = useVirtualizer({
     count: lines.length,
@@ -148,7 +148,7 @@ function Lines({ lines: all, atMs }: LinesProps): ReactElement {
     estimateSize: () => 26,
     overscan: 20,
   });
-  const first = useRef(wanted);
+  const first = useRef(targetIndex);
   useEffect(() => {
     if (first.current !== null && first.current > 0) rows.scrollToIndex(first.current, { align: "center" });
     // Scroll automatically only once; after that, the user controls the position.
@@ -156,15 +156,15 @@ function Lines({ lines: all, atMs }: LinesProps): ReactElement {
   }, [rows]);
   return (
     <div className="log-frame">
-      {news !== 0 && (
+      {newLineCount !== 0 && (
         <Button size="xs" className="log-news" onClick={() => frame.current?.scrollTo(0, 0)}>
-          {news === null ? word("ui/log-news-many") : word("ui/log-news", { count: news })}
+          {newLineCount === null ? word("ui/log-news-many") : word("ui/log-news", { count: newLineCount })}
         </Button>
       )}
       <div
         ref={frame}
         onScroll={({ currentTarget: { scrollTop } }) => {
-          if (scrollTop > 0 !== (held !== null)) setHeld(scrollTop > 0 ? all : null);
+          if (scrollTop > 0 !== (frozenLines !== null)) setFrozenLines(scrollTop > 0 ? all : null);
         }}
         className="log-lines"
         style={{ "--member-width": `${memberWidth}ch`, "--time-width": isOfToday ? "80px" : "155px" } as CSSProperties}
@@ -180,10 +180,10 @@ function Lines({ lines: all, atMs }: LinesProps): ReactElement {
                 key={row.key}
                 ref={rows.measureElement}
                 data-index={row.index}
-                className={row.index === wanted ? "log-line wanted" : "log-line"}
+                className={row.index === targetIndex ? "log-line wanted" : "log-line"}
                 style={{ transform: `translateY(${row.start}px)` }}
               >
-                <Line line={line} />
+                <LogLineRow line={line} />
               </div>
             );
           })}
@@ -193,10 +193,10 @@ function Lines({ lines: all, atMs }: LinesProps): ReactElement {
   );
 }
 
-function Line({ line }: { readonly line: LogLine }): ReactElement {
-  const { word, has, language } = useWords();
-  const at = dateOf(line.at ?? Number.NaN)?.getTime();
-  const time = useClock((now) => (at === undefined ? "" : preciseTime(at, now)));
+function LogLineRow({ line }: { readonly line: LogLine }): ReactElement {
+  const { word, has, language } = useTranslator();
+  const at = toValidDate(line.at ?? Number.NaN)?.getTime();
+  const time = useClock((now) => (at === undefined ? "" : formatPreciseTime(at, now)));
   const { explanation } = line;
   return (
     <>
@@ -213,7 +213,7 @@ function Line({ line }: { readonly line: LogLine }): ReactElement {
       </Text>
       <div>
         <Text size="xs" ff="monospace" className="log-text">
-          {visible(line.text)}
+          {escapeInvisibleChars(line.text)}
         </Text>
         {explanation !== null && (
           <Group gap="xs" pt={2} pb={6}>

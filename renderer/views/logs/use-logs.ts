@@ -1,14 +1,14 @@
 import { useEffect, useState } from "react";
 import type { Logs } from "../../../contract/model/logs";
 import { request } from "../../api";
-import { ask } from "../../state/store";
-import { followed } from "./logs-model";
+import { unwrapReply } from "../../state/store";
+import { appendLogs } from "./logs-model";
 
 /** The delay between a response and the next request for new lines. */
-const againMs = 2_000;
+const pollIntervalMs = 2_000;
 const mostLines = 2_000;
 
-export interface FollowedLogs {
+export interface LogsState {
   /** Null until the logs have loaded. */
   readonly logs: Logs | null;
   readonly isReading: boolean;
@@ -21,16 +21,16 @@ export interface FollowedLogs {
  * Loads the latest log lines of all members and those around `atMs`. While `isLive` is set, polls for new lines until
  * the component unmounts.
  */
-export function useLogs(clusterId: string, isLive: boolean, atMs: number | null): FollowedLogs {
+export function useLogs(clusterId: string, isLive: boolean, atMs: number | null): LogsState {
   const [logs, setLogs] = useState<Logs | null>(null);
   const [isReading, setReading] = useState(true);
   /** Incremented to trigger a reload when the user requests one. The first load happens on mount. */
-  const [turn, setTurn] = useState(1);
+  const [reloadCount, setReloadCount] = useState(1);
   const [readings, setReadings] = useState(0);
   useEffect(() => {
-    let isGone = false;
-    void ask(request("logs:read", { clusterId, mostLines, ...(atMs !== null && { atMs }) })).then((answer) => {
-      if (isGone) return;
+    let isCancelled = false;
+    void unwrapReply(request("logs:read", { clusterId, mostLines, ...(atMs !== null && { atMs }) })).then((answer) => {
+      if (isCancelled) return;
       if (answer !== null) {
         setLogs(answer);
         setReadings((count) => count + 1);
@@ -38,21 +38,21 @@ export function useLogs(clusterId: string, isLive: boolean, atMs: number | null)
       setReading(false);
     });
     return () => {
-      isGone = true;
+      isCancelled = true;
     };
-  }, [clusterId, atMs, turn]);
+  }, [clusterId, atMs, reloadCount]);
   useEffect(() => {
     if (!isLive || isReading || logs === null) return;
-    let isGone = false;
+    let isCancelled = false;
     const after = logs.sources.flatMap(({ cursor }) => cursor ?? []);
     const timer = setTimeout(() => {
       void request("logs:read", { clusterId, mostLines, after }).then((reply) => {
         // Ignore a failed poll, because the next one fetches the missed lines.
-        if (!isGone) setLogs(reply.ok ? followed(logs, reply.value) : { ...logs });
+        if (!isCancelled) setLogs(reply.ok ? appendLogs(logs, reply.value) : { ...logs });
       });
-    }, againMs);
+    }, pollIntervalMs);
     return () => {
-      isGone = true;
+      isCancelled = true;
       clearTimeout(timer);
     };
   }, [clusterId, isLive, isReading, logs]);
@@ -62,7 +62,7 @@ export function useLogs(clusterId: string, isLive: boolean, atMs: number | null)
     readings,
     readAgain: () => {
       setReading(true);
-      setTurn(turn + 1);
+      setReloadCount(reloadCount + 1);
     },
   };
 }

@@ -2,21 +2,21 @@ import { Alert, Button, MultiSelect } from "@mantine/core";
 import { useElementSize } from "@mantine/hooks";
 import { IconDownload, IconZoomReset } from "@tabler/icons-react";
 import { memo, useDeferredValue, useMemo, useState, type ReactElement } from "react";
-import type { History } from "../../../contract/model/history";
-import { happeningsOf, levelOfHappening } from "../../../contract/logic/story";
+import type { MetricHistory } from "../../../contract/model/history";
+import { buildEventTimeline, getTimelineEventLevel } from "../../../contract/logic/story";
 import { request } from "../../api";
 import { findPoints, levelSeries, listCsvRows, maxLines, type ChartSpec } from "../../charts/series-model";
 import { plotMargin, useMetricLabel, useOpenLogs } from "../../charts/shared";
 import { TimeChart, type ChartEvent } from "../../charts/time-chart";
 import { ZoomBar } from "../../charts/zoom-bar";
-import { useHappeningWords } from "../../i18n/happening-words";
-import { useWords } from "../../i18n/words";
+import { useEventText } from "../../i18n/happening-words";
+import { useTranslator } from "../../i18n/words";
 import { LevelStrip } from "../../components/day-strip";
-import { levelSpans, wholeSpan, type Span } from "../../charts/history-model";
-import { useHistory } from "../../state/use-history";
-import { usePast } from "../../state/use-past";
-import { ask, useStore } from "../../state/store";
-import { useUnchanged } from "../../state/use-unchanged";
+import { buildLevelSpans, getChartTimeSpan, type TimeSpan } from "../../charts/history-model";
+import { useMetricHistory } from "../../state/use-history";
+import { useEventHistory } from "../../state/use-past";
+import { unwrapReply, useStore } from "../../state/store";
+import { useStableValue } from "../../state/use-unchanged";
 
 const hourMs = 3_600_000;
 const spansMs = { hour: hourMs, "six-hours": 6 * hourMs, day: 24 * hourMs, week: 168 * hourMs } as const;
@@ -34,19 +34,19 @@ interface ChartsProps {
 }
 
 /** The metric charts and their controls. The props stay the same across ordinary polls, which avoids re-rendering. */
-export const Charts = memo(function Charts({ clusterId, specs, ...picker }: ChartsProps): ReactElement {
-  const { word, said } = useWords();
+export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...picker }: ChartsProps): ReactElement {
+  const { word, said } = useTranslator();
   const label = useMetricLabel();
   const [span, setSpan] = useState<SpanName>("hour");
-  const [zoom, setZoom] = useState<Span | null>(null);
+  const [zoom, setZoom] = useState<TimeSpan | null>(null);
   const [isHovered, setHovered] = useState(false);
   const series = specs.flatMap(({ lines }) => lines.map((line) => line.series));
-  const history = useHistory(clusterId, [levelSeries, ...series], spansMs[span], {
+  const history = useMetricHistory(clusterId, [levelSeries, ...series], spansMs[span], {
     refreshMs: 30_000,
     isPaused: isHovered || zoom !== null,
   });
-  const week = useHistory(clusterId, series, 8 * spansMs.day, { refreshMs: hourMs });
-  const whole = useMemo(() => history && wholeSpan(history, levelSeries, spansMs[span]), [history, span]);
+  const week = useMetricHistory(clusterId, series, 8 * spansMs.day, { refreshMs: hourMs });
+  const whole = useMemo(() => history && getChartTimeSpan(history, levelSeries, spansMs[span]), [history, span]);
   const window = useDeferredValue(zoom) ?? whole;
   const events = useEvents(clusterId, spansMs[span]);
   const openLogs = useOpenLogs(clusterId);
@@ -55,7 +55,7 @@ export const Charts = memo(function Charts({ clusterId, specs, ...picker }: Char
 
   async function exportCsv(): Promise<void> {
     if (!isReady) return;
-    const saved = await ask(request("metrics:export", { rows: listCsvRows(specs, history, window, label) }));
+    const saved = await unwrapReply(request("metrics:export", { rows: listCsvRows(specs, history, window, label) }));
     if (saved !== null) useStore.setState({ written: saved.path });
   }
 
@@ -124,21 +124,21 @@ export const Charts = memo(function Charts({ clusterId, specs, ...picker }: Char
 });
 
 function useEvents(clusterId: string, spanMs: number): readonly ChartEvent[] {
-  const past = usePast(clusterId, spanMs);
+  const past = useEventHistory(clusterId, spanMs);
   const runs = useStore((state) => state.runs);
-  const describe = useHappeningWords();
+  const describe = useEventText();
   const own = Object.values(runs).filter((run) => run.clusterId === clusterId);
-  return useUnchanged(
-    (past === null ? [] : happeningsOf(past, own))
-      .map((one) => ({ atMs: one.fromMs, level: levelOfHappening(one), text: describe(one) }))
+  return useStableValue(
+    (past === null ? [] : buildEventTimeline(past, own))
+      .map((one) => ({ atMs: one.fromMs, level: getTimelineEventLevel(one), text: describe(one) }))
       .slice(-maxEvents),
   );
 }
 
-function HealthStrip({ history, window }: { readonly history: History; readonly window: Span }): ReactElement {
-  const { word } = useWords();
+function HealthStrip({ history, window }: { readonly history: MetricHistory; readonly window: TimeSpan }): ReactElement {
+  const { word } = useTranslator();
   const { ref, width } = useElementSize();
-  const spans = levelSpans(findPoints(history, levelSeries), history.stepMs, history.gapMs).filter(
+  const spans = buildLevelSpans(findPoints(history, levelSeries), history.stepMs, history.gapMs).filter(
     ({ fromMs, untilMs }) => untilMs > window.fromMs && fromMs < window.untilMs,
   );
   return (
@@ -154,7 +154,7 @@ function HealthStrip({ history, window }: { readonly history: History; readonly 
 }
 
 function ServerPicker({ members, servers, setServers }: Omit<ChartsProps, "clusterId" | "specs">): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   if (members.length > maxLines)
     return (
       <MultiSelect

@@ -1,8 +1,8 @@
 import { readNumber } from "../../../contract/logic/balance-limits";
-import type { Metric } from "../../../contract/logic/metrics";
+import type { ChartMetric } from "../../../contract/logic/metrics";
 
-/** The key metrics of each engine, as metric ID suffixes. Engines that are not listed use `commonKeys`. */
-const keys: Readonly<Record<string, readonly string[]>> = {
+/** The key metrics of each engine, as metric ID suffixes. Engines that are not listed use `defaultKeyMetrics`. */
+const keyMetricsByEngine: Readonly<Record<string, readonly string[]>> = {
   postgresql: ["figure.lagBytes", "figure.connections", "figure.longestTransaction"],
   patroni: ["figure.lag", "figure.connections", "figure.lockWaits"],
   etcd: ["figure.requests", "figure.quotaUsed", "figure.fsync"],
@@ -12,23 +12,23 @@ const keys: Readonly<Record<string, readonly string[]>> = {
   hdfs: ["figure.used", "blocks/under-replicated", "blocks/missing", "figure.callTime"],
   yarn: ["figure.memoryUsed", "figure.running", "figure.applicationsWaiting", "figure.nodeManagers"],
 };
-const commonKeys = ["figure.commandRate", "figure.usedMemory", "figure.lagBytes", "figure.clients"];
-const hostKeys = ["linux/figure.cpu", "linux/figure.fullestDisk"];
+const defaultKeyMetrics = ["figure.commandRate", "figure.usedMemory", "figure.lagBytes", "figure.clients"];
+const hostKeyMetrics = ["linux/figure.cpu", "linux/figure.fullestDisk"];
 
-function pick(metrics: readonly Metric[], ends: readonly string[]): readonly Metric[] {
-  return ends.flatMap((end) => metrics.find(({ id }) => id.endsWith(end)) ?? []);
+function findBySuffixes(metrics: readonly ChartMetric[], suffixes: readonly string[]): readonly ChartMetric[] {
+  return suffixes.flatMap((end) => metrics.find(({ id }) => id.endsWith(end)) ?? []);
 }
 
-export function pickKeyMetrics(engine: string, metrics: readonly Metric[]): readonly Metric[] {
+export function pickKeyMetrics(engine: string, metrics: readonly ChartMetric[]): readonly ChartMetric[] {
   const own = metrics.filter(({ group }) => group !== "hosts");
-  const named = pick(own, keys[engine] ?? commonKeys);
+  const named = findBySuffixes(own, keyMetricsByEngine[engine] ?? defaultKeyMetrics);
   const first = named.length > 0 ? named : own.filter(({ group }) => group === "servers").slice(0, 3);
-  return [...first, ...pick(metrics, hostKeys)];
+  return [...first, ...findBySuffixes(metrics, hostKeyMetrics)];
 }
 
 /** Returns the metric that best shows replica or consumer lag. */
-export function pickLagMetric(metrics: readonly Metric[]): Metric | undefined {
-  return pick(metrics, [
+export function pickLagMetric(metrics: readonly ChartMetric[]): ChartMetric | undefined {
+  return findBySuffixes(metrics, [
     "figure.lagBytes",
     "patroni/figure.lag",
     "kafka/column.waiting",
@@ -40,7 +40,7 @@ export function pickLagMetric(metrics: readonly Metric[]): Metric | undefined {
 }
 
 /** Matches the metrics that are summarised as a total over all servers instead of the highest value. */
-const additive = /figure\.(?:messages|requests|commandRate|connections|clients|load)$/;
+const additiveMetricPattern = /figure\.(?:messages|requests|commandRate|connections|clients|load)$/;
 
 export interface MetricSummary {
   /** Null if no server has a value. */
@@ -51,7 +51,7 @@ export interface MetricSummary {
   readonly unreadCount: number;
 }
 
-export function summarizeMetric({ id, lines }: Metric): MetricSummary {
+export function summarizeMetric({ id, lines }: ChartMetric): MetricSummary {
   const values = lines
     .flatMap(({ subject, figure }) => {
       const value = readNumber(figure);
@@ -59,7 +59,7 @@ export function summarizeMetric({ id, lines }: Metric): MetricSummary {
     })
     .sort((one, other) => other.value - one.value);
   const [highest] = values;
-  const isTotal = additive.test(id);
+  const isTotal = additiveMetricPattern.test(id);
   return {
     value: highest === undefined ? null : isTotal ? values.reduce((sum, { value }) => sum + value, 0) : highest.value,
     isTotal,

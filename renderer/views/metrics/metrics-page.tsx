@@ -1,15 +1,15 @@
 import { useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { listMetrics, type Metric } from "../../../contract/logic/metrics";
-import { formatShort } from "../../charts/axis-model";
+import { listMetrics, type ChartMetric } from "../../../contract/logic/metrics";
+import { formatCompactValue } from "../../charts/axis-model";
 import { useMetricLabel } from "../../charts/shared";
 import { useChartSpecs } from "../../charts/use-chart-specs";
-import { useWords } from "../../i18n/words";
-import { Then } from "../../state/clock";
+import { useTranslator } from "../../i18n/words";
+import { ViewedTimeContext } from "../../state/clock";
 import { SearchField } from "../../components/search-field";
-import { useUnchanged } from "../../state/use-unchanged";
-import { matches } from "../fleet/fleet-model";
-import { Charts } from "./charts";
+import { useStableValue } from "../../state/use-unchanged";
+import { matchesSearch } from "../fleet/fleet-model";
+import { MetricCharts } from "./charts";
 import { pickKeyMetrics, summarizeMetric } from "./key-metrics";
 
 /** The number of charts is limited because more would take too long to render between polls. */
@@ -32,8 +32,8 @@ export function MetricsPage({ assessment, metric }: MetricsPageProps): ReactElem
     const keyIds = pickKeyMetrics(assessment.engine, metrics)
       .filter(({ lines }) => lines.some(({ figure }) => figure.state !== "none"))
       .map(({ id }) => id);
-    const usual = available.length > 0 ? available : keyIds.slice(0, 3);
-    return [...new Set([...(metric === null ? [] : [metric]), ...usual])].slice(0, maxCharts);
+    const initialIds = available.length > 0 ? available : keyIds.slice(0, 3);
+    return [...new Set([...(metric === null ? [] : [metric]), ...initialIds])].slice(0, maxCharts);
   });
   const chosen = ids.flatMap((id) => metrics.find((one) => one.id === id) ?? []);
   const toggle = (id: string): void => {
@@ -44,28 +44,28 @@ export function MetricsPage({ assessment, metric }: MetricsPageProps): ReactElem
   };
   const [servers, setServers] = useState<readonly string[] | null>(null);
   const specs = useChartSpecs(assessment, chosen, servers);
-  const members = useUnchanged(assessment.members.map(({ member }) => member));
+  const members = useStableValue(assessment.members.map(({ member }) => member));
   return (
     <div className="metrics-page">
       <MetricList metrics={metrics} ids={ids} toggle={toggle} />
       {/* The time axis always ends at the present, even if the other tabs show a past time. */}
-      <Then.Provider value={null}>
-        <Charts clusterId={assessment.clusterId} {...{ specs, members, servers, setServers }} />
-      </Then.Provider>
+      <ViewedTimeContext.Provider value={null}>
+        <MetricCharts clusterId={assessment.clusterId} {...{ specs, members, servers, setServers }} />
+      </ViewedTimeContext.Provider>
     </div>
   );
 }
 
 function MetricList(props: {
-  readonly metrics: readonly Metric[];
+  readonly metrics: readonly ChartMetric[];
   readonly ids: readonly string[];
   readonly toggle: (id: string) => void;
 }): ReactElement {
   const { metrics, ids, toggle } = props;
-  const { word, language } = useWords();
+  const { word, language } = useTranslator();
   const label = useMetricLabel();
   const [text, setText] = useState("");
-  const found = metrics.filter((metric) => matches(text, [label(metric)]));
+  const found = metrics.filter((metric) => matchesSearch(text, [label(metric)]));
   return (
     <section className="card metric-list" aria-label={word("ui/page-of.metrics")}>
       <SearchField label={word("ui/metrics.find")} text={text} setText={setText} />
@@ -84,7 +84,7 @@ function MetricList(props: {
                       <input type="checkbox" checked={ids.includes(metric.id)} onChange={() => toggle(metric.id)} />
                       <span className="grow">{name}</span>
                       <span className="dim small nowrap number">
-                        {value === null ? "–" : formatShort(value, metric.unit, language)}
+                        {value === null ? "–" : formatCompactValue(value, metric.unit, language)}
                       </span>
                     </label>
                   );

@@ -1,29 +1,29 @@
 import { Button, Modal, SegmentedControl } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { automaticKinds, automaticModes, type Automatic, type AutomaticKind } from "../../../contract/model/automatic";
+import { autoRecoveryKinds, autoRecoveryModes, type AutoRecoveryStatus, type AutoRecoveryKind } from "../../../contract/model/automatic";
 import { request } from "../../api";
-import { useActWords } from "../../i18n/act-words";
-import { useWords } from "../../i18n/words";
-import { At } from "../../components/time";
-import { ask, useStore } from "../../state/store";
+import { useActionLabels } from "../../i18n/act-words";
+import { useTranslator } from "../../i18n/words";
+import { Timestamp } from "../../components/time";
+import { unwrapReply, useStore } from "../../state/store";
 
 /** Shows a cluster's automatic recovery settings and the log of automatic recoveries, including dry runs. */
-export function ByItselfCard({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
-  const { word, said } = useWords();
-  const { title } = useActWords();
+export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
+  const { word, said } = useTranslator();
+  const { title } = useActionLabels();
   const { clusterId, recoveries } = assessment;
   const isOff = useStore(({ preferences }) => preferences.readOnly || preferences.automaticOff === true);
   const upcoming = useStore((state) => state.upcoming[clusterId]);
-  const [known, setKnown] = useState<Automatic | null>(null);
+  const [automation, setAutomation] = useState<AutoRecoveryStatus | null>(null);
   const [isConfirming, setConfirming] = useState(false);
-  const allow = (kind: AutomaticKind, mode: (typeof automaticModes)[number] | null): void =>
-    void ask(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setKnown(now));
+  const allow = (kind: AutoRecoveryKind, mode: (typeof autoRecoveryModes)[number] | null): void =>
+    void unwrapReply(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setAutomation(now));
   // Reload whenever the pending recovery changes, because the same response contains the log.
-  useEffect(() => void ask(request("automatic:read", { clusterId })).then(setKnown), [clusterId, upcoming]);
-  const kinds = automaticKinds.filter((kind) => recoveries.some(({ byItself }) => byItself?.kind === kind));
-  if (known === null || kinds.length === 0) return null;
-  const modes = kinds.flatMap((kind) => known.allowed[kind] ?? []);
+  useEffect(() => void unwrapReply(request("automatic:read", { clusterId })).then(setAutomation), [clusterId, upcoming]);
+  const kinds = autoRecoveryKinds.filter((kind) => recoveries.some(({ byItself }) => byItself?.kind === kind));
+  if (automation === null || kinds.length === 0) return null;
+  const modes = kinds.flatMap((kind) => automation.allowed[kind] ?? []);
   const state = modes.length === 0 ? "none" : isOff ? "all-off" : modes.includes("on") ? "some" : "dry";
   return (
     <details className="card pad">
@@ -39,10 +39,10 @@ export function ByItselfCard({ assessment }: { readonly assessment: Assessment }
           <SegmentedControl
             size="xs"
             aria-label={word(`ui/by-itself.${kind}`)}
-            value={known.allowed[kind] ?? "off"}
-            data={["off", ...automaticModes].map((value) => ({ value, label: word(`ui/by-itself.mode-${value}`) }))}
+            value={automation.allowed[kind] ?? "off"}
+            data={["off", ...autoRecoveryModes].map((value) => ({ value, label: word(`ui/by-itself.mode-${value}`) }))}
             onChange={(value) => {
-              const mode = automaticModes.find((one) => one === value) ?? null;
+              const mode = autoRecoveryModes.find((one) => one === value) ?? null;
               if (kind === "fail-over" && mode === "on") setConfirming(true);
               else allow(kind, mode);
             }}
@@ -70,12 +70,12 @@ export function ByItselfCard({ assessment }: { readonly assessment: Assessment }
           </Button>
         </div>
       </Modal>
-      {known.records.length > 0 && (
+      {automation.records.length > 0 && (
         <ul className="events named" style={{ marginTop: 8 }}>
-          {known.records.map(({ at, action, target, what, reason }) => (
+          {automation.records.map(({ at, action, target, what, reason }) => (
             <li key={`${at} ${what}`}>
               <span className="dim">
-                <At atMs={at} withSeconds />
+                <Timestamp atMs={at} withSeconds />
               </span>
               <span>
                 {title({ action, target })}

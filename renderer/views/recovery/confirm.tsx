@@ -1,6 +1,6 @@
 import { Button, TextInput } from "@mantine/core";
 import type { KeyboardEvent, ReactElement } from "react";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 
 interface TypedProps {
   readonly text: string;
@@ -8,11 +8,11 @@ interface TypedProps {
   readonly type: (typed: string) => void;
 }
 
-const refuse = (event: { preventDefault: () => void }): void => event.preventDefault();
+const blockEvent = (event: { preventDefault: () => void }): void => event.preventDefault();
 
 /** A field for the confirmation text, which must be typed. Paste and drop are blocked. */
 export function TypedConfirmation({ text, typed, type }: TypedProps): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
     <TextInput
       className="grow"
@@ -20,8 +20,8 @@ export function TypedConfirmation({ text, typed, type }: TypedProps): ReactEleme
       aria-label={word("ui/confirm")}
       value={typed}
       onChange={(event) => type(event.currentTarget.value)}
-      onPaste={refuse}
-      onDrop={refuse}
+      onPaste={blockEvent}
+      onDrop={blockEvent}
       autoComplete="off"
       spellCheck={false}
     />

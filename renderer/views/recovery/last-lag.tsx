@@ -1,37 +1,37 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { formatUnit } from "../../../contract/i18n/format";
-import { seriesId } from "../../../contract/model/history";
-import { handsOver } from "../../../contract/logic/topology-of";
-import { useWords } from "../../i18n/words";
-import { clockTime } from "../../charts/time-model";
-import type { Wanted } from "../../state/place";
-import { useHistory } from "../../state/use-history";
-import { lagFigures, lagLast, lagNow, type Lag } from "./lag-model";
+import { buildSeriesId } from "../../../contract/model/history";
+import { isHandoverAction } from "../../../contract/logic/topology-of";
+import { useTranslator } from "../../i18n/words";
+import { formatLocalTime } from "../../charts/time-model";
+import type { RecoveryChoice } from "../../state/place";
+import { useMetricHistory } from "../../state/use-history";
+import { selectLagMetrics, findLastKnownLag, getCurrentLag, type ReplicationLag } from "./lag-model";
 
-const backMs = 86_400_000;
+const lookbackMs = 86_400_000;
 
 /**
  * Describes the failover candidate's last known lag, which indicates the possible data loss. Returns null for other
  * recoveries or if no lag was recorded.
  */
-export function useLastLag(assessment: Assessment, { action, target: member }: Wanted, untilMs: number): string | null {
-  const { word, language } = useWords();
+export function useCandidateLagText(assessment: Assessment, { action, target: member }: RecoveryChoice, untilMs: number): string | null {
+  const { word, language } = useTranslator();
   const own = assessment.members.find((one) => one.member === member)?.figures ?? [];
-  const figures = handsOver(action) ? lagFigures(own) : [];
-  const series = figures.map(({ name }) => seriesId({ kind: "member", name: member, figure: name }));
-  const history = useHistory(assessment.clusterId, series, backMs);
+  const figures = isHandoverAction(action) ? selectLagMetrics(own) : [];
+  const series = figures.map(({ name }) => buildSeriesId({ kind: "member", name: member, figure: name }));
+  const history = useMetricHistory(assessment.clusterId, series, lookbackMs);
   if (figures.length === 0) return null;
-  const told = ({ bytes, ms }: Lag): string =>
+  const formatLag = ({ bytes, ms }: ReplicationLag): string =>
     ms === null ? formatUnit(bytes, "bytes", language) : word("ui/lag-both", { bytes, ms });
-  const now = untilMs >= assessment.takenAt ? lagNow(figures) : null;
-  if (now !== null) return word("ui/lag-now", { member, lag: told(now) });
-  const last = lagLast(history?.series ?? [], untilMs);
-  return last && word("ui/lag-last", { member, lag: told(last), at: clockTime(last.atMs, untilMs, language, true) });
+  const now = untilMs >= assessment.takenAt ? getCurrentLag(figures) : null;
+  if (now !== null) return word("ui/lag-now", { member, lag: formatLag(now) });
+  const last = findLastKnownLag(history?.series ?? [], untilMs);
+  return last && word("ui/lag-last", { member, lag: formatLag(last), at: formatLocalTime(last.atMs, untilMs, language, true) });
 }
 
 /** Shows the last known lag as a list item, or nothing if it is unknown. */
-export function LastLag({
+export function CandidateLagItem({
   text,
   sign,
 }: {

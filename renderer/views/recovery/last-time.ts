@@ -1,13 +1,13 @@
 import { formatUnit } from "../../../contract/i18n/format";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { useStore } from "../../state/store";
 
 /**
  * Describes how long this recovery last took on this cluster, or else on any other cluster. Returns null if it has
  * never completed.
  */
-export function useLastTime(clusterId: string, action: string): string | null {
-  const { word, language } = useWords();
+export function useLastRunDuration(clusterId: string, action: string): string | null {
+  const { word, language } = useTranslator();
   const done = Object.values(useStore((state) => state.runs))
     .filter((run) => run.action === action && run.state === "done")
     .toSorted((one, other) => other.approvedAt - one.approvedAt);

@@ -1,10 +1,10 @@
 import { useMemo, type ReactElement } from "react";
-import { actsFor } from "../../../contract/logic/acts";
+import { listSuggestedActions } from "../../../contract/logic/acts";
 import type { Assessment } from "../../../contract/model/assessment";
-import { worstFirst } from "../../../contract/logic/findings";
+import { listRootFindings } from "../../../contract/logic/findings";
 import type { RecoveryOffer, Risk } from "../../../contract/model/recovery";
-import type { Wanted } from "../../state/place";
-import { useWords } from "../../i18n/words";
+import type { RecoveryChoice } from "../../state/place";
+import { useTranslator } from "../../i18n/words";
 import { TargetPicker } from "../../components/target-picker";
 
 const maxFindings = 20;
@@ -13,24 +13,24 @@ const maxBlockers = 8;
 interface OffersProps {
   readonly assessment: Assessment;
   readonly isBlocked: boolean;
-  readonly draw: (wanted: Wanted) => void;
+  readonly draw: (wanted: RecoveryChoice) => void;
 }
 
 /**
  * Lists a cluster's recoveries: those that resolve a finding, then maintenance actions, then a collapsed list of
  * blocked ones with reasons.
  */
-export function Offers({ assessment, isBlocked, draw }: OffersProps): ReactElement {
-  const { word } = useWords();
+export function RecoveryOfferList({ assessment, isBlocked, draw }: OffersProps): ReactElement {
+  const { word } = useTranslator();
   const { recoveries, findings } = assessment;
   const suggested = useMemo(() => suggestTargets(findings, recoveries), [findings, recoveries]);
-  const possible = recoveries.filter(isPossible);
-  const helping = possible.filter(({ action }) => suggested.has(action));
+  const possible = recoveries.filter(isOfferAvailable);
+  const recommended = possible.filter(({ action }) => suggested.has(action));
   const groups = [
-    { code: "ui/offer.helps", offers: helping },
-    { code: "ui/offer.other", offers: possible.filter((one) => !helping.includes(one)) },
+    { code: "ui/offer.helps", offers: recommended },
+    { code: "ui/offer.other", offers: possible.filter((one) => !recommended.includes(one)) },
   ].filter(({ offers }) => offers.length > 0);
-  const others = recoveries.filter((one) => !isPossible(one));
+  const others = recoveries.filter((one) => !isOfferAvailable(one));
   return (
     <>
       {groups.length === 0 && <p>{word("ui/no-offers")}</p>}
@@ -39,7 +39,7 @@ export function Offers({ assessment, isBlocked, draw }: OffersProps): ReactEleme
           <h2 style={{ padding: "10px 14px 4px" }}>{word(code)}</h2>
           <div className="acts">
             {offers.map((offer) => (
-              <Offer
+              <RecoveryOfferRow
                 key={offer.action}
                 offer={offer}
                 suggested={suggested.get(offer.action)}
@@ -53,14 +53,14 @@ export function Offers({ assessment, isBlocked, draw }: OffersProps): ReactEleme
       {others.length > 0 && (
         <details className="card pad">
           <summary>{word("ui/offers-not-now", { count: others.length })}</summary>
-          <Reasons offers={others} />
+          <BlockedOffers offers={others} />
         </details>
       )}
     </>
   );
 }
 
-function isPossible({ objections, targets }: RecoveryOffer): boolean {
+function isOfferAvailable({ objections, targets }: RecoveryOffer): boolean {
   return objections.length === 0 && targets.some((target) => target.objections.length === 0);
 }
 
@@ -70,8 +70,8 @@ function suggestTargets(
   recoveries: Assessment["recoveries"],
 ): ReadonlyMap<string, string> {
   const suggested = new Map<string, string>();
-  for (const finding of worstFirst(findings).slice(0, maxFindings))
-    for (const { action, target, objections } of actsFor(finding, findings, recoveries))
+  for (const finding of listRootFindings(findings).slice(0, maxFindings))
+    for (const { action, target, objections } of listSuggestedActions(finding, findings, recoveries))
       if (target !== null && objections.length === 0 && !suggested.has(action)) suggested.set(action, target);
   return suggested;
 }
@@ -81,8 +81,8 @@ interface OfferProps extends Pick<OffersProps, "isBlocked" | "draw"> {
   readonly suggested: string | undefined;
 }
 
-function Offer({ offer, suggested, isBlocked, draw }: OfferProps): ReactElement {
-  const { word } = useWords();
+function RecoveryOfferRow({ offer, suggested, isBlocked, draw }: OfferProps): ReactElement {
+  const { word } = useTranslator();
   const { action, targets } = offer;
   const blocked = targets.filter(({ objections }) => objections.length > 0);
   const first = targets.find(({ objections }) => objections.length === 0)?.target ?? "";
@@ -104,7 +104,7 @@ function Offer({ offer, suggested, isBlocked, draw }: OfferProps): ReactElement 
 }
 
 function Blockers({ targets }: Pick<RecoveryOffer, "targets">): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   return (
     <>
       {targets.slice(0, maxBlockers).map(({ target, objections }) => {
@@ -121,7 +121,7 @@ function Blockers({ targets }: Pick<RecoveryOffer, "targets">): ReactElement {
 }
 
 export function RiskText({ risk }: { readonly risk: Risk }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const level = risk === "R3" ? "critical" : risk === "R2" ? "degraded" : "ok";
   return (
     <span className="told" data-level={level}>
@@ -130,8 +130,8 @@ export function RiskText({ risk }: { readonly risk: Risk }): ReactElement {
   );
 }
 
-function Reasons({ offers }: { readonly offers: readonly RecoveryOffer[] }): ReactElement {
-  const { word, said } = useWords();
+function BlockedOffers({ offers }: { readonly offers: readonly RecoveryOffer[] }): ReactElement {
+  const { word, said } = useTranslator();
   return (
     <ul className="events named">
       {offers.map(({ action, objections, targets }) => (

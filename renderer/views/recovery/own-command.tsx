@@ -1,8 +1,8 @@
 import { Button, Textarea } from "@mantine/core";
 import type { ReactElement } from "react";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 
-interface OwnCommandProps {
+interface CustomCommandFieldProps {
   readonly command: string;
   readonly typed: string;
   readonly type: (typed: string) => void;
@@ -11,8 +11,8 @@ interface OwnCommandProps {
 }
 
 /** A field for a custom command, such as an upgrade, that runs on each host while the plan has its server stopped. */
-export function OwnCommand({ command, typed, type, draw }: OwnCommandProps): ReactElement {
-  const { word } = useWords();
+export function CustomCommandField({ command, typed, type, draw }: CustomCommandFieldProps): ReactElement {
+  const { word } = useTranslator();
   return (
     <details className="card pad" open={command !== ""}>
       <summary>{word("ui/own-command")}</summary>

@@ -2,16 +2,16 @@ import { Button } from "@mantine/core";
 import { IconChevronRight, IconCode } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import type { PlanStep } from "../../../contract/model/recovery";
-import type { Sentence } from "../../../contract/i18n/message";
-import { useWords } from "../../i18n/words";
-import { ShownCommand } from "../../components/shown-command";
+import type { Message } from "../../../contract/i18n/message";
+import { useTranslator } from "../../i18n/words";
+import { CommandBlock } from "../../components/shown-command";
 
 /** Lists a plan's steps. Each step expands to show its exact command and its checks. */
 export function PlanSteps({ steps }: { readonly steps: readonly PlanStep[] }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   // Expand the first step as an example, unless its command is long.
-  const [open, setOpen] = useState<ReadonlySet<number>>(() => new Set(isShort(steps[0]) ? [0] : []));
-  const isWhole = open.size === steps.length;
+  const [open, setOpen] = useState<ReadonlySet<number>>(() => new Set(hasShortCommand(steps[0]) ? [0] : []));
+  const areAllOpen = open.size === steps.length;
   return (
     <section className="card" aria-label={word("ui/steps")}>
       <div className="row between" style={{ padding: "8px 14px" }}>
@@ -20,18 +20,18 @@ export function PlanSteps({ steps }: { readonly steps: readonly PlanStep[] }): R
           variant="subtle"
           size="compact-sm"
           leftSection={<IconCode size={14} aria-hidden />}
-          onClick={() => setOpen(new Set(isWhole ? [] : steps.keys()))}
+          onClick={() => setOpen(new Set(areAllOpen ? [] : steps.keys()))}
         >
-          {word(isWhole ? "ui/commands-fold" : "ui/commands-all")}
+          {word(areAllOpen ? "ui/commands-fold" : "ui/commands-all")}
         </Button>
       </div>
       <ol className="plain-list steps">
         {steps.map((step, at) => (
-          <Step
+          <PlanStepItem
             key={at}
             number={at + 1}
             step={step}
-            back={step.takesBack ? takenBackFrom(steps, at) : []}
+            back={step.takesBack ? listRollbackSteps(steps, at) : []}
             isOpen={open.has(at)}
             turn={() => setOpen(new Set(open.has(at) ? [...open].filter((one) => one !== at) : [...open, at]))}
           />
@@ -41,14 +41,14 @@ export function PlanSteps({ steps }: { readonly steps: readonly PlanStep[] }): R
   );
 }
 
-function isShort(step: PlanStep | undefined): boolean {
+function hasShortCommand(step: PlanStep | undefined): boolean {
   return step !== undefined && step.shown.length < 300;
 }
 
 /**
  * Returns the steps to roll back if step `at` fails, in reverse order, going back as far as the last irreversible step.
  */
-function takenBackFrom(steps: readonly PlanStep[], at: number): readonly PlanStep[] {
+function listRollbackSteps(steps: readonly PlanStep[], at: number): readonly PlanStep[] {
   const past = steps.slice(0, at).findLastIndex(({ undo }) => undo.kind === "none");
   return steps.slice(past + 1, at + 1).reverse();
 }
@@ -62,8 +62,8 @@ interface StepProps {
   readonly turn: () => void;
 }
 
-function Step({ number, step, back, isOpen, turn }: StepProps): ReactElement {
-  const { word, said } = useWords();
+function PlanStepItem({ number, step, back, isOpen, turn }: StepProps): ReactElement {
+  const { word, said } = useTranslator();
   return (
     <li>
       <button type="button" className="plain-button step-head" aria-expanded={isOpen} onClick={turn}>
@@ -80,13 +80,13 @@ function Step({ number, step, back, isOpen, turn }: StepProps): ReactElement {
       </button>
       {isOpen && (
         <div className="step-body">
-          <ShownCommand text={step.shown} />
-          <Where {...step} />
-          <Claims code="ui/only-while" claims={[...step.preconditions, ...step.awaited]} />
+          <CommandBlock text={step.shown} />
+          <CommandLocation {...step} />
+          <ConditionList code="ui/only-while" claims={[...step.preconditions, ...step.awaited]} />
           {step.withinMs !== null && <p className="small">{word("ui/sent-within", { withinMs: step.withinMs })}</p>}
-          <Claims code="ui/done-when" claims={step.postconditions} />
-          <TakenBack steps={back} isFinal={step.undo.kind === "none"} />
-          <Undo undo={step.undo} />
+          <ConditionList code="ui/done-when" claims={step.postconditions} />
+          <RollbackCommands steps={back} isFinal={step.undo.kind === "none"} />
+          <UndoDetails undo={step.undo} />
         </div>
       )}
     </li>
@@ -94,14 +94,14 @@ function Step({ number, step, back, isOpen, turn }: StepProps): ReactElement {
 }
 
 /** Shows the rollback commands that run if a step has no effect. They are approved together with the step. */
-function TakenBack({
+function RollbackCommands({
   steps,
   isFinal,
 }: {
   readonly steps: readonly PlanStep[];
   readonly isFinal: boolean;
 }): ReactElement | null {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const undos = steps.flatMap(({ undo }) => (undo.kind === "by" ? [undo] : []));
   if (undos.length === 0) return null;
   return (
@@ -109,16 +109,16 @@ function TakenBack({
       <p className="small">{word(isFinal ? "ui/takes-back-unsent" : "ui/takes-back")}</p>
       {undos.map((undo, at) => (
         <div key={at}>
-          <ShownCommand text={undo.shown} />
-          <Where {...undo} />
+          <CommandBlock text={undo.shown} />
+          <CommandLocation {...undo} />
         </div>
       ))}
     </>
   );
 }
 
-function Undo({ undo }: Pick<PlanStep, "undo">): ReactElement {
-  const { word, said } = useWords();
+function UndoDetails({ undo }: Pick<PlanStep, "undo">): ReactElement {
+  const { word, said } = useTranslator();
   if (undo.kind !== "by")
     return (
       <p className="small dim">
@@ -130,19 +130,19 @@ function Undo({ undo }: Pick<PlanStep, "undo">): ReactElement {
       <summary className="small dim">
         {word("ui/undo")} {said(undo.title)}
       </summary>
-      <ShownCommand text={undo.shown} />
+      <CommandBlock text={undo.shown} />
     </details>
   );
 }
 
 /** Shows the host, SSH login and account for a command, because they are easy to confuse. */
-export function Where({
+export function CommandLocation({
   node,
   reachedAs,
   isConnected,
   runsAs,
 }: Pick<PlanStep, "node" | "reachedAs" | "isConnected" | "runsAs">): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   return (
     <p className="small dim" style={{ overflowWrap: "anywhere" }}>
       {word("ui/where", { node, account: runsAs })}{" "}
@@ -151,14 +151,14 @@ export function Where({
   );
 }
 
-function Claims({
+function ConditionList({
   code,
   claims,
 }: {
   readonly code: string;
-  readonly claims: readonly Sentence[];
+  readonly claims: readonly Message[];
 }): ReactElement | null {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   if (claims.length === 0) return null;
   return (
     <p className="small">

@@ -8,28 +8,28 @@ import {
   IconTarget,
 } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import { objectionsSince } from "../../../contract/logic/acts";
+import { findNewPlanBlockers } from "../../../contract/logic/acts";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Plan } from "../../../contract/model/recovery";
-import type { Sentence } from "../../../contract/i18n/message";
+import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useActWords } from "../../i18n/act-words";
-import { useWords } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/act-words";
+import { useTranslator } from "../../i18n/words";
 import { useClock } from "../../state/clock";
 import { useBriefAge } from "../../components/time";
-import { ask, keepRun } from "../../state/store";
+import { unwrapReply, storeRun } from "../../state/store";
 import { ApproveButton, TypedConfirmation } from "./confirm";
-import { LastLag, useLastLag } from "./last-lag";
-import { useLastTime } from "./last-time";
-import { OwnCommand } from "./own-command";
+import { CandidateLagItem, useCandidateLagText } from "./last-lag";
+import { useLastRunDuration } from "./last-time";
+import { CustomCommandField } from "./own-command";
 import { PlanSteps } from "./plan-steps";
-import { Stages } from "./stages";
+import { RecoveryStages } from "./stages";
 
 interface PlanViewProps {
   readonly plan: Plan;
   readonly assessment: Assessment;
   /** The reason why the plan cannot run now, such as stale data. Null if it can run. */
-  readonly obstacle: Sentence | null;
+  readonly obstacle: Message | null;
   readonly close: () => void;
   /** Recreates the plan with a custom command. */
   readonly draw: (command: string) => void;
@@ -40,10 +40,10 @@ interface PlanViewProps {
  * fixed footer.
  */
 export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewProps): ReactElement {
-  const { word, said } = useWords();
-  const { title } = useActWords();
+  const { word, said } = useTranslator();
+  const { title } = useActionLabels();
   const isExpired = useClock((now) => now >= plan.expiresAt);
-  const since = objectionsSince(plan, assessment);
+  const newBlockers = findNewPlanBlockers(plan, assessment);
   const [typed, setTyped] = useState(plan.command ?? "");
   /**
    * Block approval while the entered command differs from the planned one, so that only the reviewed command can run.
@@ -55,39 +55,39 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
         <h2 style={{ fontSize: 18 }}>
           {plan.undoes === null ? title(plan) : word("ui/undo-plan-for", { action: plan.action, target: plan.target })}
         </h2>
-        <Stages now="plan" />
+        <RecoveryStages now="plan" />
       </div>
       <div className="beside">
         <div className="stack">
           <PlanSteps steps={plan.steps} />
           {plan.command !== null && (
-            <OwnCommand command={plan.command} typed={typed} type={setTyped} draw={() => draw(typed.trim())} />
+            <CustomCommandField command={plan.command} typed={typed} type={setTyped} draw={() => draw(typed.trim())} />
           )}
         </div>
         <div className="stack">
-          <Meaning plan={plan} assessment={assessment} />
-          <Checked plan={plan} />
+          <PlanImpact plan={plan} assessment={assessment} />
+          <PlanChecks plan={plan} />
         </div>
       </div>
       <div className="foot">
         {obstacle !== null && <Alert color="orange">{said(obstacle)}</Alert>}
-        {since.length > 0 && (
+        {newBlockers.length > 0 && (
           <Alert color="orange" title={word("ui/plan-overtaken")}>
-            {since.map((one) => said(one)).join(" ")}
+            {newBlockers.map((one) => said(one)).join(" ")}
           </Alert>
         )}
         {isExpired && <Alert color="orange">{word("ui/plan-expired")}</Alert>}
-        <Approval plan={plan} isOpen={obstacle === null && !isExpired && isPlanned} close={close} />
+        <ApprovalForm plan={plan} isOpen={obstacle === null && !isExpired && isPlanned} close={close} />
       </div>
     </>
   );
 }
 
-function Meaning({ plan, assessment }: { readonly plan: Plan; readonly assessment: Assessment }): ReactElement {
-  const { word, said } = useWords();
-  const { effect } = useActWords();
-  const lag = useLastLag(assessment, plan, plan.madeAt);
-  const lastTime = useLastTime(assessment.clusterId, plan.action);
+function PlanImpact({ plan, assessment }: { readonly plan: Plan; readonly assessment: Assessment }): ReactElement {
+  const { word, said } = useTranslator();
+  const { effect } = useActionLabels();
+  const lag = useCandidateLagText(assessment, plan, plan.madeAt);
+  const lastTime = useLastRunDuration(assessment.clusterId, plan.action);
   const isFinal = plan.steps.some(({ undo, changes }) => changes && undo.kind === "none");
   return (
     <section className="card pad">
@@ -105,7 +105,7 @@ function Meaning({ plan, assessment }: { readonly plan: Plan; readonly assessmen
             <span>{said(one)}</span>
           </li>
         ))}
-        <LastLag text={lag} sign={<IconHourglassLow size={16} aria-hidden />} />
+        <CandidateLagItem text={lag} sign={<IconHourglassLow size={16} aria-hidden />} />
         {lastTime !== null && (
           <li>
             <IconClock size={16} aria-hidden />
@@ -121,8 +121,8 @@ function Meaning({ plan, assessment }: { readonly plan: Plan; readonly assessmen
   );
 }
 
-function Checked({ plan }: { readonly plan: Plan }): ReactElement {
-  const { word, said } = useWords();
+function PlanChecks({ plan }: { readonly plan: Plan }): ReactElement {
+  const { word, said } = useTranslator();
   const age = useBriefAge(plan.madeAt);
   return (
     <section className="card pad">
@@ -164,9 +164,9 @@ interface ApprovalProps {
 }
 
 /** The approval form. Riskier plans require typed confirmation, and neither Enter nor paste can confirm a plan. */
-function Approval({ plan, isOpen, close }: ApprovalProps): ReactElement {
-  const { word } = useWords();
-  const { title } = useActWords();
+function ApprovalForm({ plan, isOpen, close }: ApprovalProps): ReactElement {
+  const { word } = useTranslator();
+  const { title } = useActionLabels();
   const [typed, setTyped] = useState("");
   const [reason, setReason] = useState("");
   const [isAsking, setAsking] = useState(false);
@@ -175,8 +175,8 @@ function Approval({ plan, isOpen, close }: ApprovalProps): ReactElement {
   async function approve(): Promise<void> {
     setAsking(true);
     const { planId, fingerprint } = plan;
-    const run = await ask(request("recovery:approve", { planId, fingerprint, typed, reason }));
-    if (run !== null) keepRun(run);
+    const run = await unwrapReply(request("recovery:approve", { planId, fingerprint, typed, reason }));
+    if (run !== null) storeRun(run);
     close();
   }
 

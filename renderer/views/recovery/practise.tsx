@@ -1,14 +1,14 @@
 import { NativeSelect } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 
 /**
  * Shows the command for practising a recovery on a disposable cluster. The installed app cannot start one because it
  * bundles no servers.
  */
-export function Practise({ recoveries, nodes }: Pick<Assessment, "recoveries" | "nodes">): ReactElement {
-  const { word } = useWords();
+export function PracticeCard({ recoveries, nodes }: Pick<Assessment, "recoveries" | "nodes">): ReactElement {
+  const { word } = useTranslator();
   const [chosen, choose] = useState(recoveries[0]?.action ?? "");
   return (
     <details className="card pad">

@@ -9,38 +9,38 @@ import {
   IconUser,
 } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import { actsFor } from "../../../contract/logic/acts";
+import { listSuggestedActions } from "../../../contract/logic/acts";
 import type { Assessment } from "../../../contract/model/assessment";
-import { saidOf, worstFirst } from "../../../contract/logic/findings";
+import { getFindingMessage, listRootFindings } from "../../../contract/logic/findings";
 import { formatUnit } from "../../../contract/i18n/format";
-import type { Past, Stretch } from "../../../contract/model/past";
+import type { EventHistory, TimeInterval } from "../../../contract/model/past";
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
-import { happeningsOf } from "../../../contract/logic/story";
+import { buildEventTimeline } from "../../../contract/logic/story";
 import { request } from "../../api";
-import { useActWords } from "../../i18n/act-words";
-import { useHappeningWords } from "../../i18n/happening-words";
-import { useWords } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/act-words";
+import { useEventText } from "../../i18n/happening-words";
+import { useTranslator } from "../../i18n/words";
 import { useClock } from "../../state/clock";
-import { LevelSign } from "../../components/level-sign";
-import { clockTime } from "../../charts/time-model";
-import { usePast } from "../../state/use-past";
-import type { Wanted } from "../../state/place";
-import { ask, go, keepRun, saveReport } from "../../state/store";
-import { useLastLag } from "./last-lag";
+import { LevelIcon } from "../../components/level-sign";
+import { formatLocalTime } from "../../charts/time-model";
+import { useEventHistory } from "../../state/use-past";
+import type { RecoveryChoice } from "../../state/place";
+import { unwrapReply, navigate, storeRun, saveReport } from "../../state/store";
+import { useCandidateLagText } from "./last-lag";
 import { findOutage } from "./outage-model";
 import { RunSteps } from "./run-steps";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
-const mostLeft = 4;
-const mostSteps = 3;
+const maxRemainingFindings = 4;
+const maxTimelineSteps = 3;
 
 interface ReceiptProps {
   readonly run: RunRecord;
   readonly assessment: Assessment;
 }
 
-interface StoryLine {
+interface TimelineEntry {
   readonly atMs: number;
   readonly sign: ReactElement;
   readonly text: string;
@@ -50,20 +50,20 @@ interface StoryLine {
  * Summarises a completed run: the outcome, downtime, possible data loss, timeline and next steps, with buttons for
  * sharing.
  */
-export function Receipt({ run, assessment }: ReceiptProps): ReactElement {
-  const { word, said, language } = useWords();
-  const { title } = useActWords();
-  const story = useStory(run, assessment);
-  const lag = useLastLag(assessment, run, run.approvedAt);
+export function RunReceipt({ run, assessment }: ReceiptProps): ReactElement {
+  const { word, said, language } = useTranslator();
+  const { title } = useActionLabels();
+  const timeline = useRunTimeline(run, assessment);
+  const lag = useCandidateLagText(assessment, run, run.approvedAt);
   const took = formatUnit(Math.max(0, (run.endedAt ?? run.approvedAt) - run.approvedAt), "duration", language);
   // The plan's first goal is the most important one, so use it as the headline.
   const [outcome = word("ui/run.done"), ...alsoSeen] = run.goal.map(said);
-  const costs = [story.downFor, word("ui/run-took", { took }), lag].filter((one) => one !== null).join(" ");
+  const costs = [timeline.downFor, word("ui/run-took", { took }), lag].filter((one) => one !== null).join(" ");
   const forChat = [
     `${assessment.name}${word("ui/colon")}${title(run)}`,
     outcome,
     costs,
-    ...story.lines.map(({ atMs, text }) => `${clockTime(atMs, run.approvedAt, language, true)} ${text}`),
+    ...timeline.lines.map(({ atMs, text }) => `${formatLocalTime(atMs, run.approvedAt, language, true)} ${text}`),
   ].join("\n");
   return (
     <>
@@ -75,7 +75,7 @@ export function Receipt({ run, assessment }: ReceiptProps): ReactElement {
           {alsoSeen.length > 0 && <p className="dim small">{alsoSeen.join(word("ui/semicolon"))}</p>}
         </div>
         <div className="row">
-          <Copy text={forChat} />
+          <CopySummaryButton text={forChat} />
           <Button
             leftSection={<IconFileText size={16} aria-hidden />}
             onClick={() => void saveReport(run.clusterId, "html")}
@@ -88,9 +88,9 @@ export function Receipt({ run, assessment }: ReceiptProps): ReactElement {
         <section className="card pad">
           <h2>{word("ui/what-happened")}</h2>
           <ul className="events timed">
-            {story.lines.map(({ atMs, sign, text }) => (
+            {timeline.lines.map(({ atMs, sign, text }) => (
               <li key={`${atMs} ${text}`}>
-                <span className="dim">{clockTime(atMs, run.approvedAt, language, true)}</span>
+                <span className="dim">{formatLocalTime(atMs, run.approvedAt, language, true)}</span>
                 {sign}
                 <span>{text}</span>
               </li>
@@ -101,7 +101,7 @@ export function Receipt({ run, assessment }: ReceiptProps): ReactElement {
             <RunSteps steps={run.steps} nodes={assessment.nodes} />
           </details>
         </section>
-        <LeftToDo
+        <NextSteps
           run={run}
           assessment={assessment}
           isReadSince={assessment.takenAt >= (run.steps.at(-1)?.startedAt ?? 0)}
@@ -112,20 +112,20 @@ export function Receipt({ run, assessment }: ReceiptProps): ReactElement {
 }
 
 /** Merges the outage events and the run's steps into a chronological timeline. */
-function useStory(
+function useRunTimeline(
   run: RunRecord,
   { clusterId }: Assessment,
-): { readonly downFor: string | null; readonly lines: readonly StoryLine[] } {
-  const { word, said, language } = useWords();
-  const { title } = useActWords();
+): { readonly downFor: string | null; readonly lines: readonly TimelineEntry[] } {
+  const { word, said, language } = useTranslator();
+  const { title } = useActionLabels();
   // For a recent run, load only the last hour, which refreshes more often than the full day.
   const isRecent = useClock((now) => now - run.approvedAt < hourMs / 2);
-  const past = usePast(clusterId, isRecent ? hourMs : dayMs);
+  const past = useEventHistory(clusterId, isRecent ? hourMs : dayMs);
   const outage = past === null ? null : findOutage(past, run);
-  const cause = useCause(past, outage);
+  const cause = useOutageCause(past, outage);
   const length = outage === null ? null : formatUnit(Math.max(1_000, outage.criticalMs), "duration", language);
   const unplanned = outage?.end === "over" ? "ui/critical-for" : "ui/critical-at-least";
-  const lines: readonly (StoryLine | null)[] = [
+  const lines: readonly (TimelineEntry | null)[] = [
     outage === null || outage.isPlanned
       ? null
       : {
@@ -140,7 +140,7 @@ function useStory(
         run.reason === "" ? "" : `${word("ui/comma")}${run.reason}`
       }`,
     },
-    ...toldSteps(run.steps).map((step): StoryLine | null =>
+    ...selectKeySteps(run.steps).map((step): TimelineEntry | null =>
       step.endedAt === null || !["kept", "broken"].includes(step.state)
         ? null
         : {
@@ -169,31 +169,31 @@ function useStory(
 }
 
 /** Describes the first critical finding of an outage. Returns null if none was recorded. */
-function useCause(past: Past | null, outage: Stretch | null): string | null {
-  const tell = useHappeningWords();
+function useOutageCause(past: EventHistory | null, outage: TimeInterval | null): string | null {
+  const describeEvent = useEventText();
   if (past === null || outage === null) return null;
-  const first = happeningsOf(past, []).find(
+  const first = buildEventTimeline(past, []).find(
     (one) =>
       one.kind === "finding" &&
       one.finding.level === "critical" &&
       one.untilMs >= outage.fromMs &&
       one.fromMs <= outage.untilMs,
   );
-  return first === undefined ? null : tell(first);
+  return first === undefined ? null : describeEvent(first);
 }
 
 /**
  * Selects the steps for the timeline. For a long run, only irreversible and failed steps are included; the full list
  * appears below.
  */
-function toldSteps(steps: readonly RunStep[]): readonly RunStep[] {
-  const telling = steps.filter(({ step, state }) => state === "broken" || (step.changes && step.undo.kind === "none"));
-  return steps.length > mostSteps && telling.length > 0 ? telling : steps;
+function selectKeySteps(steps: readonly RunStep[]): readonly RunStep[] {
+  const keySteps = steps.filter(({ step, state }) => state === "broken" || (step.changes && step.undo.kind === "none"));
+  return steps.length > maxTimelineSteps && keySteps.length > 0 ? keySteps : steps;
 }
 
 /** A button that copies the run's summary as plain text. */
-function Copy({ text }: { readonly text: string }): ReactElement {
-  const { word } = useWords();
+function CopySummaryButton({ text }: { readonly text: string }): ReactElement {
+  const { word } = useTranslator();
   const [isCopied, setCopied] = useState(false);
   const copy = async (): Promise<void> => {
     await navigator.clipboard.writeText(text);
@@ -207,7 +207,7 @@ function Copy({ text }: { readonly text: string }): ReactElement {
 }
 
 /** Lists the findings that remain after a recovery, with their recommended actions. */
-function LeftToDo({
+function NextSteps({
   run,
   assessment,
   isReadSince,
@@ -216,34 +216,34 @@ function LeftToDo({
   readonly assessment: Assessment;
   readonly isReadSince: boolean;
 }): ReactElement {
-  const { word, said, has } = useWords();
-  const { title } = useActWords();
+  const { word, said, has } = useTranslator();
+  const { title } = useActionLabels();
   const { clusterId, findings, recoveries } = assessment;
   // Ignore findings from before the last step, because they include the problem that the run just fixed.
-  const left = isReadSince ? worstFirst(findings) : [];
+  const left = isReadSince ? listRootFindings(findings) : [];
   // The next run requires this one to be acknowledged, so acknowledge it when the user chooses a follow-up action.
-  const planNext = async (wanted: Wanted): Promise<void> => {
+  const planNext = async (wanted: RecoveryChoice): Promise<void> => {
     if (run.needsAcknowledgement) {
       const note = word("ui/acknowledged-by-next", { act: title(wanted) });
-      const acknowledged = await ask(request("recovery:acknowledge", { runId: run.runId, note }));
+      const acknowledged = await unwrapReply(request("recovery:acknowledge", { runId: run.runId, note }));
       if (acknowledged === null) return;
-      keepRun(acknowledged);
+      storeRun(acknowledged);
     }
-    go({ kind: "cluster", clusterId, page: "recovery", wanted });
+    navigate({ kind: "cluster", clusterId, page: "recovery", wanted });
   };
   return (
     <section className="card pad">
       <h2>{word("ui/left-to-do")}</h2>
       {left.length === 0 && <p className="dim">{word(isReadSince ? "ui/nothing-left" : "ui/loading")}</p>}
       <ul className="events">
-        {left.slice(0, mostLeft).map((one) => {
-          const [act] = actsFor(one, findings, recoveries).filter(({ objections }) => objections.length === 0);
+        {left.slice(0, maxRemainingFindings).map((one) => {
+          const [act] = listSuggestedActions(one, findings, recoveries).filter(({ objections }) => objections.length === 0);
           const wanted = act?.target == null ? null : { action: act.action, target: act.target };
           return (
             <li key={one.code + JSON.stringify(one.subject)}>
-              <LevelSign level={one.level} />
+              <LevelIcon level={one.level} />
               <span>
-                {said(saidOf(one, has))}
+                {said(getFindingMessage(one, has))}
                 {wanted !== null && (
                   <Button
                     variant="default"

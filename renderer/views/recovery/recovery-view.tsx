@@ -1,63 +1,63 @@
 import { Alert } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Reply } from "../../../contract/ipc/channels";
+import type { RequestReply } from "../../../contract/ipc/channels";
 import { formatUnit } from "../../../contract/i18n/format";
 import { isStale } from "../../../contract/logic/level";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
-import { sentence, type Language, type Sentence } from "../../../contract/i18n/message";
+import { createMessage, type Language, type Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useActWords } from "../../i18n/act-words";
-import { useWords } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/act-words";
+import { useTranslator } from "../../i18n/words";
 import { useNow } from "../../state/clock";
-import { At } from "../../components/time";
-import type { Wanted } from "../../state/place";
-import { ask, stay, useStore } from "../../state/store";
+import { Timestamp } from "../../components/time";
+import type { RecoveryChoice } from "../../state/place";
+import { unwrapReply, navigateInPlace, useStore } from "../../state/store";
 import { PreflightCard } from "../cluster/preflight";
-import { ByItselfCard } from "./by-itself-card";
-import { Offers } from "./offers";
+import { AutoRecoveryCard } from "./by-itself-card";
+import { RecoveryOfferList } from "./offers";
 import { PlanView } from "./plan-view";
-import { Practise } from "./practise";
-import { AcknowledgeFirst, type PlanAfter } from "./run-asks";
+import { PracticeCard } from "./practise";
+import { AcknowledgePreviousRun, type PlanFollowUp } from "./run-asks";
 import { RunView } from "./run-view";
 
 interface RecoveryViewProps {
   readonly assessment: Assessment;
   /** The recovery that another page asked to plan, or null. */
-  readonly wanted: Wanted | null;
+  readonly wanted: RecoveryChoice | null;
 }
 
 /** The Recoveries tab: available actions, the plan under review, the current run and earlier runs. */
 export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactElement {
-  const { word, language } = useWords();
+  const { word, language } = useTranslator();
   const now = useNow();
   const isReadOnly = useStore((state) => state.preferences.readOnly);
   const runs = useStore((state) => state.runs);
   const journal = useStore((state) => state.journal);
   const [plan, setPlan] = useState<Plan | null>(null);
-  const [refusal, setRefusal] = useState<readonly Sentence[]>([]);
+  const [refusal, setRefusal] = useState<readonly Message[]>([]);
   const { clusterId } = assessment;
-  const own = newestFirst(Object.values(runs).filter((run) => run.clusterId === clusterId));
+  const own = sortRuns(Object.values(runs).filter((run) => run.clusterId === clusterId));
   const obstacles = [
-    isReadOnly ? sentence("ui/read-only-now") : null,
+    isReadOnly ? createMessage("ui/read-only-now") : null,
     journal.barred,
-    staleness(assessment, now, language),
+    getStalenessBlocker(assessment, now, language),
   ].filter((one) => one !== null);
   const obstacle = obstacles[0] ?? null;
 
-  async function draw(reply: Promise<Reply<"recovery:plan">>): Promise<void> {
+  async function draw(reply: Promise<RequestReply<"recovery:plan">>): Promise<void> {
     setRefusal([]);
-    const answer = await ask(reply);
+    const answer = await unwrapReply(reply);
     if (answer?.state === "planned") setPlan(answer.plan);
     if (answer?.state === "refused") setRefusal(answer.objections);
   }
-  const planAfter: PlanAfter = ({ runId }, what) => draw(request(`recovery:plan-${what}`, { runId }));
-  useWanted(clusterId, wanted, draw);
+  const planAfter: PlanFollowUp = ({ runId }, what) => draw(request(`recovery:plan-${what}`, { runId }));
+  useRequestedPlan(clusterId, wanted, draw);
 
   if (plan !== null)
     return (
       <>
-        {plan.undoes === null && own[0]?.needsAcknowledgement === true && <AcknowledgeFirst run={own[0]} />}
+        {plan.undoes === null && own[0]?.needsAcknowledgement === true && <AcknowledgePreviousRun run={own[0]} />}
         <PlanView
           key={plan.planId}
           plan={plan}
@@ -72,23 +72,23 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
     );
   // Show a run that is in progress or unacknowledged above the available actions.
   const [newest, ...older] = own;
-  const isFirst = newest !== undefined && (isOwed(newest) || newest.needsAcknowledgement);
+  const isFirst = newest !== undefined && (isRunUnresolved(newest) || newest.needsAcknowledgement);
   const past = isFirst ? older : own;
   return (
     <>
-      {obstacles.length > 0 && <NotNow reasons={obstacles} />}
-      {refusal.length > 0 && <NotNow reasons={refusal} />}
+      {obstacles.length > 0 && <BlockerAlert reasons={obstacles} />}
+      {refusal.length > 0 && <BlockerAlert reasons={refusal} />}
       {isFirst && <RunView run={newest} assessment={assessment} planAfter={planAfter} />}
-      {!(isFirst && isOwed(newest)) && (
-        <Offers
+      {!(isFirst && isRunUnresolved(newest)) && (
+        <RecoveryOfferList
           assessment={assessment}
           isBlocked={obstacle !== null}
           draw={(chosen) => void draw(request("recovery:plan", { clusterId, ...chosen }))}
         />
       )}
       <PreflightCard clusterId={clusterId} />
-      <ByItselfCard assessment={assessment} />
-      <Practise key={clusterId} nodes={assessment.nodes} recoveries={assessment.recoveries} />
+      <AutoRecoveryCard assessment={assessment} />
+      <PracticeCard key={clusterId} nodes={assessment.nodes} recoveries={assessment.recoveries} />
       <section className="card">
         <h2 style={{ padding: "10px 14px 6px" }}>{word("ui/runs")}</h2>
         {journal.problem !== null && <Alert color="orange">{word("ui/runs-not-all")}</Alert>}
@@ -111,28 +111,28 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
  * Plans the recovery that another page requested, then removes it from the route so that navigating back does not plan
  * it again.
  */
-function useWanted(
+function useRequestedPlan(
   clusterId: string,
-  wanted: Wanted | null,
-  draw: (reply: Promise<Reply<"recovery:plan">>) => Promise<void>,
+  wanted: RecoveryChoice | null,
+  draw: (reply: Promise<RequestReply<"recovery:plan">>) => Promise<void>,
 ): void {
   useEffect(() => {
     if (wanted === null) return;
-    stay({ kind: "cluster", clusterId, page: "recovery" });
+    navigateInPlace({ kind: "cluster", clusterId, page: "recovery" });
     void draw(request("recovery:plan", { clusterId, action: wanted.action, target: wanted.target }));
     // oxlint-disable-next-line react/exhaustive-deps -- `draw` is made anew at every drawing, and a plan is asked for once
   }, [clusterId, wanted]);
 }
 
 /** A collapsed row for an earlier run. Its details are rendered only when it is expanded. */
-function PastRun(parts: {
+function PastRun(props: {
   readonly run: RunRecord;
   readonly assessment: Assessment;
-  readonly planAfter: PlanAfter;
+  readonly planAfter: PlanFollowUp;
 }): ReactElement {
-  const { word } = useWords();
-  const { title } = useActWords();
-  const { run } = parts;
+  const { word } = useTranslator();
+  const { title } = useActionLabels();
+  const { run } = props;
   const [isOpen, setOpen] = useState(false);
   return (
     <li>
@@ -140,40 +140,40 @@ function PastRun(parts: {
         <summary>
           <span className="strong">{title(run)}</span> <span className="tag">{word(`ui/run.${run.state}`)}</span>{" "}
           <span className="dim">
-            <At atMs={run.approvedAt} />
+            <Timestamp atMs={run.approvedAt} />
             {word("ui/comma")}
             {run.operator}
             {run.reason !== "" && `${word("ui/comma")}${run.reason}`}
           </span>
         </summary>
-        {isOpen && <RunView {...parts} />}
+        {isOpen && <RunView {...props} />}
       </details>
     </li>
   );
 }
 
-function isOwed({ endedAt, state, acknowledgement }: RunRecord): boolean {
+function isRunUnresolved({ endedAt, state, acknowledgement }: RunRecord): boolean {
   return endedAt === null || (state === "in-doubt" && acknowledgement === null);
 }
 
 /** Sorts runs newest first, with unfinished and unresolved runs at the top. */
-function newestFirst(runs: readonly RunRecord[]): readonly RunRecord[] {
+function sortRuns(runs: readonly RunRecord[]): readonly RunRecord[] {
   return runs.toSorted(
-    (one, other) => Number(isOwed(other)) - Number(isOwed(one)) || other.approvedAt - one.approvedAt,
+    (one, other) => Number(isRunUnresolved(other)) - Number(isRunUnresolved(one)) || other.approvedAt - one.approvedAt,
   );
 }
 
 /** Returns a blocker message if the assessment is too stale to plan a recovery, or null otherwise. */
-function staleness(assessment: Assessment, now: number, language: Language): Sentence | null {
+function getStalenessBlocker(assessment: Assessment, now: number, language: Language): Message | null {
   if (!isStale(assessment, now)) return null;
   const ageMs = Math.max(0, now - assessment.takenAt);
-  return sentence("ui/stale-no-recovery", {
+  return createMessage("ui/stale-no-recovery", {
     age: formatUnit(Math.floor(ageMs / 1000) * 1000, "duration", language),
   });
 }
 
-function NotNow({ reasons }: { readonly reasons: readonly Sentence[] }): ReactElement {
-  const { word, said } = useWords();
+function BlockerAlert({ reasons }: { readonly reasons: readonly Message[] }): ReactElement {
+  const { word, said } = useTranslator();
   return (
     <Alert color="orange" title={word("ui/not-now")}>
       {reasons.map((one, at) => (

@@ -11,13 +11,13 @@ import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { formatUnit } from "../../../contract/i18n/format";
 import type { RunStep } from "../../../contract/model/recovery";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 import { useClock } from "../../state/clock";
-import { ShownCommand } from "../../components/shown-command";
-import { At } from "../../components/time";
-import { Where } from "./plan-steps";
+import { CommandBlock } from "../../components/shown-command";
+import { Timestamp } from "../../components/time";
+import { CommandLocation } from "./plan-steps";
 
-const signs: Readonly<Record<RunStep["state"], ReactElement>> = {
+const stepIcons: Readonly<Record<RunStep["state"], ReactElement>> = {
   waiting: <IconCircleDashed size={16} className="dim" aria-hidden />,
   checking: <Loader size={14} aria-hidden />,
   sent: <Loader size={14} aria-hidden />,
@@ -54,11 +54,11 @@ function RunStepLine({
   readonly number: number;
   readonly nodes: Assessment["nodes"];
 }): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const { startedAt, output, reason, undoes } = step;
   return (
     <li className="run-step">
-      <span style={{ paddingTop: 2 }}>{signs[step.state]}</span>
+      <span style={{ paddingTop: 2 }}>{stepIcons[step.state]}</span>
       <div>
         <div className="row between">
           <span>
@@ -67,21 +67,21 @@ function RunStepLine({
             <span className="dim">{word(`ui/step.${step.state}`)}</span>
           </span>
           <span className="dim small nowrap">
-            {startedAt !== null && <At atMs={startedAt} withSeconds />} <Took step={step} />
+            {startedAt !== null && <Timestamp atMs={startedAt} withSeconds />} <StepDuration step={step} />
           </span>
         </div>
         {reason !== null && <p>{said(reason)}</p>}
-        <Silence step={step} nodes={nodes} />
+        <NoResponseNotice step={step} nodes={nodes} />
         <details>
           <summary className="small dim">
             {word(startedAt === null ? "ui/what-is-to-be-sent" : "ui/what-was-sent")}
           </summary>
-          <ShownCommand text={step.step.shown} />
-          <Where {...step.step} />
+          <CommandBlock text={step.step.shown} />
+          <CommandLocation {...step.step} />
           {output !== null && output.trim() !== "" && (
             <>
               <p className="small dim">{word("ui/answered")}</p>
-              <ShownCommand text={output.trimEnd()} />
+              <CommandBlock text={output.trimEnd()} />
             </>
           )}
         </details>
@@ -90,8 +90,8 @@ function RunStepLine({
   );
 }
 
-function Took({ step: { startedAt, endedAt, state } }: { readonly step: RunStep }): ReactElement {
-  const { language } = useWords();
+function StepDuration({ step: { startedAt, endedAt, state } }: { readonly step: RunStep }): ReactElement {
+  const { language } = useTranslator();
   const isUnderWay = state === "checking" || state === "sent";
   const text = useClock((now) => {
     const untilMs = endedAt ?? (isUnderWay ? now : null);
@@ -102,23 +102,23 @@ function Took({ step: { startedAt, endedAt, state } }: { readonly step: RunStep 
   return <>{text}</>;
 }
 
-const answerMs = 5_000;
+const slowResponseMs = 5_000;
 
 /** Warns as soon as a running step's host is slow or unreachable, without waiting for the step's deadline. */
-function Silence({
+function NoResponseNotice({
   step,
   nodes,
 }: {
   readonly step: RunStep;
   readonly nodes: Assessment["nodes"];
 }): ReactElement | null {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const { node } = step.step;
-  const isSilent = nodes.some((one) => one.node === node && one.reachability.state !== "reachable");
-  const isLate = useClock((now) => step.state === "sent" && now - (step.startedAt ?? now) > answerMs);
+  const isUnreachable = nodes.some((one) => one.node === node && one.reachability.state !== "reachable");
+  const isLate = useClock((now) => step.state === "sent" && now - (step.startedAt ?? now) > slowResponseMs);
   if (step.state !== "sent") return null;
   // Show an early notice, because detecting a lost connection takes twenty seconds or more.
-  if (!isSilent)
+  if (!isUnreachable)
     return isLate && step.reason === null ? (
       <p className="dim" role="status">
         {word("ui/no-answer-yet", { node })}

@@ -3,26 +3,26 @@ import { IconAlertTriangle, IconHelpCircle } from "@tabler/icons-react";
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { turnsLeftBy } from "../../../contract/logic/turns";
-import { useActWords } from "../../i18n/act-words";
-import { useWords } from "../../i18n/words";
-import { ShownCommand } from "../../components/shown-command";
-import { At } from "../../components/time";
-import { Receipt } from "./receipt";
-import { RunAsks, underWay, type PlanAfter } from "./run-asks";
+import { getRollingProgress } from "../../../contract/logic/turns";
+import { useActionLabels } from "../../i18n/act-words";
+import { useTranslator } from "../../i18n/words";
+import { CommandBlock } from "../../components/shown-command";
+import { Timestamp } from "../../components/time";
+import { RunReceipt } from "./receipt";
+import { RunControls, activeRunStates, type PlanFollowUp } from "./run-asks";
 import { RunSteps } from "./run-steps";
-import { Stages } from "./stages";
+import { RecoveryStages } from "./stages";
 
 interface RunViewProps {
   readonly run: RunRecord;
   readonly assessment: Assessment;
-  readonly planAfter: PlanAfter;
+  readonly planAfter: PlanFollowUp;
 }
 
 /** Shows a run: live progress while it is active, and a receipt once it has been verified. */
 export function RunView({ run, assessment, planAfter }: RunViewProps): ReactElement {
-  const { word } = useWords();
-  const { title } = useActWords();
+  const { word } = useTranslator();
+  const { title } = useActionLabels();
   const isDone = run.state === "done" || run.state === "undone";
   return (
     <section className="stack" aria-label={title(run)}>
@@ -30,36 +30,36 @@ export function RunView({ run, assessment, planAfter }: RunViewProps): ReactElem
         <h2 style={{ fontSize: 18 }}>
           {title(run)} <span className="tag">{word(`ui/run.${run.state}`)}</span>
         </h2>
-        <Stages now={isDone ? "proven" : "runs"} />
+        <RecoveryStages now={isDone ? "proven" : "runs"} />
       </div>
       {run.state === "in-doubt" && (
         <Alert color="red" variant="light" icon={<IconHelpCircle aria-hidden />} title={word("ui/in-doubt-title")}>
           {word("ui/in-doubt")} {word("ui/in-doubt-banner")}
         </Alert>
       )}
-      {run.state === "stopped" && <HereYouAre run={run} />}
+      {run.state === "stopped" && <StoppedRunNotice run={run} />}
       {isDone ? (
-        <Receipt run={run} assessment={assessment} />
+        <RunReceipt run={run} assessment={assessment} />
       ) : (
-        <Standing run={run} isLive={underWay.includes(run.state)} assessment={assessment} />
+        <RunProgress run={run} isLive={activeRunStates.includes(run.state)} assessment={assessment} />
       )}
-      <RunAsks key={run.state} run={run} planAfter={planAfter} />
+      <RunControls key={run.state} run={run} planAfter={planAfter} />
     </section>
   );
 }
 
-interface StandingProps {
+interface RunProgressProps {
   readonly run: RunRecord;
   readonly isLive: boolean;
   readonly assessment: Assessment;
 }
 
-function Standing({ run, isLive, assessment }: StandingProps): ReactElement {
-  const { word, said } = useWords();
+function RunProgress({ run, isLive, assessment }: RunProgressProps): ReactElement {
+  const { word, said } = useTranslator();
   return (
     <section className="card" aria-live={isLive ? "polite" : "off"}>
       <p className="dim" style={{ padding: "10px 14px" }}>
-        {word("ui/approved-by", { operator: run.operator })} <At atMs={run.approvedAt} withSeconds />
+        {word("ui/approved-by", { operator: run.operator })} <Timestamp atMs={run.approvedAt} withSeconds />
         {run.reason !== "" && `${word("ui/comma")}${run.reason}`}
       </p>
       {run.verdict !== null && (
@@ -72,36 +72,36 @@ function Standing({ run, isLive, assessment }: StandingProps): ReactElement {
           {said(run.lease)}
         </p>
       )}
-      {run.byHand !== null && <ByHand {...run.byHand} />}
+      {run.byHand !== null && <ManualRecoverySteps {...run.byHand} />}
       <RunSteps steps={run.steps} nodes={assessment.nodes} />
     </section>
   );
 }
 
 /** Shows what to check and which commands to run to restore a server that a failed recovery left stopped. */
-function ByHand({ isUnsent, commands }: NonNullable<RunRecord["byHand"]>): ReactElement {
-  const { word } = useWords();
+function ManualRecoverySteps({ isUnsent, commands }: NonNullable<RunRecord["byHand"]>): ReactElement {
+  const { word } = useTranslator();
   return (
     <Alert color="orange" icon={<IconAlertTriangle aria-hidden />} style={{ margin: "0 14px 10px" }}>
       <p>{word(isUnsent ? "ui/by-hand-unsent" : "ui/by-hand-unknown")}</p>
       {commands.map(({ node, runsAs, shown }, at) => (
         <div key={at}>
           <p className="small dim">{word("ui/where", { node, account: runsAs })}</p>
-          <ShownCommand text={shown} />
+          <CommandBlock text={shown} />
         </div>
       ))}
     </Alert>
   );
 }
 
-function HereYouAre({ run }: { readonly run: RunRecord }): ReactElement {
-  const { word } = useWords();
+function StoppedRunNotice({ run }: { readonly run: RunRecord }): ReactElement {
+  const { word } = useTranslator();
   const kept = run.steps.filter(({ state }) => state === "kept").length;
   const unsent = run.steps.filter(({ state }) => state === "skipped").length;
   return (
     <Alert color="orange" icon={<IconAlertTriangle aria-hidden />}>
       {word("ui/here-you-are", { kept, unsent })}{" "}
-      {turnsLeftBy(run) === null && word(run.undoObstacle === null ? "ui/here-undo" : "ui/here-onward")}
+      {getRollingProgress(run) === null && word(run.undoObstacle === null ? "ui/here-undo" : "ui/here-onward")}
     </Alert>
   );
 }

@@ -1,11 +1,11 @@
 import type { ReactElement } from "react";
-import { useWords } from "../../i18n/words";
+import { useTranslator } from "../../i18n/words";
 
 const stages = ["plan", "runs", "proven"] as const;
 
 /** Shows the current stage of a recovery: review, running or verified. */
-export function Stages({ now }: { readonly now: (typeof stages)[number] }): ReactElement {
-  const { word } = useWords();
+export function RecoveryStages({ now }: { readonly now: (typeof stages)[number] }): ReactElement {
+  const { word } = useTranslator();
   return (
     <ol className="stages">
       {stages.map((stage, at) => (

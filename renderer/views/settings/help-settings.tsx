@@ -1,20 +1,20 @@
 import { Button, Group, Stack, Switch, Text, Title } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
-import { ask, useStore } from "../../state/store";
+import { useTranslator } from "../../i18n/words";
+import { unwrapReply, useStore } from "../../state/store";
 
 /** The Help section of Settings: the app version, the debug log switch and the diagnostics export. */
 export function HelpSettings(): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const preferences = useStore((state) => state.preferences);
   const [version, setVersion] = useState<string | null>(null);
   const [savedTo, setSavedTo] = useState<string | null>(null);
   useEffect(() => {
-    void ask(request("about:read", undefined)).then((about) => setVersion(about?.version ?? null));
+    void unwrapReply(request("about:read", undefined)).then((about) => setVersion(about?.version ?? null));
   }, []);
   const save = async (): Promise<void> => {
-    const saved = await ask(request("diagnostics:save", undefined));
+    const saved = await unwrapReply(request("diagnostics:save", undefined));
     if (saved !== null) setSavedTo(saved.path);
   };
   return (
@@ -27,7 +27,7 @@ export function HelpSettings(): ReactElement {
         label={word("ui/help.debug-log")}
         checked={preferences.debugLog === true}
         onChange={(event) =>
-          void ask(request("preferences:write", { ...preferences, debugLog: event.currentTarget.checked }))
+          void unwrapReply(request("preferences:write", { ...preferences, debugLog: event.currentTarget.checked }))
         }
       />
       <Text size="sm" c="dimmed">

@@ -1,24 +1,24 @@
 import { Button, Code, Group, Radio, Stack, Text, TextInput, Title } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import type { Gives } from "../../../contract/ipc/channels";
+import type { RequestOutput } from "../../../contract/ipc/channels";
 import type { HostKeys } from "../../../contract/model/host-keys";
-import { visible } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
-import { ask } from "../../state/store";
+import { useTranslator } from "../../i18n/words";
+import { unwrapReply } from "../../state/store";
 
 /**
  * The Settings section for replacing a known host key (confirmed by typing the host name) and resuming suspended
  * password logins.
  */
 export function HostKeysSettings(): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [host, setHost] = useState("");
   const [keys, setKeys] = useState<HostKeys | null>(null);
   const [isBusy, setBusy] = useState(false);
-  const look = async (): Promise<void> => {
+  const lookUpKeys = async (): Promise<void> => {
     setBusy(true);
-    setKeys(await ask(request("host-key:read", { login: { host } })));
+    setKeys(await unwrapReply(request("host-key:read", { login: { host } })));
     setBusy(false);
   };
   return (
@@ -26,7 +26,7 @@ export function HostKeysSettings(): ReactElement {
       <Title order={2} size="h3">
         {word("ui/host-keys")}
       </Title>
-      <StoppedPasswords />
+      <SuspendedLogins />
       <Text size="sm">{word("ui/host-keys.help")}</Text>
       <Group align="end">
         <TextInput
@@ -37,16 +37,16 @@ export function HostKeysSettings(): ReactElement {
             setKeys(null);
           }}
         />
-        <Button variant="default" loading={isBusy} disabled={host === ""} onClick={() => void look()}>
+        <Button variant="default" loading={isBusy} disabled={host === ""} onClick={() => void lookUpKeys()}>
           {word("ui/host-keys.look")}
         </Button>
       </Group>
-      {keys !== null && <Replace key={keys.name} host={host} keys={keys} replaced={setKeys} />}
+      {keys !== null && <ReplaceHostKeyForm key={keys.name} host={host} keys={keys} replaced={setKeys} />}
     </Stack>
   );
 }
 
-function Replace({
+function ReplaceHostKeyForm({
   host,
   keys,
   replaced,
@@ -55,15 +55,15 @@ function Replace({
   readonly keys: HostKeys;
   readonly replaced: (keys: HostKeys) => void;
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [oldFingerprint, setOld] = useState("");
   const [newFingerprint, setNew] = useState("");
   const [typed, setTyped] = useState("");
   const [reason, setReason] = useState("");
-  const isWhole = oldFingerprint !== "" && newFingerprint !== "" && typed === keys.name && reason.trim() !== "";
+  const isComplete = oldFingerprint !== "" && newFingerprint !== "" && typed === keys.name && reason.trim() !== "";
   const replace = async (): Promise<void> => {
-    const asked = { login: { host }, typed, oldFingerprint, newFingerprint, reason };
-    const now = await ask(request("host-key:replace", asked));
+    const replacement = { login: { host }, typed, oldFingerprint, newFingerprint, reason };
+    const now = await unwrapReply(request("host-key:replace", replacement));
     if (now !== null) replaced(now);
   };
   return (
@@ -88,7 +88,7 @@ function Replace({
             onChange={(event) => setReason(event.currentTarget.value)}
           />
           <Group>
-            <Button color="red" disabled={!isWhole} onClick={() => void replace()}>
+            <Button color="red" disabled={!isComplete} onClick={() => void replace()}>
               {word("ui/host-keys.replace")}
             </Button>
           </Group>
@@ -109,7 +109,7 @@ function KeyChoice({
   readonly chosen: string;
   readonly choose: (fingerprint: string) => void;
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   if (keys.length === 0) return <Text size="sm">{`${label}: ${word("ui/host-keys.none")}`}</Text>;
   return (
     <Radio.Group label={label} value={chosen} onChange={choose}>
@@ -118,21 +118,21 @@ function KeyChoice({
           key={`${fingerprint} ${where ?? ""}`}
           value={fingerprint}
           mt="xs"
-          label={<Code>{visible([keyType, fingerprint, where].filter(Boolean).join(" "))}</Code>}
+          label={<Code>{escapeInvisibleChars([keyType, fingerprint, where].filter(Boolean).join(" "))}</Code>}
         />
       ))}
     </Radio.Group>
   );
 }
 
-function StoppedPasswords(): ReactElement | null {
-  const { word } = useWords();
-  const [stopped, setStopped] = useState<Gives<"logins:stopped">>([]);
+function SuspendedLogins(): ReactElement | null {
+  const { word } = useTranslator();
+  const [stopped, setStopped] = useState<RequestOutput<"logins:stopped">>([]);
   useEffect(() => {
-    void ask(request("logins:stopped", undefined)).then((found) => setStopped(found ?? []));
+    void unwrapReply(request("logins:stopped", undefined)).then((found) => setStopped(found ?? []));
   }, []);
-  const goOn = async (): Promise<void> => {
-    await ask(request("logins:ask-again", undefined));
+  const resumeLogins = async (): Promise<void> => {
+    await unwrapReply(request("logins:ask-again", undefined));
     setStopped([]);
   };
   return (
@@ -140,10 +140,10 @@ function StoppedPasswords(): ReactElement | null {
       <Text size="sm">
         {stopped.length === 0
           ? word("ui/logins.none-stopped")
-          : word("ui/logins.stopped", { users: stopped.map(({ user }) => visible(user)).join(", ") })}
+          : word("ui/logins.stopped", { users: stopped.map(({ user }) => escapeInvisibleChars(user)).join(", ") })}
       </Text>
       <Group>
-        <Button variant="default" onClick={() => void goOn()}>
+        <Button variant="default" onClick={() => void resumeLogins()}>
           {word("ui/logins.ask-again")}
         </Button>
       </Group>

@@ -1,19 +1,19 @@
 import { Alert, Button, Group, Stack, Text, Title } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import type { KeptSecrets, SecretName } from "../../../contract/model/secrets";
+import type { SavedSecrets, SecretName } from "../../../contract/model/secrets";
 import { request } from "../../api";
-import { useWords, type Words } from "../../i18n/words";
-import { ask } from "../../state/store";
+import { useTranslator, type Translator } from "../../i18n/words";
+import { unwrapReply } from "../../state/store";
 
 /** Lists the saved passwords and passphrases by name, without their values, and lets the user delete them. */
-export function KeptSecretsSettings(): ReactElement {
-  const { word, said } = useWords();
-  const [secrets, setSecrets] = useState<KeptSecrets | null>(null);
+export function SavedSecretsSettings(): ReactElement {
+  const { word, said } = useTranslator();
+  const [secrets, setSecrets] = useState<SavedSecrets | null>(null);
   useEffect(() => {
-    void ask(request("secrets:read", undefined)).then(setSecrets);
+    void unwrapReply(request("secrets:read", undefined)).then(setSecrets);
   }, []);
   const forget = async (name: SecretName | null): Promise<void> => {
-    const now = await ask(request("secrets:forget", { name }));
+    const now = await unwrapReply(request("secrets:forget", { name }));
     if (now !== null) setSecrets(now);
   };
   return (
@@ -23,13 +23,13 @@ export function KeptSecretsSettings(): ReactElement {
       </Title>
       {secrets !== null && (
         <>
-          <Text size="sm">{storageWords(secrets, word)}</Text>
+          <Text size="sm">{describeKeyStorage(secrets, word)}</Text>
           {secrets.problem !== null && <Alert color="orange">{said(secrets.problem)}</Alert>}
           {secrets.kept.length === 0 && <Text size="sm">{word("ui/secrets.none")}</Text>}
           {secrets.kept.map(({ name, keptAt }) => (
             <Group key={JSON.stringify(name)} justify="space-between" wrap="nowrap">
               <Text size="sm" style={{ overflowWrap: "anywhere" }}>
-                {nameWords(name, word)}
+                {describeSecret(name, word)}
                 <Text span c="dimmed">
                   {` · ${word("ui/secrets.kept-at", { keptAt })}`}
                 </Text>
@@ -37,7 +37,7 @@ export function KeptSecretsSettings(): ReactElement {
               <Button
                 variant="default"
                 flex="none"
-                aria-label={`${word("ui/secrets.forget")}: ${nameWords(name, word)}`}
+                aria-label={`${word("ui/secrets.forget")}: ${describeSecret(name, word)}`}
                 onClick={() => void forget(name)}
               >
                 {word("ui/secrets.forget")}
@@ -57,13 +57,13 @@ export function KeptSecretsSettings(): ReactElement {
   );
 }
 
-function storageWords({ storage }: KeptSecrets, word: Words["word"]): string {
+function describeKeyStorage({ storage }: SavedSecrets, word: Translator["word"]): string {
   return storage.kind === "real"
     ? word("ui/secrets.storage", { backend: storage.backend })
     : word(`store/secrets-${storage.why}`);
 }
 
-function nameWords(name: SecretName, word: Words["word"]): string {
+function describeSecret(name: SecretName, word: Translator["word"]): string {
   if (name.kind !== "password") return word(`ui/secrets.${name.kind}`, name);
   return name.node === null
     ? word("ui/secrets.password-all", { user: name.user })

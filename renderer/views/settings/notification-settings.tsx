@@ -1,8 +1,8 @@
 import { Group, Switch, TextInput } from "@mantine/core";
 import type { ReactElement } from "react";
 import type { Preferences } from "../../../contract/model/preferences";
-import { useWords } from "../../i18n/words";
-import { sound } from "../../state/alarm-sound";
+import { useTranslator } from "../../i18n/words";
+import { playAlertSound } from "../../state/alarm-sound";
 
 interface NotificationSettingsProps {
   readonly preferences: Preferences;
@@ -11,7 +11,7 @@ interface NotificationSettingsProps {
 
 /** The settings for system notifications, sounds and quiet hours. */
 export function NotificationSettings({ preferences, change }: NotificationSettingsProps): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const { notifies = true, sounds = false, quietHours } = preferences;
   const hours = quietHours ?? { fromMinute: 22 * 60, untilMinute: 7 * 60 };
   return (
@@ -28,7 +28,7 @@ export function NotificationSettings({ preferences, change }: NotificationSettin
         disabled={!notifies}
         onChange={(event) => {
           change({ sounds: event.currentTarget.checked });
-          if (event.currentTarget.checked) sound("critical");
+          if (event.currentTarget.checked) playAlertSound("critical");
         }}
       />
       <Switch
@@ -45,9 +45,9 @@ export function NotificationSettings({ preferences, change }: NotificationSettin
               key={edge}
               type="time"
               label={word(`ui/quiet-hours.${edge}`)}
-              value={clock(quietHours[edge])}
+              value={formatMinuteOfDay(quietHours[edge])}
               onChange={(event) => {
-                const minute = minuteOf(event.currentTarget.value);
+                const minute = parseMinuteOfDay(event.currentTarget.value);
                 if (minute !== null) change({ quietHours: { ...quietHours, [edge]: minute } });
               }}
             />
@@ -58,12 +58,12 @@ export function NotificationSettings({ preferences, change }: NotificationSettin
   );
 }
 
-function clock(minute: number): string {
+function formatMinuteOfDay(minute: number): string {
   return [Math.floor(minute / 60), minute % 60].map((part) => String(part).padStart(2, "0")).join(":");
 }
 
 /** Parses HH:MM into minutes since midnight. Returns null while the input is incomplete. */
-function minuteOf(typed: string): number | null {
+function parseMinuteOfDay(typed: string): number | null {
   const [, hours, minutes] = /^(\d\d):(\d\d)/.exec(typed) ?? [];
   return hours === undefined ? null : Number(hours) * 60 + Number(minutes);
 }

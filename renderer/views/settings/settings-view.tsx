@@ -2,19 +2,19 @@ import { Input, NumberInput, SegmentedControl, Stack, Switch, Title } from "@man
 import type { ReactElement } from "react";
 import type { Preferences } from "../../../contract/model/preferences";
 import { request } from "../../api";
-import { useWords } from "../../i18n/words";
-import { ask, useStore } from "../../state/store";
+import { useTranslator } from "../../i18n/words";
+import { unwrapReply, useStore } from "../../state/store";
 import { AlertSettings } from "../alerts/alert-settings";
 import { HelpSettings } from "./help-settings";
 import { HostKeysSettings } from "./host-keys-settings";
-import { KeptSecretsSettings } from "./kept-secrets-settings";
+import { SavedSecretsSettings } from "./kept-secrets-settings";
 import { NotificationSettings } from "./notification-settings";
 
 export function SettingsView(): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const preferences = useStore((state) => state.preferences);
   const change = (changed: Partial<Preferences>): void =>
-    void ask(request("preferences:write", { ...preferences, ...changed }));
+    void unwrapReply(request("preferences:write", { ...preferences, ...changed }));
   return (
     <Stack maw={520}>
       <Title order={1}>{word("ui/settings")}</Title>
@@ -62,7 +62,7 @@ export function SettingsView(): ReactElement {
       <NotificationSettings preferences={preferences} change={change} />
       <AlertSettings />
       <HostKeysSettings />
-      <KeptSecretsSettings />
+      <SavedSecretsSettings />
       <HelpSettings />
     </Stack>
   );

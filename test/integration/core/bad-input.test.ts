@@ -3,27 +3,27 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Level } from "../../../contract/model/health";
-import type { Question } from "../../../contract/model/inventory";
+import type { HealthLevel } from "../../../contract/model/health";
+import type { UserPrompt } from "../../../contract/model/inventory";
 import type { Report } from "../../../contract/model/report";
 import type { SecretName } from "../../../contract/model/secrets";
 import { runCommand } from "../../../main/cli/command";
 import { createCore } from "../../../main/core/core";
 import { postgresql } from "../../../main/engine/postgresql";
-import { siteOf } from "../../../main/monitor/gather";
+import { buildMemberConfig } from "../../../main/monitor/gather";
 import { createSecretVault } from "../../../main/store/secrets";
 import { fakeKeyStorage } from "../../support/fake-key-storage";
 import {
   startEmbeddedCluster,
-  whatIsMissing,
+  describeMissingPrerequisite,
   type EmbeddedCluster,
 } from "../../../tools/lab/embedded/embedded-cluster";
-import { freePort } from "../../../tools/lab/free-port";
-import { startSshd, systemSshd } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startSshd, getSshdPath } from "../../../tools/lab/sshd";
 import { makeAccount } from "../ssh/accounts";
 import { makeTrouble, victim, type Trouble } from "./trouble";
 
-const cannotRun = (whatIsMissing() !== null || systemSshd() === null) && process.env.CI !== "true";
+const cannotRun = (describeMissingPrerequisite() !== null || getSshdPath() === null) && process.env.CI !== "true";
 
 /** What is told of one trouble: in both languages, and as the view gets it. */
 interface Told {
@@ -31,7 +31,7 @@ interface Told {
   readonly zh: RegExp;
   /** Of the reason, or of the finding where it is seen for certain. */
   readonly code: string;
-  readonly level: Level;
+  readonly level: HealthLevel;
   /** Whether the node's host is read all the same. */
   readonly isHostRead: boolean;
 }
@@ -169,7 +169,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     });
     core.onEvent((name, payload) => {
       if (name !== "question:raised") return;
-      const { questionId } = payload as Question;
+      const { questionId } = payload as UserPrompt;
       void core.handle("question:answer", { questionId, answer: { kind: "secret", secret, keep: true } });
     });
     try {
@@ -260,7 +260,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     const sshd = await startSshd({
       directory: join(directory, "by-password"),
       address,
-      port: await freePort([address]),
+      port: await findFreePort([address]),
       authorizedKeys: [],
       config: ["PasswordAuthentication yes", "PubkeyAuthentication no"],
     });
@@ -341,7 +341,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
   it("a password to the primary, however it is written, stays on its server", async () => {
     const member = { member: "keel-1", node: "keel-1", settings: { host: "", dataDirectory: "", binDirectory: "" } };
     const statement = postgresql.open((opened) => {
-      const ask = opened.probes(siteOf(opened, member))["state"]?.ask;
+      const ask = opened.probes(buildMemberConfig(opened, member))["state"]?.ask;
       return ask?.kind === "postgres" ? ask.statement : "";
     });
     const written = [

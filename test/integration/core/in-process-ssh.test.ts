@@ -4,12 +4,12 @@ import { connect } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   startEmbeddedCluster,
-  whatIsMissing,
+  describeMissingPrerequisite,
   type EmbeddedCluster,
 } from "../../../tools/lab/embedded/embedded-cluster";
 import { openCore, type OpenCore } from "./open-core";
 
-const cannotRun = whatIsMissing() !== null && process.env.CI !== "true";
+const cannotRun = describeMissingPrerequisite() !== null && process.env.CI !== "true";
 
 /** As on a machine without OpenSSH's sshd: the cluster is as real, and only who takes the logins is another. */
 describe.skipIf(cannotRun)("the embedded cluster behind SSH servers inside this process", () => {

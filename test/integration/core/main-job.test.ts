@@ -4,21 +4,21 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Gives, RequestName, Takes } from "../../../contract/ipc/channels";
-import { changedSince } from "../../../contract/model/maintenance";
-import type { PlanAnswer, RunRecord } from "../../../contract/model/recovery";
+import type { RequestOutput, RequestName, RequestInput } from "../../../contract/ipc/channels";
+import { listChangedMembers } from "../../../contract/model/maintenance";
+import type { PlanResponse, RunRecord } from "../../../contract/model/recovery";
 import type { Report } from "../../../contract/model/report";
 import { runCommand } from "../../../main/cli/command";
 import { createCore } from "../../../main/core/core";
 import type { Core } from "../../../main/core/ipc/port";
 import { noKeyStorage } from "../../../main/store/secrets";
 import {
-  whatIsMissing,
+  describeMissingPrerequisite,
   startEmbeddedCluster,
   type EmbeddedCluster,
 } from "../../../tools/lab/embedded/embedded-cluster";
 
-const missing = process.env.CI === "true" ? null : whatIsMissing();
+const missing = process.env.CI === "true" ? null : describeMissingPrerequisite();
 
 describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? ""}`, () => {
   let lab: EmbeddedCluster;
@@ -61,7 +61,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     rmSync(directory, { recursive: true, force: true });
   });
 
-  async function ask<N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>> {
+  async function ask<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> {
     const reply = await core.handle(name, argument);
     if (!reply.ok) throw new Error(`${name}: ${reply.kind} ${JSON.stringify(reply.sentence)}`);
     return reply.value;
@@ -78,7 +78,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     return executeRun(ask("recovery:plan", { clusterId, action, target }));
   }
 
-  async function executeRun(planned: Promise<PlanAnswer>): Promise<RunRecord> {
+  async function executeRun(planned: Promise<PlanResponse>): Promise<RunRecord> {
     const answer = await planned;
     if (answer.state === "refused") throw new Error(JSON.stringify(answer.objections));
     const { planId, fingerprint, confirmation } = answer.plan;
@@ -176,7 +176,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
   it("says after the maintenance what is not as it was, and how it becomes so again", async () => {
     const [work] = await ask("maintenance:list", undefined);
     const seen = await read();
-    expect(changedSince(work!, [seen])).toMatchObject([
+    expect(listChangedMembers(work!, [seen])).toMatchObject([
       {
         member: "keel-1",
         before: "postgresql/role.primary",

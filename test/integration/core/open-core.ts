@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Gives, RequestName, Takes } from "../../../contract/ipc/channels";
+import type { RequestOutput, RequestName, RequestInput } from "../../../contract/ipc/channels";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createCore } from "../../../main/core/core";
@@ -15,7 +15,7 @@ export interface OpenCore {
   /** Where reports are saved. */
   readonly reportPath: string;
   /** Throws the refusal of a request. */
-  ask<N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>>;
+  ask<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>>;
   /** Discovers from one host, keeps the cluster of that engine under the name, and gives it. */
   add(host: string, engine: string, name: string): Promise<Cluster>;
   /** Reads the cluster now. */
@@ -46,7 +46,7 @@ export function openCore(sshConfigPath: string, { watch = false } = {}): OpenCor
   const events = new EventEmitter();
   core.onEvent((name) => void events.emit(name));
 
-  async function ask<N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>> {
+  async function ask<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> {
     const reply = await core.handle(name, argument);
     if (!reply.ok) throw new Error(`${name}: ${reply.kind} ${JSON.stringify(reply.sentence)}`);
     return reply.value;

@@ -5,14 +5,14 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runCommand } from "../../../main/cli/command";
-import type { CommandParts } from "../../../main/cli/context";
+import type { CommandDeps } from "../../../main/cli/context";
 import {
   startEmbeddedCluster,
-  whatIsMissing,
+  describeMissingPrerequisite,
   type EmbeddedCluster,
 } from "../../../tools/lab/embedded/embedded-cluster";
 
-const missing = process.env.CI === "true" ? null : whatIsMissing();
+const missing = process.env.CI === "true" ? null : describeMissingPrerequisite();
 const patiently = { timeout: 120_000, interval: 100 };
 
 // Each test goes on from the cluster that the one before it left, so none can be retried alone.
@@ -22,7 +22,7 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
   const children: ChildProcess[] = [];
   const withPaths = (argv: string[]) => [...argv, "--data", data, "--ssh-config", lab.sshConfigPath];
 
-  async function evenkeel(line: string, more: Partial<CommandParts> = {}, onLine = (_line: string) => {}) {
+  async function evenkeel(line: string, more: Partial<CommandDeps> = {}, onLine = (_line: string) => {}) {
     const lines: string[] = [];
     const out = (text: string) => {
       lines.push(text);

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
-import { serverOf } from "../../../tools/lab/embedded/postmaster";
+import { findServerProcesses } from "../../../tools/lab/embedded/postmaster";
 
 export const victim = "keel-3";
 
@@ -88,7 +88,7 @@ export function makeTrouble(lab: EmbeddedCluster, directory: string): Trouble {
       const before = readFileSync(rules, "utf8");
       const put = (rulesNow: string): void => {
         writeFileSync(rules, rulesNow);
-        process.kill(serverOf(own.dataDirectory)?.postmaster ?? 0, "SIGHUP");
+        process.kill(findServerProcesses(own.dataDirectory)?.postmaster ?? 0, "SIGHUP");
       };
       put(text);
       undo.push(() => put(before));

@@ -6,12 +6,12 @@ import type { Cluster } from "../../../contract/model/inventory";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
 import {
   startEmbeddedCluster,
-  whatIsMissing,
+  describeMissingPrerequisite,
   type EmbeddedCluster,
 } from "../../../tools/lab/embedded/embedded-cluster";
 import { openCore, type OpenCore } from "./open-core";
 
-const missing = process.env.CI === "true" ? null : whatIsMissing();
+const missing = process.env.CI === "true" ? null : describeMissingPrerequisite();
 const restarts = 17;
 const failovers = 3;
 

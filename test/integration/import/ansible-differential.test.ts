@@ -6,9 +6,9 @@ import { createInterface } from "node:readline";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { createLookup, type FolderVariables, type Inventory } from "../../../main/import/ansible-inventory";
+import { createInventoryLookup, type FolderVariables, type AnsibleInventory } from "../../../main/import/ansible-inventory";
 import { readAnsibleIni } from "../../../main/import/ansible-ini";
-import type { Value } from "../../../main/import/ansible-value";
+import type { AnsibleValue } from "../../../main/import/ansible-value";
 import { readAnsibleYaml } from "../../../main/import/ansible-yaml";
 import { readVariableFolders } from "../../../main/import/variable-folders";
 
@@ -68,7 +68,7 @@ async function byAnsible(path: string): Promise<Seen> {
   return { hosts: Object.fromEntries(hosts) as NonNullable<Seen["hosts"]> };
 }
 
-function shown(value: Value): unknown {
+function shown(value: AnsibleValue): unknown {
   switch (value.kind) {
     case "plain":
       return value.value;
@@ -79,10 +79,10 @@ function shown(value: Value): unknown {
   }
 }
 
-function byEvenkeel(inventory: Inventory, folders: FolderVariables): Seen {
+function byEvenkeel(inventory: AnsibleInventory, folders: FolderVariables): Seen {
   // Of a section that a group cannot have Ansible warns, and reads on.
   if (inventory.problems.some(({ what }) => what.code !== "import/yaml-section")) return { hosts: null };
-  const lookup = createLookup(inventory, folders);
+  const lookup = createInventoryLookup(inventory, folders);
   const hosts = [...inventory.hosts.keys()].map((host) => {
     const variables = [...lookup.variablesOf(host)].map(([name, value]) => [name, shown(value)]);
     return [host, { variables: Object.fromEntries(variables) as object, groups: lookup.groupsOf(host) }];
@@ -261,7 +261,7 @@ async function compare(
   file: string,
   text: string,
   files: Readonly<Record<string, string>>,
-  read: (text: string, file: string) => Inventory,
+  read: (text: string, file: string) => AnsibleInventory,
 ): Promise<boolean> {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-ansible-"));
   try {

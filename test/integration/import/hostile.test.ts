@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { FoundHosts } from "../../../main/import/found";
+import type { ParsedHosts } from "../../../main/import/found";
 import { readHosts } from "../../../main/import/read-hosts";
 
 let directory: string;
@@ -19,11 +19,11 @@ function put(name: string, text: string | Buffer): string {
   return path;
 }
 
-async function read(path: string): Promise<FoundHosts> {
+async function read(path: string): Promise<ParsedHosts> {
   return (await readHosts(path, null, { path: "/nowhere", read: () => Promise.resolve({ hosts: [], refused: [] }) }))
     .found;
 }
-const codes = (found: FoundHosts): readonly string[] => found.unreadable.map(({ what }) => what.code);
+const codes = (found: ParsedHosts): readonly string[] => found.unreadable.map(({ what }) => what.code);
 const lines = (count: number, line: (at: number) => string): string =>
   Array.from({ length: count }, (_, at) => line(at)).join("\n");
 

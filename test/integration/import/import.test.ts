@@ -7,7 +7,7 @@ import type { Cluster, KnownHost } from "../../../contract/model/inventory";
 import { runCommand } from "../../../main/cli/command";
 import { systemClock } from "../../../main/clock";
 import { readHosts } from "../../../main/import/read-hosts";
-import type { FoundHosts } from "../../../main/import/found";
+import type { ParsedHosts } from "../../../main/import/found";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { world } from "../../unit/recovery/world";
 
@@ -26,7 +26,7 @@ function put(name: string, text: string | Buffer): string {
 
 const known = (alias: string): KnownHost => ({ alias, hostName: alias, user: null, port: 22 });
 
-async function read(name: string, text: string | Buffer): Promise<FoundHosts> {
+async function read(name: string, text: string | Buffer): Promise<ParsedHosts> {
   const own = {
     path: join(directory, "config"),
     read: () => Promise.resolve({ hosts: ["one", "two"].map(known), refused: [] }),
@@ -34,8 +34,8 @@ async function read(name: string, text: string | Buffer): Promise<FoundHosts> {
   return (await readHosts(put(name, text), null, own)).found;
 }
 
-const logins = (found: FoundHosts): object => Object.fromEntries(found.hosts.map(({ name, login }) => [name, login]));
-const said = (problems: FoundHosts["unreadable"]): readonly (readonly [number | null, string])[] =>
+const logins = (found: ParsedHosts): object => Object.fromEntries(found.hosts.map(({ name, login }) => [name, login]));
+const said = (problems: ParsedHosts["unreadable"]): readonly (readonly [number | null, string])[] =>
   problems.map(({ line, what }) => [line, what.code]);
 
 describe("hosts of Ansible inventories", () => {

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
 import { runCommand } from "../../../main/cli/command";
 import { openCore, type OpenCore } from "../core/open-core";
-import { freePort } from "../../../tools/lab/free-port";
+import { findFreePort } from "../../../tools/lab/free-port";
 import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
 
 describe.skipIf(cannotRun)("hosts imported beside an open app", () => {
@@ -21,7 +21,7 @@ describe.skipIf(cannotRun)("hosts imported beside an open app", () => {
   StrictHostKeyChecking accept-new
 Host db1
   HostName 127.0.0.1
-  Port ${String(await freePort(["127.0.0.1"]))}
+  Port ${String(await findFreePort(["127.0.0.1"]))}
 `,
     );
     core = openCore(config);

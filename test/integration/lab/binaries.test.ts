@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { chooseNewest } from "../../../tools/lab/embedded/binaries";
-import { chooseInstallLine } from "../../../tools/lab/embedded/install-postgres";
+import { chooseNewestBinaries } from "../../../tools/lab/embedded/binaries";
+import { chooseInstallCommand } from "../../../tools/lab/embedded/install-postgres";
 
 it("chooses the newest server and skips installations that are too old, broken or client-only", () => {
   const root = mkdtempSync(join(tmpdir(), "evenkeel-binaries-"));
@@ -15,8 +15,8 @@ it("chooses the newest server and skips installations that are too old, broken o
     return join(root, version);
   };
   const unusable = [install("12.22"), install("17.2", ["psql"]), install("18.1", undefined, 127), join(root, "none")];
-  expect(chooseNewest(unusable)).toBeNull();
-  expect(chooseNewest([...unusable, install("13.9"), install("16beta1")])).toMatchObject({ major: 16 });
+  expect(chooseNewestBinaries(unusable)).toBeNull();
+  expect(chooseNewestBinaries([...unusable, install("13.9"), install("16beta1")])).toMatchObject({ major: 16 });
 });
 
 it.each([
@@ -27,5 +27,5 @@ it.each([
   ["linux", "VERSION_ID=arch\nID=nixos\n", "your package manager"],
   ["darwin", "", "brew install"],
 ])("returns the command that installs PostgreSQL on %s %j", (platform, osRelease, expected) => {
-  expect(chooseInstallLine(platform, osRelease)).toContain(expected);
+  expect(chooseInstallCommand(platform, osRelease)).toContain(expected);
 });

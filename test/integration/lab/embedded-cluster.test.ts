@@ -8,10 +8,10 @@ import pg from "pg";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { canMakeAccounts, makeAccount } from "../ssh/accounts";
 import { isDebian } from "../../../tools/setup/debian.mjs";
-import { findBinaries } from "../../../tools/lab/embedded/binaries";
+import { findPostgresBinaries } from "../../../tools/lab/embedded/binaries";
 import {
   startEmbeddedCluster,
-  whatIsMissing,
+  describeMissingPrerequisite,
   type EmbeddedCluster,
 } from "../../../tools/lab/embedded/embedded-cluster";
 import {
@@ -19,7 +19,7 @@ import {
   installCondaPostgres,
   unpackDebianPostgres,
 } from "../../../tools/lab/embedded/install-postgres";
-import { serverOf } from "../../../tools/lab/embedded/postmaster";
+import { findServerProcesses } from "../../../tools/lab/embedded/postmaster";
 
 const runFile = promisify(execFile);
 const inCi = process.env["CI"] === "true";
@@ -29,7 +29,7 @@ function ssh(cluster: EmbeddedCluster, node: string, command: string): Promise<{
 }
 
 /** Returns the PIDs of running processes whose command line contains the directory. Zombie processes are excluded. */
-function processesNaming(directory: string): readonly string[] {
+function findProcessesByDirectory(directory: string): readonly string[] {
   const listing = execFileSync("ps", ["-A", "-o", "pid=,stat=,args="], { encoding: "utf8" });
   return listing.split("\n").filter((line) => line.includes(directory) && !/^\s*\d+ Z/.test(line));
 }
@@ -43,7 +43,7 @@ async function until(isSo: () => boolean, what: string): Promise<void> {
 }
 
 const sources = [
-  { binaries: "installed", missing: findBinaries("installed") === null ? "PostgreSQL is not installed" : null },
+  { binaries: "installed", missing: findPostgresBinaries("installed") === null ? "PostgreSQL is not installed" : null },
   { binaries: "debian", missing: isDebian() ? null : "this is not Debian", install: unpackDebianPostgres },
   { binaries: "conda", missing: hasMicromamba() ? null : "there is no micromamba", install: installCondaPostgres },
 ] as const;
@@ -56,7 +56,7 @@ for (const source of sources) {
     () => {
       let cluster: EmbeddedCluster;
       beforeAll(async () => {
-        if ("install" in source && findBinaries(binaries) === null) source.install();
+        if ("install" in source && findPostgresBinaries(binaries) === null) source.install();
         cluster = await startEmbeddedCluster({ binaries });
       }, 600_000);
       afterAll(async () => cluster.stop());
@@ -126,14 +126,14 @@ for (const source of sources) {
 
       it("suspends and resumes a server", async () => {
         cluster.hang("keel-3");
-        const postmaster = serverOf(cluster.nodes[2].dataDirectory)?.postmaster ?? -1;
+        const postmaster = findServerProcesses(cluster.nodes[2].dataDirectory)?.postmaster ?? -1;
         expect(execFileSync("ps", ["-p", String(postmaster), "-o", "stat="], { encoding: "utf8" })).toMatch(/^T/);
         cluster.resume("keel-3");
         expect(await cluster.psql("keel-3", "SELECT pg_is_in_recovery() AS standby")).toEqual([{ standby: true }]);
       });
 
       it("kills only the primary's server", async () => {
-        const before = serverOf(cluster.nodes[0].dataDirectory);
+        const before = findServerProcesses(cluster.nodes[0].dataDirectory);
         expect(before?.children.length).toBeGreaterThan(3);
         const killed = await cluster.killPrimary();
         expect(killed.name).toBe("keel-1");
@@ -175,20 +175,20 @@ for (const source of sources) {
       });
 
       it("leaves no process and no file when stopped", async () => {
-        expect(processesNaming(cluster.directory).length).toBeGreaterThan(3);
+        expect(findProcessesByDirectory(cluster.directory).length).toBeGreaterThan(3);
         await cluster.stop();
         expect(existsSync(cluster.directory)).toBe(false);
-        expect(processesNaming(cluster.directory)).toEqual([]);
+        expect(findProcessesByDirectory(cluster.directory)).toEqual([]);
         await expect(cluster.stop()).resolves.toBeUndefined();
       });
     },
   );
 }
 
-describe.skipIf(whatIsMissing() !== null && !inCi)("embedded cluster whose parent process is killed", () => {
+describe.skipIf(describeMissingPrerequisite() !== null && !inCi)("embedded cluster whose parent process is killed", () => {
   it("leaves no process and no file", async () => {
     const directory = mkdtempSync(join(tmpdir(), "keel-"));
-    const segmentsBefore = sharedMemorySegments();
+    const segmentsBefore = countSharedMemorySegments();
     const script = join(import.meta.dirname, "../../../tools/lab/embedded/hold-cluster.ts");
     const starter = spawn(process.execPath, ["--import", "tsx", script, directory], {
       stdio: ["ignore", "pipe", "inherit"],
@@ -203,8 +203,8 @@ describe.skipIf(whatIsMissing() !== null && !inCi)("embedded cluster whose paren
     starter.kill("SIGKILL");
     await until(() => !existsSync(directory), "the removal of the directory");
     for (const pid of pids) expect(isAlive(pid)).toBe(false);
-    expect(processesNaming(directory)).toEqual([]);
-    expect(sharedMemorySegments()).toBe(segmentsBefore);
+    expect(findProcessesByDirectory(directory)).toEqual([]);
+    expect(countSharedMemorySegments()).toBe(segmentsBefore);
   }, 60_000);
 
   it("refuses a directory that is not empty", async () => {
@@ -217,7 +217,7 @@ describe.skipIf(whatIsMissing() !== null && !inCi)("embedded cluster whose paren
 });
 
 function postmasters(directory: string): readonly number[] {
-  return ["keel-1", "keel-2", "keel-3"].flatMap((node) => serverOf(join(directory, node, "data"))?.postmaster ?? []);
+  return ["keel-1", "keel-2", "keel-3"].flatMap((node) => findServerProcesses(join(directory, node, "data"))?.postmaster ?? []);
 }
 
 function isAlive(pid: number): boolean {
@@ -230,7 +230,7 @@ function isAlive(pid: number): boolean {
 }
 
 /** Returns the number of System V shared memory segments, or null if the kernel does not list them. */
-function sharedMemorySegments(): number | null {
+function countSharedMemorySegments(): number | null {
   const listing = "/proc/sysvipc/shm";
   return existsSync(listing) ? readFileSync(listing, "utf8").trim().split("\n").length : null;
 }

@@ -1,10 +1,10 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { startLab, whyNoLab, type Lab } from "../../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../../tools/lab/start-lab";
 
 const runFile = promisify(execFile);
-const why = whyNoLab();
+const why = checkLabRequirements();
 const inCi = process.env["CI"] === "true";
 const redis = "redis-server";
 

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { listMountsUnder, removeUnfinishedBuild, runIsolatedBuild } from "../../../tools/lab/hosts/isolated-build";
-import { whyNoLab } from "../../../tools/lab/why-no-lab";
+import { checkLabRequirements } from "../../../tools/lab/why-no-lab";
 
-describe.skipIf(whyNoLab() !== null)("an isolated lab build", () => {
+describe.skipIf(checkLabRequirements() !== null)("an isolated lab build", () => {
   let directory: string;
   let work: string;
   let outside: string;

@@ -1,14 +1,14 @@
 import { execFileSync } from "node:child_process";
 import { readlinkSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
-import { startLab, whyNoLab } from "../../../tools/lab/start-lab";
+import { startLab, checkLabRequirements } from "../../../tools/lab/start-lab";
 
 const listRoutes = (family: string): string[] =>
   (JSON.parse(execFileSync("ip", [family, "-json", "route"], { encoding: "utf8" })) as { dst: string }[]).map(
     ({ dst }) => dst,
   );
 
-it.skipIf(whyNoLab() !== null)(
+it.skipIf(checkLabRequirements() !== null)(
   "a lab test runs in its own network namespace, with a route only to its lab",
   async () => {
     expect(readlinkSync("/proc/self/ns/net")).not.toBe(readlinkSync(`/proc/${process.ppid}/ns/net`));

@@ -5,10 +5,10 @@ import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { LabRecord } from "../../../tools/lab/hosts/labs";
-import { startLab, whyNoLab, type Lab } from "../../../tools/lab/start-lab";
+import { startLab, checkLabRequirements, type Lab } from "../../../tools/lab/start-lab";
 
 const runFile = promisify(execFile);
-const why = whyNoLab();
+const why = checkLabRequirements();
 const skipped = why !== null && process.env["CI"] !== "true";
 const reason = why === null ? "" : ` (skipped: ${why})`;
 
@@ -17,7 +17,7 @@ async function ssh(config: string, host: string, command: string): Promise<strin
 }
 
 /** Lists the resources that a lab holds on the machine, by kind. All lists are empty after a complete cleanup. */
-function tracesOf(lab: LabRecord): Readonly<Record<string, readonly string[]>> {
+function listLabResources(lab: LabRecord): Readonly<Record<string, readonly string[]>> {
   const linesNaming = (what: string, program: string, ...args: readonly string[]): readonly string[] =>
     execFileSync(program, args, { encoding: "utf8" })
       .split("\n")
@@ -108,7 +108,7 @@ describe.skipIf(skipped)(`a lab${reason}`, () => {
 
   it("leaves nothing behind when stopped", async () => {
     expect(
-      Object.entries(tracesOf(lab.record))
+      Object.entries(listLabResources(lab.record))
         .filter(([, found]) => found.length === 0)
         .map(([name]) => name),
     ).toEqual(
@@ -116,7 +116,7 @@ describe.skipIf(skipped)(`a lab${reason}`, () => {
       ["mounts"],
     );
     await lab.stop();
-    expect(tracesOf(lab.record)).toSatisfy(isClean);
+    expect(listLabResources(lab.record)).toSatisfy(isClean);
   });
 
   it("lists the available clusters when an unknown one is requested", async () => {
@@ -137,17 +137,17 @@ describe.skipIf(skipped)(`a lab whose parent process is killed${reason}`, () => 
 
   it("leaves nothing behind", async () => {
     const { pid, record } = await holdLab();
-    expect(tracesOf(record)).not.toSatisfy(isClean);
+    expect(listLabResources(record)).not.toSatisfy(isClean);
     process.kill(pid, "SIGKILL");
-    await expect.poll(() => tracesOf(record), { timeout: 20_000 }).toSatisfy(isClean);
+    await expect.poll(() => listLabResources(record), { timeout: 20_000 }).toSatisfy(isClean);
   });
 
   it("is cleaned up at the next start if its supervisor is killed too", async () => {
     const { pid, record } = await holdLab();
     process.kill(record.keeper.pid, "SIGKILL");
     process.kill(pid, "SIGKILL");
-    await expect.poll(() => tracesOf(record)["hostProcesses"], { timeout: 20_000 }).toEqual([]);
+    await expect.poll(() => listLabResources(record)["hostProcesses"], { timeout: 20_000 }).toEqual([]);
     await (await startLab("etcd")).stop();
-    expect(tracesOf(record)).toSatisfy(isClean);
+    expect(listLabResources(record)).toSatisfy(isClean);
   });
 });

@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { HttpCall, HttpLogin } from "../../../main/probe/probe";
-import { OutcomeUnknown } from "../../../main/probe/wire/service-login";
-import { createWire, type Wire } from "../../../main/probe/wire/wire";
+import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
+import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
 import type { NodeAccess } from "../../../main/ssh/access";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { everyCertificate, passwordsOf } from "../../support/wire-parts";
@@ -19,7 +19,7 @@ describe("HTTP and word calls to services that misbehave", () => {
   const servers: Server[] = [];
   /** Both ends of every connection. */
   const dialled: Socket[] = [];
-  let wire: Wire;
+  let wire: ServiceClient;
   let uncaught: unknown[];
   const noticed = (error: unknown): void => void uncaught.push(error);
 
@@ -53,7 +53,7 @@ describe("HTTP and word calls to services that misbehave", () => {
 
   async function listen(server: Server): Promise<number> {
     uncaught = [];
-    wire = createWire(passwordsOf(), everyCertificate);
+    wire = createServiceClient(passwordsOf(), everyCertificate);
     servers.push(server);
     for (const event of ["connection", "secureConnection"])
       server.on(event, (socket: Socket) => {
@@ -79,7 +79,7 @@ describe("HTTP and word calls to services that misbehave", () => {
       () => new Error("it was answered"),
       (reason: unknown) => reason,
     );
-    if (error instanceof OutcomeUnknown) return `unknown: ${error.problem.kind}`;
+    if (error instanceof OutcomeUnknownError) return `unknown: ${error.problem.kind}`;
     return (error as { kind?: string }).kind ?? String(error);
   };
 

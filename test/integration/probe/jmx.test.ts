@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { readBeans } from "../../../main/probe/wire/jmx";
+import { readJmxBeans } from "../../../main/probe/wire/jmx";
 import type { NodeAccess } from "../../../main/ssh/access";
-import { freePort } from "../../../tools/lab/free-port";
+import { findFreePort } from "../../../tools/lab/free-port";
 import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
 
 const hasJava = spawnSync("java", ["-version"]).status === 0;
@@ -30,7 +30,7 @@ describe.skipIf(cannotRun || !hasJava)("JMX of a real JVM, behind a real sshd (n
 
   /** It runs keytool, which every Java has and which waits for its input, and calls itself by a name that leads nowhere. */
   async function toldWith(...settings: readonly string[]): Promise<unknown> {
-    const target = { kind: "tcp", host: "127.0.0.1", port: await freePort(["127.0.0.1"]) } as const;
+    const target = { kind: "tcp", host: "127.0.0.1", port: await findFreePort(["127.0.0.1"]) } as const;
     const jmx = [`host=${target.host}`, `port=${target.port}`, "ssl=false", "authenticate=false", ...settings];
     const options = [
       "-Xmx64m",
@@ -44,7 +44,7 @@ describe.skipIf(cannotRun || !hasJava)("JMX of a real JVM, behind a real sshd (n
       "java.lang:name=G1 Old*,type=GarbageCollector": ["CollectionTime"],
     };
     const read = async (): Promise<unknown> => {
-      const told = await readBeans(node, { kind: "jmx", service: "JMX", target, beans }, 30_000, 1 << 17);
+      const told = await readJmxBeans(node, { kind: "jmx", service: "JMX", target, beans }, 30_000, 1 << 17);
       // Its port is open a moment before its beans are.
       expect(told).not.toMatch(/NoSuchObjectException|NotBoundException/);
       return JSON.parse(told);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { wantedOfLayout } from "../../../main/engine/kafka/answers";
-import { decodeResponse, tellResponse } from "../../../main/probe/wire/kafka/codec";
-import { metadataFrame, metadataVersion } from "../../../tools/bench/kafka-frames";
+import { layoutFields } from "../../../main/engine/kafka/answers";
+import { decodeResponse, decodeResponseToJson } from "../../../main/probe/wire/kafka/codec";
+import { encodeMetadataResponse, metadataVersion } from "../../../tools/bench/kafka-frames";
 
 const brokers = [
   { nodeId: 1, host: "k1", rack: "a" },
@@ -17,8 +17,8 @@ const topicOf = (name: string, leaderId: number) => ({
     isrNodes: [leaderId],
   })),
 });
-const told = (topics: Parameters<typeof metadataFrame>[1]): string =>
-  tellResponse("Metadata", metadataVersion, metadataFrame(brokers, topics), wantedOfLayout);
+const told = (topics: Parameters<typeof encodeMetadataResponse>[1]): string =>
+  decodeResponseToJson("Metadata", metadataVersion, encodeMetadataResponse(brokers, topics), layoutFields);
 
 describe("an answer of which only a part is wanted", () => {
   it("is told as the same text whatever order a broker keeps its topics in", () => {
@@ -36,18 +36,18 @@ describe("an answer of which only a part is wanted", () => {
   });
 
   it("holds what the whole answer holds", () => {
-    const frame = metadataFrame(brokers, [topicOf("orders", 1)]);
+    const frame = encodeMetadataResponse(brokers, [topicOf("orders", 1)]);
     const whole = decodeResponse("Metadata", metadataVersion, frame);
-    expect(whole).toMatchObject(decodeResponse("Metadata", metadataVersion, frame, wantedOfLayout));
+    expect(whole).toMatchObject(decodeResponse("Metadata", metadataVersion, frame, layoutFields));
     expect(whole["brokers"]).toMatchObject([{ port: 9092 }, { port: 9092 }]);
   });
 
   it("is refused where it ends too early, or claims more than it has", () => {
-    const frame = metadataFrame(brokers, [topicOf("orders", 1)]);
+    const frame = encodeMetadataResponse(brokers, [topicOf("orders", 1)]);
     for (const length of [1, 20, frame.length - 1])
-      expect(() => tellResponse("Metadata", metadataVersion, frame.subarray(0, length), wantedOfLayout)).toThrow();
+      expect(() => decodeResponseToJson("Metadata", metadataVersion, frame.subarray(0, length), layoutFields)).toThrow();
     const claims = Buffer.from(frame);
     claims[5] = 120;
-    expect(() => tellResponse("Metadata", metadataVersion, claims, wantedOfLayout)).toThrow("a list of");
+    expect(() => decodeResponseToJson("Metadata", metadataVersion, claims, layoutFields)).toThrow("a list of");
   });
 });

@@ -1,10 +1,10 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { systemClock } from "../../../main/clock";
-import type { Call, Probe } from "../../../main/probe/probe";
-import { createTakeReadings } from "../../../main/probe/run-probes";
-import { OutcomeUnknown } from "../../../main/probe/wire/service-login";
-import { createWire, type Wire } from "../../../main/probe/wire/wire";
+import type { ForwardedCall, Probe } from "../../../main/probe/probe";
+import { createProbeRunner } from "../../../main/probe/run-probes";
+import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
+import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
 import type { NodeAccess } from "../../../main/ssh/access";
 import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
 import { everyCertificate, passwordsOf } from "../../support/wire-parts";
@@ -19,40 +19,40 @@ const message = (type: string, body: Buffer): Buffer => {
 const wants = (method: number): Buffer => message("R", Buffer.from([0, 0, 0, method]));
 const letIn = Buffer.concat([wants(0), message("Z", Buffer.from("I"))]);
 
-const redis = (port: number): Call => ({
+const redis = (port: number): ForwardedCall => ({
   kind: "redis",
   login: { target: { kind: "tcp", host: "127.0.0.1", port }, user: "" },
   command: ["INFO"],
 });
-const postgres = (port: number): Call => ({
+const postgres = (port: number): ForwardedCall => ({
   kind: "postgres",
   login: { target: { kind: "tcp", host: "127.0.0.1", port }, user: "monitor", database: "postgres" },
   statement: "SELECT 1",
 });
-const http = (port: number): Call => ({
+const http = (port: number): ForwardedCall => ({
   kind: "http",
   login: { service: "etcd", target: { kind: "tcp", host: "127.0.0.1", port }, tls: null },
   method: "GET",
   path: "/health",
 });
-const words = (port: number): Call => ({
+const words = (port: number): ForwardedCall => ({
   kind: "words",
   service: "ZooKeeper",
   target: { kind: "tcp", host: "127.0.0.1", port },
   word: "srvr",
 });
-const znode = (port: number): Call => ({
+const znode = (port: number): ForwardedCall => ({
   kind: "znode",
   service: "ZooKeeper",
   target: { kind: "tcp", host: "127.0.0.1", port },
   path: "/lock",
 });
-const cql = (port: number): Call => ({
+const cql = (port: number): ForwardedCall => ({
   kind: "cql",
   login: { target: { kind: "tcp", host: "127.0.0.1", port }, user: "" },
   statement: "SELECT JSON key FROM system.local",
 });
-const jmx = (port: number): Call => ({
+const jmx = (port: number): ForwardedCall => ({
   kind: "jmx",
   service: "JMX",
   target: { kind: "tcp", host: "127.0.0.1", port },
@@ -71,7 +71,7 @@ const ready = frame(1, 2, Buffer.alloc(0));
 const flood = Buffer.alloc(3 << 20, "A");
 
 /** What is asked, what a fake says to the first thing it hears and to all after it, and what becomes of the call. */
-const odd: readonly (readonly [string, (port: number) => Call, string | Buffer, string | Buffer, string])[] = [
+const odd: readonly (readonly [string, (port: number) => ForwardedCall, string | Buffer, string | Buffer, string])[] = [
   ["PostgreSQL that wants GSSAPI", postgres, wants(7), "", "login-unsupported"],
   ["PostgreSQL that wants SSPI", postgres, wants(9), "", "login-unsupported"],
   ["PostgreSQL with a row of nothing", postgres, letIn, message("D", Buffer.alloc(0)), "unknown: garbled"],
@@ -136,13 +136,13 @@ describe.skipIf(cannotRun)("services that answer what no service of their kind s
   const servers: Server[] = [];
   let ssh: RealSsh;
   let node: NodeAccess;
-  let wire: Wire;
+  let wire: ServiceClient;
 
   beforeAll(async () => {
     ssh = realSsh();
     node = ssh.node(ssh.login((await ssh.sshd()).port));
     await node.ready();
-    wire = createWire(passwordsOf(), everyCertificate);
+    wire = createServiceClient(passwordsOf(), everyCertificate);
   });
   afterAll(async () => {
     wire.close();
@@ -178,7 +178,7 @@ describe.skipIf(cannotRun)("services that answer what no service of their kind s
       (answer) => new Error(`it was answered: ${answer.slice(0, 80)}`),
       (reason: unknown) => reason,
     );
-    const kind = error instanceof OutcomeUnknown ? `unknown: ${error.problem.kind}` : (error as { kind?: string }).kind;
+    const kind = error instanceof OutcomeUnknownError ? `unknown: ${error.problem.kind}` : (error as { kind?: string }).kind;
     expect(kind ?? String(error)).toBe(outcome);
     for (const socket of asking) socket.end("imok");
     expect(await beside).toBe("imok");
@@ -206,7 +206,7 @@ describe.skipIf(cannotRun)("services that answer what no service of their kind s
       ask: { kind: "redis", login, command: [word] },
       parse: (text) => text,
     });
-    const take = createTakeReadings({ clock: systemClock, wire });
+    const take = createProbeRunner({ clock: systemClock, wire });
     const probes = { odd: probe("INFO"), saved: probe("LASTSAVE"), odder: probe("DBSIZE"), again: probe("LASTSAVE") };
     const taken = await take(node, "r1", probes, new Map());
     const told = Object.values(taken).map(({ reading, raw }) =>

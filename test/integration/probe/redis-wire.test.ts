@@ -5,28 +5,28 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { systemClock } from "../../../main/clock";
-import { parseInfo } from "../../../main/probe/parse/redis-info";
+import { parseRedisInfo } from "../../../main/probe/parse/redis-info";
 import type { RedisCall } from "../../../main/probe/probe";
-import { OutcomeUnknown } from "../../../main/probe/wire/service-login";
-import { createWire, type Wire } from "../../../main/probe/wire/wire";
-import type { Access, NodeAccess } from "../../../main/ssh/access";
+import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
+import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
+import type { SshAccess, NodeAccess } from "../../../main/ssh/access";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { createAccess } from "../../../main/ssh/pool";
-import { freePort } from "../../../tools/lab/free-port";
-import { startRedis, systemRedis, type RedisProcess } from "../../../tools/lab/redis-process";
-import { startSshd, systemSshd, type Sshd } from "../../../tools/lab/sshd";
+import { createSshAccess } from "../../../main/ssh/pool";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
+import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { everyCertificate, passwordsOf } from "../../support/wire-parts";
 
-const missing = process.env.CI === "true" ? null : systemRedis() === null || systemSshd() === null;
+const missing = process.env.CI === "true" ? null : getRedisServerPath() === null || getSshdPath() === null;
 
 describe.skipIf(missing === true)("calls to a real redis-server behind a real sshd", () => {
   let directory: string;
-  let sshd: Sshd;
-  let access: Access;
+  let sshd: SshdProcess;
+  let access: SshAccess;
   let node: NodeAccess;
   let open: RedisProcess;
   let locked: RedisProcess;
-  let wire: Wire;
+  let wire: ServiceClient;
   const accepted: string[] = [];
   const refused: string[] = [];
   const passwords = new Map([["default", "rightpw"]]);
@@ -38,13 +38,13 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     sshd = await startSshd({
       directory: join(directory, "sshd"),
       address: "127.0.0.1",
-      port: await freePort(["127.0.0.1"]),
+      port: await findFreePort(["127.0.0.1"]),
       authorizedKeys: [readFileSync(`${key}.pub`, "utf8").trim()],
     });
-    open = await startRedis(join(directory, "open"), await freePort(["127.0.0.1"]));
-    locked = await startRedis(join(directory, "locked"), await freePort(["127.0.0.1"]), ["--requirepass", "rightpw"]);
+    open = await startRedis(join(directory, "open"), await findFreePort(["127.0.0.1"]));
+    locked = await startRedis(join(directory, "locked"), await findFreePort(["127.0.0.1"]), ["--requirepass", "rightpw"]);
     locked.cli("-a", "rightpw", "ACL", "SETUSER", "reader", "on", ">readerpw", "+info", "+ping", "~*");
-    access = createAccess({
+    access = createSshAccess({
       clock: systemClock,
       random: Math.random,
       newNonce: () => "0123456789abcdef0123456789abcdef",
@@ -76,7 +76,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     access.know("node", { host: "node" });
     node = access.node("node");
     await node.ready();
-    wire = createWire(
+    wire = createServiceClient(
       passwordsOf(
         ({ user }) => passwords.get(user) ?? null,
         (user, isRight) => {
@@ -122,9 +122,9 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
   });
 
   it("hears of a server's death without asking it", async () => {
-    const doomed = await startRedis(join(directory, "doomed"), await freePort(["127.0.0.1"]));
+    const doomed = await startRedis(join(directory, "doomed"), await findFreePort(["127.0.0.1"]));
     const hungUp: string[] = [];
-    const own = createWire(passwordsOf(), everyCertificate, (name) => hungUp.push(name));
+    const own = createServiceClient(passwordsOf(), everyCertificate, (name) => hungUp.push(name));
     try {
       const login = { target: { kind: "tcp", host: "127.0.0.1", port: doomed.port }, user: "" } as const;
       await own.call(node, { kind: "redis", login, command: ["PING"] }, 30_000);
@@ -138,7 +138,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
   });
 
   it("reads INFO of this version", async () => {
-    const info = parseInfo(await call(open.port, ["INFO"]));
+    const info = parseRedisInfo(await call(open.port, ["INFO"]));
     expect(info).toMatchObject({ mode: "standalone", port: open.port, processId: open.pid, keyCount: 1 });
     expect(info.replication).toMatchObject({ role: "master", replicas: [] });
   });
@@ -147,7 +147,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     expect(await call(locked.port, ["PING"])).toBe('"PONG"');
     expect([accepted, refused]).toEqual([["default"], []]);
     passwords.set("reader", "readerpw");
-    expect(parseInfo(await call(locked.port, ["INFO"], "reader")).port).toBe(locked.port);
+    expect(parseRedisInfo(await call(locked.port, ["INFO"], "reader")).port).toBe(locked.port);
     await expect(call(locked.port, ["DBSIZE"], "reader")).rejects.toMatchObject({ kind: "permission-denied" });
   });
 
@@ -169,7 +169,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
   });
 
   it("says that a server has no connection left", async () => {
-    const small = await startRedis(join(directory, "small"), await freePort(["127.0.0.1"]), ["--maxclients", "1"]);
+    const small = await startRedis(join(directory, "small"), await findFreePort(["127.0.0.1"]), ["--maxclients", "1"]);
     const holder = connect(small.port, "127.0.0.1");
     await new Promise((resolve) => holder.once("connect", resolve));
     await expect(call(small.port, ["PING"])).rejects.toMatchObject({ kind: "too-many-clients" });
@@ -184,8 +184,8 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
       const waiting = ["one", "two"].map((word) => call(open.port, ["ECHO", word], "", 700));
       for (const one of waiting) {
         const error: unknown = await one.catch((problem: unknown) => problem);
-        expect(error).toBeInstanceOf(OutcomeUnknown);
-        expect((error as OutcomeUnknown).problem).toMatchObject({ kind: "silent" });
+        expect(error).toBeInstanceOf(OutcomeUnknownError);
+        expect((error as OutcomeUnknownError).problem).toMatchObject({ kind: "silent" });
       }
       await expect(call(open.port, ["PING"], "", 700)).rejects.toMatchObject({ kind: "silent" });
     } finally {
@@ -201,8 +201,8 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     await new Promise((resolve) => setTimeout(resolve, 100));
     cut();
     const error = await sent;
-    expect(error).toBeInstanceOf(OutcomeUnknown);
-    expect((error as OutcomeUnknown).problem).toMatchObject({ kind: "connection-lost" });
+    expect(error).toBeInstanceOf(OutcomeUnknownError);
+    expect((error as OutcomeUnknownError).problem).toMatchObject({ kind: "connection-lost" });
     relay.close();
   });
 
@@ -219,8 +219,8 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     const port = await listening(server);
     const sent = (["ECHO", "FAILOVER"] as const).map((word) => call(port, [word]).catch((problem: unknown) => problem));
     const errors = await Promise.all(sent);
-    for (const error of errors) expect(error).toBeInstanceOf(OutcomeUnknown);
-    expect(errors.map((error) => (error as OutcomeUnknown).problem.kind)).toEqual(["garbled", "interrupted"]);
+    for (const error of errors) expect(error).toBeInstanceOf(OutcomeUnknownError);
+    expect(errors.map((error) => (error as OutcomeUnknownError).problem.kind)).toEqual(["garbled", "interrupted"]);
     expect(taken.join("")).toContain("FAILOVER");
     server.close();
   });

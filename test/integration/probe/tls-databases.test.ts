@@ -3,20 +3,20 @@ import { chmodSync, chownSync, copyFileSync, mkdirSync, writeFileSync } from "no
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Answer, Cluster } from "../../../contract/model/inventory";
+import type { PromptResponse, Cluster } from "../../../contract/model/inventory";
 import { listProcesses } from "../../../main/discover/processes";
-import type { AnyEngine, Discovered } from "../../../main/engine/engine";
+import type { AnyEngine, HostDiscoveryResult } from "../../../main/engine/engine";
 import { etcd } from "../../../main/engine/etcd";
 import { postgresql } from "../../../main/engine/postgresql";
-import type { Call } from "../../../main/probe/probe";
-import { reasonOf } from "../../../main/probe/run-probes";
-import type { Wire } from "../../../main/probe/wire/wire";
+import type { ForwardedCall } from "../../../main/probe/probe";
+import { describeProbeError } from "../../../main/probe/run-probes";
+import type { ServiceClient } from "../../../main/probe/wire/wire";
 import type { NodeAccess } from "../../../main/ssh/access";
-import { makeAuthority, type IssuedFiles } from "../../../tools/lab/certificates";
-import { findBinaries } from "../../../tools/lab/embedded/binaries";
-import { freePort } from "../../../tools/lab/free-port";
-import { rootFileSystem } from "../../../tools/lab/hosts/root-filesystem";
-import { whyNoLab } from "../../../tools/lab/why-no-lab";
+import { createCertificateAuthority, type CertificateFiles } from "../../../tools/lab/certificates";
+import { findPostgresBinaries } from "../../../tools/lab/embedded/binaries";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { ensureRootFileSystem } from "../../../tools/lab/hosts/root-filesystem";
+import { checkLabRequirements } from "../../../tools/lab/why-no-lab";
 import { createPerson, secret, type Person } from "../ssh/person";
 import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
 import { openWire } from "../../support/wire-parts";
@@ -28,11 +28,11 @@ const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", () => {
   let ssh: RealSsh;
   let node: NodeAccess;
-  let issue: ReturnType<typeof makeAuthority>;
-  let files: IssuedFiles;
-  let wire: Wire;
+  let issue: ReturnType<typeof createCertificateAuthority>;
+  let files: CertificateFiles;
+  let wire: ServiceClient;
   let person: Person;
-  let answer: Answer = secret("right");
+  let answer: PromptResponse = secret("right");
   const started: ChildProcess[] = [];
 
   beforeAll(async () => {
@@ -40,7 +40,7 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
     chmodSync(ssh.directory, 0o755);
     node = ssh.node(ssh.login((await ssh.sshd()).port));
     await node.ready();
-    issue = makeAuthority(join(ssh.directory, "tls"));
+    issue = createCertificateAuthority(join(ssh.directory, "tls"));
     files = issue("database");
     person = createPerson(() => answer);
     ({ wire } = openWire(join(ssh.directory, "kept"), person, cluster));
@@ -55,9 +55,9 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
     await ssh.close();
   });
 
-  const call = (asked: Call): Promise<string> => wire.call(node, asked, 10_000);
+  const call = (asked: ForwardedCall): Promise<string> => wire.call(node, asked, 10_000);
   /** The machine may run others' servers beside this one. */
-  const look = async (engine: AnyEngine, name: string, user = ""): Promise<Discovered | undefined> =>
+  const look = async (engine: AnyEngine, name: string, user = ""): Promise<HostDiscoveryResult | undefined> =>
     engine.discovery?.look(node, {
       address: "127.0.0.1",
       addresses: [],
@@ -65,7 +65,7 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
       processes: async () =>
         (await listProcesses(node, [name])).filter(({ pid }) => started.some((one) => one.pid === pid)),
       call,
-      reasonOf: (error) => reasonOf(error, "node"),
+      reasonOf: (error) => describeProbeError(error, "node"),
     });
   async function until(work: () => Promise<unknown>): Promise<void> {
     for (let attempt = 0; attempt < 100; attempt += 1) {
@@ -80,7 +80,7 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
   }
 
   it("reads PostgreSQL whose pg_hba.conf has only hostssl, with a password that was asked for once", async () => {
-    const binaries = findBinaries();
+    const binaries = findPostgresBinaries();
     if (binaries === null) throw new Error("PostgreSQL is missing");
     const data = join(ssh.directory, "pg", "data");
     const at = (file: string): string => join(ssh.directory, "pg", file);
@@ -98,7 +98,7 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
     const initdb = ["-D", data, "-U", "postgres", `--pwfile=${at("password")}`, "--auth=scram-sha-256", "--no-sync"];
     execFileSync(join(binaries.directory, "initdb"), [...initdb, "--no-locale"], { stdio: "ignore", ...nobody });
     writeFileSync(join(data, "pg_hba.conf"), "hostssl all all all scram-sha-256\n");
-    const port = await freePort(["127.0.0.1"]);
+    const port = await findFreePort(["127.0.0.1"]);
     const settings = {
       ...{ listen_addresses: "127.0.0.1", port, unix_socket_directories: "", dynamic_shared_memory_type: "mmap" },
       ...{ ssl: "on", ssl_cert_file: at("server.crt"), ssl_key_file: at("server.key") },
@@ -129,17 +129,17 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
         asked.kind === "postgres" && asked.login.target.kind === "tcp" && asked.login.target.port === port
           ? call(asked)
           : Promise.reject(new Error("another's")),
-      reasonOf: (error) => reasonOf(error, "node"),
+      reasonOf: (error) => describeProbeError(error, "node"),
     });
     expect(found?.members.map(({ member }) => [member.settings.port, member.settings.tls])).toEqual([[port, true]]);
     expect(person.asked.length).toBe(1);
   });
 
-  it.skipIf(whyNoLab() !== null && process.env.CI !== "true")(
+  it.skipIf(checkLabRequirements() !== null && process.env.CI !== "true")(
     "reads etcd that wants client certificates and, once its accounts are on, a user and a password",
     async () => {
-      const program = join(await rootFileSystem(console.log), "usr", "bin", "etcd");
-      const [port, peerPort] = [await freePort(["127.0.0.1"]), await freePort(["127.0.0.1"])];
+      const program = join(await ensureRootFileSystem(console.log), "usr", "bin", "etcd");
+      const [port, peerPort] = [await findFreePort(["127.0.0.1"]), await findFreePort(["127.0.0.1"])];
       const url = `https://127.0.0.1:${port}`;
       const words = Object.entries({
         name: "e1",

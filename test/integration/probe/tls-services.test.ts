@@ -2,52 +2,52 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Certificate } from "../../../contract/model/certificates";
-import type { Answer, Cluster } from "../../../contract/model/inventory";
-import type { CertificateDesk } from "../../../main/core/credentials/certificates";
-import type { Passwords } from "../../../main/core/credentials/passwords";
+import type { PromptResponse, Cluster } from "../../../contract/model/inventory";
+import type { CertificateStore } from "../../../main/core/credentials/certificates";
+import type { PasswordCache } from "../../../main/core/credentials/passwords";
 import { certificateRules } from "../../../main/assess/certificates";
 import { systemClock } from "../../../main/clock";
 import { listProcesses } from "../../../main/discover/processes";
-import type { DiscoveryAsk } from "../../../main/engine/engine";
-import { redisCluster } from "../../../main/engine/redis-cluster";
-import type { RedisCall, Tls } from "../../../main/probe/probe";
+import type { DiscoveryContext } from "../../../main/engine/engine";
+import { redisClusterEngine } from "../../../main/engine/redis-cluster";
+import type { RedisCall, TlsOptions } from "../../../main/probe/probe";
 import { parseCertificate } from "../../../main/probe/certificates";
-import { gather } from "../../../main/monitor/gather";
-import { createTakeReadings, reasonOf } from "../../../main/probe/run-probes";
-import type { Wire } from "../../../main/probe/wire/wire";
-import type { Access, NodeAccess } from "../../../main/ssh/access";
-import { makeAuthority, type IssuedFiles } from "../../../tools/lab/certificates";
-import { freePort } from "../../../tools/lab/free-port";
-import { startRedis, systemRedis, type RedisProcess } from "../../../tools/lab/redis-process";
+import { gatherReadings } from "../../../main/monitor/gather";
+import { createProbeRunner, describeProbeError } from "../../../main/probe/run-probes";
+import type { ServiceClient } from "../../../main/probe/wire/wire";
+import type { SshAccess, NodeAccess } from "../../../main/ssh/access";
+import { createCertificateAuthority, type CertificateFiles } from "../../../tools/lab/certificates";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
 import { createPerson, secret, type Person } from "../ssh/person";
 import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
 import { openWire } from "../../support/wire-parts";
 
-const lacksRedis = systemRedis() === null && process.env.CI !== "true";
+const lacksRedis = getRedisServerPath() === null && process.env.CI !== "true";
 
 describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a real sshd", () => {
   let ssh: RealSsh;
   let node: NodeAccess;
-  let issue: (name: string, days?: number) => IssuedFiles;
-  let files: IssuedFiles;
+  let issue: (name: string, days?: number) => CertificateFiles;
+  let files: CertificateFiles;
   let servers: RedisProcess[];
-  let wire: Wire;
-  let desk: CertificateDesk;
-  let passwords: Passwords;
+  let wire: ServiceClient;
+  let desk: CertificateStore;
+  let passwords: PasswordCache;
   let person: Person;
-  let answer: Answer = secret("right");
+  let answer: PromptResponse = secret("right");
 
   beforeAll(async () => {
     ssh = realSsh();
     node = ssh.node(ssh.login((await ssh.sshd()).port));
     await node.ready();
-    issue = makeAuthority(join(ssh.directory, "tls"));
+    issue = createCertificateAuthority(join(ssh.directory, "tls"));
     files = issue("redis");
     const words = ["--cluster-enabled", "yes", "--requirepass", "right"];
     servers = [];
     for (const name of ["a", "b", "c"]) {
-      const port = await freePort(["127.0.0.1"]);
-      const place = ["--cluster-port", String(await freePort(["127.0.0.1"])), "--tls-cluster", "yes"];
+      const port = await findFreePort(["127.0.0.1"]);
+      const place = ["--cluster-port", String(await findFreePort(["127.0.0.1"])), "--tls-cluster", "yes"];
       servers.push(await startRedis(join(ssh.directory, name), port, [...words, ...place], files));
     }
     mkdirSync(join(ssh.directory, "kept"));
@@ -72,8 +72,8 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
     members: [],
     addedAt: 0,
   };
-  const own = (): Tls => ({ serverName: "", caFile: "", certFile: `host:${files.cert}`, keyFile: `host:${files.key}` });
-  const call = ({ port }: { readonly port: number }, tls: Tls | null = own(), user = ""): RedisCall => ({
+  const own = (): TlsOptions => ({ serverName: "", caFile: "", certFile: `host:${files.cert}`, keyFile: `host:${files.key}` });
+  const call = ({ port }: { readonly port: number }, tls: TlsOptions | null = own(), user = ""): RedisCall => ({
     kind: "redis",
     login: { target: { kind: "tcp", host: "127.0.0.1", port }, user, tls },
     command: ["CLUSTER", "MYID"],
@@ -90,7 +90,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
     await expect(wire.call(node, call(first(), bare), 5_000)).rejects.toMatchObject({
       kind: "client-certificate-missing",
     });
-    const other = makeAuthority(join(ssh.directory, "other"))("stranger");
+    const other = createCertificateAuthority(join(ssh.directory, "other"))("stranger");
     const strange = { ...bare, certFile: other.cert, keyFile: other.key };
     await expect(wire.call(node, call(first(), strange), 5_000)).rejects.toMatchObject({
       kind: "client-certificate-refused",
@@ -101,7 +101,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
   });
 
   it("tells a missing client certificate from a handshake without a common cipher, also with TLS 1.2", async () => {
-    const port = await freePort(["127.0.0.1"]);
+    const port = await findFreePort(["127.0.0.1"]);
     const old = await startRedis(join(ssh.directory, "old"), port, ["--tls-protocols", "TLSv1.2"], files);
     try {
       const bare = { serverName: "", caFile: "", certFile: "", keyFile: "" };
@@ -142,7 +142,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
   });
 
   it("is found out by discovery, with the certificate that the server's own file names", async () => {
-    const ask: DiscoveryAsk = {
+    const ask: DiscoveryContext = {
       address: "127.0.0.1",
       addresses: [],
       given: { user: "", certFile: files.cert, keyFile: files.key },
@@ -150,15 +150,15 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
       processes: async () =>
         (await listProcesses(node, ["redis-server"])).filter(({ pid }) => servers.some((one) => one.pid === pid)),
       call: (asked) => wire.call(node, asked, 10_000),
-      reasonOf: (error) => reasonOf(error, "node"),
+      reasonOf: (error) => describeProbeError(error, "node"),
     };
-    const found = await redisCluster.discovery?.look(node, ask);
+    const found = await redisClusterEngine.discovery?.look(node, ask);
     // These servers were started by hand with flags only, so they are monitored but could not be started again.
     expect(found?.problems.map(({ code }) => code)).toEqual(servers.map(() => "redis-replication/launch.no-file"));
     expect(found?.members.map(({ member }) => [member.settings.port, member.settings.tls])).toEqual(
       servers.map(({ port }) => [port, true]).sort(([one], [other]) => Number(one) - Number(other)),
     );
-    const unasked = await redisCluster.discovery?.look(node, {
+    const unasked = await redisClusterEngine.discovery?.look(node, {
       ...ask,
       given: { user: "", certFile: "", keyFile: "" },
     });
@@ -168,7 +168,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
         join(ssh.directory, ["a", "b", "c"][at] ?? "", "redis.conf"),
         `port 0\ntls-port ${port}\ntls-cert-file "${files.cert}"\ntls-key-file ${files.key}\n`,
       );
-    const ownFiles = await redisCluster.discovery?.look(node, {
+    const ownFiles = await redisClusterEngine.discovery?.look(node, {
       ...ask,
       given: { user: "", certFile: "", keyFile: "" },
     });
@@ -190,7 +190,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
       parseCertificate(await wire.call(node, { kind: "certificate", of: call(first()) }, 5_000));
     const place = { node: "node", service: "Redis", target: `127.0.0.1:${port}` };
     const services = [{ ...place, member: "a", present }];
-    const [seen] = await desk.read(services, reasonOf);
+    const [seen] = await desk.read(services, describeProbeError);
     expect([seen?.known?.subject, seen?.presented?.subject]).toEqual(["CN=redis", "CN=renewed"]);
     const accepted = [
       { ...place, oldFingerprint: seen?.known?.fingerprint ?? "", newFingerprint: seen?.presented?.fingerprint ?? "" },
@@ -208,10 +208,10 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
     const settings = { port, tls: true, certFile: files.cert, keyFile: files.key, nodeId: "a" };
     const dayMs = 86_400_000;
     const after = async (days: number): Promise<readonly (readonly [string, string | undefined])[]> =>
-      redisCluster.open(async (engine) => {
+      redisClusterEngine.open(async (engine) => {
         const clock = { ...systemClock, nowMs: () => Date.now() + days * dayMs };
-        const parts = { access: { node: () => node } as unknown as Access, take: createTakeReadings({ clock, wire }) };
-        const { members } = await gather(parts, engine, [{ member: "a", node: "node", settings }], null);
+        const parts = { access: { node: () => node } as unknown as SshAccess, take: createProbeRunner({ clock, wire }) };
+        const { members } = await gatherReadings(parts, engine, [{ member: "a", node: "node", settings }], null);
         return certificateRules.flatMap((rule) => rule.find(members).map(({ level }) => [rule.code, level] as const));
       });
     expect(await after(0)).toEqual([]);

@@ -4,8 +4,8 @@ import { chmodSync, existsSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import type { Given } from "../../../main/ssh/prompter";
-import type { Sshd } from "../../../tools/lab/sshd";
+import type { PrompterResult } from "../../../main/ssh/prompter";
+import type { SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type Account } from "./accounts";
 import { cannotRun, realSsh, type RealSsh } from "./real-node";
 
@@ -16,7 +16,7 @@ const identify = `[ -w /etc/passwd ] && echo "root $$"`;
 
 describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("reading as another account", () => {
   let ssh: RealSsh;
-  let sshd: Sshd;
+  let sshd: SshdProcess;
   let account: Account;
   const findRules = (): string => `/etc/sudoers.d/evenkeel-test-${account.name}`;
 
@@ -37,7 +37,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("reading a
     execFileSync("/bin/sh", ["-c", 'printf "%s\\n" "$1" | install -m 440 /dev/stdin "$2"', "sh", rule, findRules()]);
   }
 
-  function logIn(answer?: Given) {
+  function logIn(answer?: PrompterResult) {
     const { access, asked } = ssh.access(ssh.login(sshd.port, { user: account.name }), answer);
     return { access, asked, node: access.node("node") };
   }

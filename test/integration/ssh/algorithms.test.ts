@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { allowedAlgorithms, openToPrefixTruncation, readCryptoAbilities } from "../../../main/ssh/built-in/algorithms";
-import { say } from "../../../contract/i18n/format-message";
+import { listAllowedAlgorithms, findTerrapinWeakness, readCryptoCapabilities } from "../../../main/ssh/built-in/algorithms";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
-import { freePort } from "../../../tools/lab/free-port";
-import { startSshd, systemSshd, type SshdOptions } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startSshd, getSshdPath, type SshdOptions } from "../../../tools/lab/sshd";
 import { connectTo, loginTo, refusalOf } from "./person";
 
 interface Profile {
@@ -64,7 +64,7 @@ const profiles: readonly Profile[] = [
   },
 ];
 
-describe.skipIf(systemSshd() === null && process.env.CI !== "true")("algorithms, by real servers that know few", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("algorithms, by real servers that know few", () => {
   let directory: string;
   beforeAll(() => {
     directory = mkdtempSync(join(tmpdir(), "evenkeel-algorithms-"));
@@ -77,7 +77,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("algorithms,
       const sshd = await startSshd({
         directory: join(directory, String(index)),
         address: "127.0.0.1",
-        port: await freePort(["127.0.0.1"]),
+        port: await findFreePort(["127.0.0.1"]),
         authorizedKeys: [readFileSync(join(directory, "id.pub"), "utf8").trim()],
         config,
         ...(hostKeyTypes && { hostKeyTypes }),
@@ -101,7 +101,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("algorithms,
     const sshd = await startSshd({
       directory: join(directory, "old-bastion"),
       address: "127.0.0.1",
-      port: await freePort(["127.0.0.1"]),
+      port: await findFreePort(["127.0.0.1"]),
       authorizedKeys: [],
       config: ["KexAlgorithms diffie-hellman-group1-sha1"],
     });
@@ -110,7 +110,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("algorithms,
       const bastion = loginTo(sshd.port, { host: "bastion", ...known });
       const error = await refusalOf(loginTo(sshd.port, { jumps: [bastion], ...known }));
       expect([error.kind, error.node, error.facts.hop]).toEqual(["no-common-algorithm", "node", "bastion"]);
-      const said = say(catalogues.en, "en", error.sentence);
+      const said = formatMessage(catalogues.en, "en", error.sentence);
       expect(said).toMatch(/^bastion and Evenkeel have no key exchange in common\. bastion offers: /);
       expect(said).toMatch(/in the sshd_config of bastion, or choose the system's ssh for node under Reached by/);
       const own = await refusalOf(bastion);
@@ -122,18 +122,18 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("algorithms,
 
   it("is offered only what the runtime's crypto library can do", () => {
     const none = { ciphers: new Set<string>(), curves: new Set<string>(), x25519: false, group14: false };
-    expect(allowedAlgorithms(none)).toMatchObject({ kex: [], cipher: [] });
-    const boring = { ...readCryptoAbilities(), ciphers: new Set(["aes-128-gcm", "aes-128-ctr"]) };
-    expect(allowedAlgorithms(boring).cipher).toEqual(["aes128-gcm@openssh.com", "aes128-ctr"]);
+    expect(listAllowedAlgorithms(none)).toMatchObject({ kex: [], cipher: [] });
+    const boring = { ...readCryptoCapabilities(), ciphers: new Set(["aes-128-gcm", "aes-128-ctr"]) };
+    expect(listAllowedAlgorithms(boring).cipher).toEqual(["aes128-gcm@openssh.com", "aes128-ctr"]);
   });
 
   it("refuses what is open to cut-off first packets: ChaCha20 and encrypt-then-MAC without strict key exchange", () => {
     const chacha = "chacha20-poly1305@openssh.com";
     const etm = "hmac-sha2-256-etm@openssh.com";
-    expect(openToPrefixTruncation({ cipher: chacha, mac: "", isStrict: false })).toBe(chacha);
-    expect(openToPrefixTruncation({ cipher: "aes128-ctr", mac: etm, isStrict: false })).toBe(etm);
-    expect(openToPrefixTruncation({ cipher: chacha, mac: "", isStrict: true })).toBeNull();
-    expect(openToPrefixTruncation({ cipher: "aes128-gcm@openssh.com", mac: "", isStrict: false })).toBeNull();
-    expect(openToPrefixTruncation({ cipher: "aes128-ctr", mac: "hmac-sha2-256", isStrict: false })).toBeNull();
+    expect(findTerrapinWeakness({ cipher: chacha, mac: "", isStrict: false })).toBe(chacha);
+    expect(findTerrapinWeakness({ cipher: "aes128-ctr", mac: etm, isStrict: false })).toBe(etm);
+    expect(findTerrapinWeakness({ cipher: chacha, mac: "", isStrict: true })).toBeNull();
+    expect(findTerrapinWeakness({ cipher: "aes128-gcm@openssh.com", mac: "", isStrict: false })).toBeNull();
+    expect(findTerrapinWeakness({ cipher: "aes128-ctr", mac: "hmac-sha2-256", isStrict: false })).toBeNull();
   });
 });

@@ -6,7 +6,7 @@ import type { NodeView } from "../../../contract/model/health";
 import { runCommand } from "../../../main/cli/command";
 import { systemClock } from "../../../main/clock";
 import { openJournal } from "../../../main/recovery/journal/journal";
-import { freePort } from "../../../tools/lab/free-port";
+import { findFreePort } from "../../../tools/lab/free-port";
 import { world } from "../../unit/recovery/world";
 import { cannotRun, realSsh, type RealSsh } from "./real-node";
 import { openCore, type OpenCore } from "../core/open-core";
@@ -19,7 +19,7 @@ describe.skipIf(cannotRun)("the login of a kept host", () => {
 
   beforeAll(async () => {
     ssh = realSsh();
-    wrongPort = await freePort(["127.0.0.1"]);
+    wrongPort = await findFreePort(["127.0.0.1"]);
     writeFileSync(
       join(ssh.directory, "config"),
       `Host *

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { readStartFailure } from "../../../main/engine/shared/control/start-failure";
 import { verifyEffects } from "../../../main/engine/shared/control/verify";
-import { startEffect, stopEffect } from "../../../main/engine/shared/service";
+import { createStartEffect, createStopEffect } from "../../../main/engine/shared/service";
 import type { ServiceControl } from "../../../main/engine/shared/service-control";
-import type { Sshd } from "../../../tools/lab/sshd";
+import type { SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type Account } from "./accounts";
 import { cannotRun, realSsh, type RealSsh } from "./real-node";
 
@@ -17,7 +17,7 @@ const limits = { deadlineMs: 30_000, maxBytes: 64 << 10 };
 
 describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("checks of a stop and a start", () => {
   let ssh: RealSsh;
-  let sshd: Sshd;
+  let sshd: SshdProcess;
   let account: Account;
   let rules: string;
 
@@ -72,16 +72,16 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("checks of
   it("refuse a stop whose start sudo would deny, even if sudo answers only after a password", async () => {
     allow("ALL=(root) /usr/bin/true stop");
     const { node, asked } = connect();
-    expect(await verifyEffects(node, [stopEffect(commands, "app", 0)])).toMatchObject([
+    expect(await verifyEffects(node, [createStopEffect(commands, "app", 0)])).toMatchObject([
       { code: "control/sudo-missing", facts: { sudoers: `${account.name} ALL=(root) NOPASSWD: /usr/bin/true start` } },
     ]);
     allow("ALL=(root) /usr/bin/true stop, /usr/bin/true start");
-    expect(await verifyEffects(node, [stopEffect(commands, "app", 0)])).toEqual([]);
+    expect(await verifyEffects(node, [createStopEffect(commands, "app", 0)])).toEqual([]);
     expect(asked).toEqual(["sudo-password"]);
   });
 
   it("print both lines for a login without any sudo rule", async () => {
-    const [objection] = await verifyEffects(connect().node, [stopEffect(commands, "app", 0)]);
+    const [objection] = await verifyEffects(connect().node, [createStopEffect(commands, "app", 0)]);
     expect(String(objection.facts.sudoers).match(/true \w+$/gm)).toEqual(["true stop", "true start"]);
   });
 
@@ -92,17 +92,17 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("checks of
     ["control/start-needs.unwritable", ["sleep"], { outputFile: "/etc/passwd" }],
     ["control/variables-withheld", ["sleep"], { withheld: ["KAFKA_OPTS"], required: ["KAFKA_OPTS"] }],
   ])("find what a start lacks: %s", async (code, argv, rest) => {
-    const effect = startEffect(describeServer(argv, rest), account.name);
+    const effect = createStartEffect(describeServer(argv, rest), account.name);
     expect(await verifyEffects(connect().node, [effect])).toMatchObject([{ code }]);
   });
 
   it("never signal process 0", async () => {
-    const effect = stopEffect(describeServer(["sleep"]), account.name, 0);
+    const effect = createStopEffect(describeServer(["sleep"]), account.name, 0);
     expect(await verifyEffects(connect().node, [effect])).toMatchObject([{ code: "control/pid-unknown" }]);
   });
 
   it("a start that fails at once shows its output, and ran in the recorded directory and environment", async () => {
-    const effect = startEffect(
+    const effect = createStartEffect(
       describeServer(["sh", "-c", 'echo "$PWD $JAVA_HOME ${TZ-unset}" >&2; exit 3']),
       account.name,
     );
@@ -115,7 +115,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("checks of
   it("a server that exits after its start returned is reported with its first output", async () => {
     const { node } = connect();
     const script = "echo starting; until [ -e go ]; do sleep 0.2; done; echo fatal; exit 1";
-    const effect = startEffect(describeServer(["sh", "-c", script]), account.name);
+    const effect = createStartEffect(describeServer(["sh", "-c", script]), account.name);
     expect(await node.runDurably(randomUUID(), effect.command, limits)).toMatchObject({ ending: { code: 0 } });
     const whileRunning = await readStartFailure(node, effect, 0);
     writeFileSync(join(account.home, "go"), "");

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { durableScriptSha256 } from "../../../main/ssh/shell/durable-run";
 import { durableScript } from "../../../main/ssh/shell/durable-script";
-import { quote } from "../../../main/ssh/quote";
+import { quoteShellArgs } from "../../../main/ssh/quote";
 
 /** What may be /bin/sh on a node. */
 const shells = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"], ["/bin/mksh"]] as const;
@@ -29,7 +29,7 @@ describe("the script that runs a command once", () => {
     shell: readonly string[] = ["/bin/sh"],
   ): string {
     const set = Object.entries({ ek_script: script, ek_effect: effect, ek_listing: "", ek_spec: "spec", ek_stdin: "" });
-    const input = `{\n${set.map(([name, value]) => `${name}=${quote([value])}\n`).join("")}eval "$ek_script"\nek_${act} ${quote(words)}\n}\n`;
+    const input = `{\n${set.map(([name, value]) => `${name}=${quoteShellArgs([value])}\n`).join("")}eval "$ek_script"\nek_${act} ${quoteShellArgs(words)}\n}\n`;
     const [program = "", ...flags] = shell;
     return spawnSync(program, [...flags, "-s"], { input, encoding: "utf8", timeout: 60_000 }).stdout.replaceAll(
       / +\n/g,
@@ -153,7 +153,7 @@ describe("the script that runs a command once", () => {
       ek_spec: "s",
       ek_stdin: "",
     });
-    const text = set.map(([name, value]) => `${name}=${quote([value])}\n`).join("");
+    const text = set.map(([name, value]) => `${name}=${quoteShellArgs([value])}\n`).join("");
     writeFileSync(script, `${text}eval "$ek_script"\nek_claim ${base} "$1" 20 1000 nonce\n`);
     for (let round = 0; round < 5; round += 1) {
       execFileSync("/bin/sh", ["-c", `for n in 1 2 3 4 5 6 7 8; do sh ${script} r${round} >/dev/null & done; wait`]);

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { setImmediate as turn, setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { systemClock } from "../../../main/clock";
-import { performDurably, recallDurably } from "../../../main/recovery/execute/perform-durably";
-import type { Access, Command } from "../../../main/ssh/access";
+import { performDurably, fetchCommandOutcome } from "../../../main/recovery/execute/perform-durably";
+import type { SshAccess, Command } from "../../../main/ssh/access";
 import { durableScriptSha256 } from "../../../main/ssh/shell/durable-run";
-import { childrenOf, type Sshd } from "../../../tools/lab/sshd";
+import { listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
 import { cannotRun, realSsh, type RealSsh } from "./real-node";
 import { startRelay } from "./relay";
 
@@ -49,7 +49,7 @@ function tableText(table: ReadonlyMap<Moment, CutRow>): string {
 
 describe.skipIf(cannotRun)("a command that changes a node", () => {
   let ssh: RealSsh;
-  let sshd: Sshd;
+  let sshd: SshdProcess;
   const ids: string[] = [];
   const newId = (): string => {
     const id = `test-${randomUUID()}`;
@@ -64,7 +64,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     const path = join(ssh.directory, name);
     return existsSync(path) ? readFileSync(path, "utf8").split("\n").length - 1 : 0;
   };
-  const parts = (access: Access) => ({
+  const parts = (access: SshAccess) => ({
     access: access.node("node"),
     clock: systemClock,
     retryNow: () => access.retryNow(["node"]),
@@ -141,7 +141,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
       .node("node")
       .runDurably(id, leave("cut", `until [ -e ${go} ]; do sleep 0.05; done; exit 3`), limits);
     while (effects("cut") === 0) await pause(20);
-    for (const pid of childrenOf(sshd.pid)) {
+    for (const pid of listDescendantPids(sshd.pid)) {
       const name = readFileSync(`/proc/${pid}/comm`, "utf8").trim();
       if (name === "sshd") process.kill(pid, "SIGKILL");
     }
@@ -149,7 +149,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     access.retryNow(["node"]);
     expect(await access.node("node").reattach(id)).toMatchObject({ kind: "alive", hasKeeper: true });
     writeFileSync(go, "");
-    expect(await recallDurably(parts(access), id, 60_000)).toMatchObject({
+    expect(await fetchCommandOutcome(parts(access), id, 60_000)).toMatchObject({
       kind: "answered",
       problem: { facts: { code: 3 } },
     });
@@ -288,7 +288,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     expect(await node.runDurably(id, leave("reboot"), limits)).toMatchObject({ kind: "dead" });
     expect(effects("reboot")).toBe(1);
     const { access } = ssh.access(ssh.login(sshd.port));
-    expect(await recallDurably(parts(access), id, 60_000)).toMatchObject({ kind: "unknown" });
+    expect(await fetchCommandOutcome(parts(access), id, 60_000)).toMatchObject({ kind: "unknown" });
   });
 });
 

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { setTimeout as pause } from "node:timers/promises";
 import { readFileSync } from "node:fs";
-import type { Access, Command, NodeAccess } from "../../../main/ssh/access";
-import { childrenOf, type Sshd } from "../../../tools/lab/sshd";
+import type { SshAccess, Command, NodeAccess } from "../../../main/ssh/access";
+import { listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
 import { cannotRun, kindOf, realSsh, type RealSsh } from "./real-node";
 import { startRelay, type Fault } from "./relay";
 
@@ -15,8 +15,8 @@ const faults: readonly Fault[] = ["freeze", "one-way", "cut", "reset", "dribble"
 
 describe.skipIf(cannotRun)("a link that fails", () => {
   let ssh: RealSsh;
-  let sshd: Sshd;
-  let bastion: Sshd;
+  let sshd: SshdProcess;
+  let bastion: SshdProcess;
 
   beforeAll(async () => {
     ssh = realSsh();
@@ -28,7 +28,7 @@ describe.skipIf(cannotRun)("a link that fails", () => {
   });
   afterAll(() => ssh.close());
 
-  function accessTo(port: number, behindJump: boolean): Access {
+  function accessTo(port: number, behindJump: boolean): SshAccess {
     const known = { hostKeyAlias: "target" };
     const jumps = behindJump ? [ssh.login(bastion.port, { host: "bastion" })] : [];
     return ssh.access(ssh.login(port, { ...known, jumps })).access;
@@ -200,7 +200,7 @@ describe.skipIf(cannotRun)("a link that fails", () => {
     expect(await end(["sh", "-c", "kill -9 $(ps -o sid= -p $$)"])).toEqual({ kind: "no-frame" });
     const running = end(["sleep", "20"]);
     await pause(1_000);
-    for (const pid of childrenOf(sshd.pid)) if (nameOf(pid) === "sshd") process.kill(pid, "SIGKILL");
+    for (const pid of listDescendantPids(sshd.pid)) if (nameOf(pid) === "sshd") process.kill(pid, "SIGKILL");
     expect(await running).toEqual({ kind: "lost" });
   });
 });
@@ -218,6 +218,6 @@ function nameOf(pid: number): string {
 }
 
 /** Connections a server still holds. */
-function sessionsOf(sshd: Sshd): number {
-  return childrenOf(sshd.pid).filter((pid) => nameOf(pid) === "sshd").length;
+function sessionsOf(sshd: SshdProcess): number {
+  return listDescendantPids(sshd.pid).filter((pid) => nameOf(pid) === "sshd").length;
 }

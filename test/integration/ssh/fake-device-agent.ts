@@ -1,6 +1,6 @@
 import { createHash, generateKeyPairSync, sign } from "node:crypto";
 import { createServer } from "node:net";
-import { WireReader, wireString } from "../../../main/ssh/keys/wire-form";
+import { WireReader, encodeSshString } from "../../../main/ssh/keys/wire-form";
 
 const type = "sk-ssh-ed25519@openssh.com";
 const application = "ssh:";
@@ -22,7 +22,7 @@ export interface FakeDeviceAgent {
 export async function startFakeDeviceAgent(path: string): Promise<FakeDeviceAgent> {
   const { publicKey, privateKey } = generateKeyPairSync("ed25519");
   const raw = Buffer.from(publicKey.export({ format: "jwk" }).x ?? "", "base64url");
-  const blob = Buffer.concat([type, raw, application].map(wireString));
+  const blob = Buffer.concat([type, raw, application].map(encodeSshString));
   let counter = 0;
 
   function signature(data: Buffer): Buffer {
@@ -32,17 +32,17 @@ export async function startFakeDeviceAgent(path: string): Promise<FakeDeviceAgen
     const end = Buffer.concat([Buffer.from([wasTouched]), count]);
     const digest = (what: string | Buffer): Buffer => createHash("sha256").update(what).digest();
     const signed = sign(null, Buffer.concat([digest(application), end, digest(data)]), privateKey);
-    return Buffer.concat([wireString(type), wireString(signed), end]);
+    return Buffer.concat([encodeSshString(type), encodeSshString(signed), end]);
   }
 
   function answer(message: Buffer): Buffer {
     const reader = new WireReader(message);
     switch (reader.byte()) {
       case 11:
-        return Buffer.concat([Buffer.from([12, 0, 0, 0, 1]), wireString(blob), wireString("a fake device")]);
+        return Buffer.concat([Buffer.from([12, 0, 0, 0, 1]), encodeSshString(blob), encodeSshString("a fake device")]);
       case 13:
         reader.string();
-        return Buffer.concat([Buffer.from([14]), wireString(signature(reader.string()))]);
+        return Buffer.concat([Buffer.from([14]), encodeSshString(signature(reader.string()))]);
       default:
         return Buffer.from([5]);
     }
@@ -55,7 +55,7 @@ export async function startFakeDeviceAgent(path: string): Promise<FakeDeviceAgen
       received = Buffer.concat([received, chunk]);
       while (received.length >= 4 && received.length >= 4 + received.readUInt32BE(0)) {
         const end = 4 + received.readUInt32BE(0);
-        socket.write(wireString(answer(received.subarray(4, end))));
+        socket.write(encodeSshString(answer(received.subarray(4, end))));
         received = received.subarray(end);
       }
     });

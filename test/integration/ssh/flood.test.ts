@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { systemSshd } from "../../../tools/lab/sshd";
+import { getSshdPath } from "../../../tools/lab/sshd";
 import { hostLines, makeWorld, type Transport, type World } from "./transport-world";
 
 const limits = { deadlineMs: 120_000, maxBytes: 100_000 };
@@ -28,7 +28,7 @@ const service = `
     send();
   }).listen(path, () => console.log("listening"));`;
 
-describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a node that floods", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node that floods", () => {
   let world: World;
   const services: ChildProcess[] = [];
 

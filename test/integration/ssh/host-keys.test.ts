@@ -8,14 +8,14 @@ import { createHostVerifier } from "../../../main/ssh/host-keys/host-verifier";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import type { SshError } from "../../../main/ssh/ssh-error";
-import { freePort } from "../../../tools/lab/free-port";
-import { startSshd, systemSshd, type Sshd } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { connectTo, createPerson, kindsOf, loginTo, outcomeOf, refusalOf } from "./person";
 
-describe.skipIf(systemSshd() === null && process.env.CI !== "true")("host keys, as OpenSSH judges them", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys, as OpenSSH judges them", () => {
   let directory: string;
-  let sshd: Sshd;
-  let twin: Sshd;
+  let sshd: SshdProcess;
+  let twin: SshdProcess;
   let identityFiles: readonly string[];
   const strangers: Record<string, string> = {};
   let files = 0;
@@ -31,11 +31,11 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("host keys, 
       authorizedKeys,
       config: ["RekeyLimit 1M", "MaxStartups 100", "LogLevel DEBUG1"],
     };
-    sshd = await startSshd({ ...shared, directory: join(directory, "one"), port: await freePort(["127.0.0.1"]) });
+    sshd = await startSshd({ ...shared, directory: join(directory, "one"), port: await findFreePort(["127.0.0.1"]) });
     twin = await startSshd({
       ...shared,
       directory: join(directory, "two"),
-      port: await freePort(["127.0.0.1"]),
+      port: await findFreePort(["127.0.0.1"]),
       hostKeyTypes: ["ed25519", "ecdsa", "rsa"],
     });
   });
@@ -52,8 +52,8 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("host keys, 
     return path;
   }
   const publicOf = (path: string): string => readFileSync(`${path}.pub`, "utf8").trim();
-  const exchangesOf = (server: Sshd): number => server.log().split("SSH2_MSG_NEWKEYS received").length - 1;
-  const keyOf = (server: Sshd, type: string): string => server.hostKeys.find((line) => line.startsWith(type)) ?? "";
+  const exchangesOf = (server: SshdProcess): number => server.log().split("SSH2_MSG_NEWKEYS received").length - 1;
+  const keyOf = (server: SshdProcess, type: string): string => server.hostKeys.find((line) => line.startsWith(type)) ?? "";
 
   function knownHosts(...lines: readonly string[]): string {
     const path = join(directory, `known_hosts_${(files += 1)}`);
@@ -61,12 +61,12 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("host keys, 
     return path;
   }
 
-  function login(server: Sshd, file: string, said: Partial<ResolvedLogin> = {}): ResolvedLogin {
+  function login(server: SshdProcess, file: string, said: Partial<ResolvedLogin> = {}): ResolvedLogin {
     return loginTo(server.port, { identityFiles, userKnownHostsFiles: [file], strictHostKeyChecking: "yes", ...said });
   }
 
   /** Whether the real client connects with the same files; what it does in BatchMode, where nobody is asked. */
-  function realSsh(server: Sshd, file: string, mode: string): Promise<boolean> {
+  function realSsh(server: SshdProcess, file: string, mode: string): Promise<boolean> {
     const options = [
       ["UserKnownHostsFile", file],
       ["GlobalKnownHostsFile", "/dev/null"],
@@ -220,7 +220,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("host keys, 
     const other = await startSshd({
       directory: join(directory, "three"),
       address: "127.0.0.1",
-      port: await freePort(["127.0.0.1"]),
+      port: await findFreePort(["127.0.0.1"]),
       authorizedKeys: [publicOf(identityFiles[0] ?? "")],
     });
     const own = [twin, other].map((server) => `[127.0.0.1]:${server.port} ${keyOf(server, "ssh-ed25519")}`);
@@ -275,7 +275,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("host keys, 
     const certified = await startSshd({
       directory: join(directory, "certified"),
       address: "127.0.0.1",
-      port: await freePort(["127.0.0.1"]),
+      port: await findFreePort(["127.0.0.1"]),
       authorizedKeys: [],
       config: certificateOnly(join(directory, "certified")),
     });

@@ -3,17 +3,17 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Cluster, Question, Transport } from "../../../contract/model/inventory";
+import type { Cluster, UserPrompt, Transport } from "../../../contract/model/inventory";
 import type { SecretName } from "../../../contract/model/secrets";
 import { createCore } from "../../../main/core/core";
 import { createSecretVault } from "../../../main/store/secrets";
 import { fakeKeyStorage } from "../../support/fake-key-storage";
-import { freePort } from "../../../tools/lab/free-port";
-import { startRedis, systemRedis, type RedisProcess } from "../../../tools/lab/redis-process";
-import { startSshd, systemSshd, type Sshd } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
+import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type Account } from "./accounts";
 
-const cannotRun = (systemSshd() === null || systemRedis() === null || !canMakeAccounts) && process.env.CI !== "true";
+const cannotRun = (getSshdPath() === null || getRedisServerPath() === null || !canMakeAccounts) && process.env.CI !== "true";
 const right = "correct horse";
 const passphrase = "open sesame";
 
@@ -22,8 +22,8 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
   "what is to be kept, by the %s client",
   (transport) => {
     let directory: string;
-    let bastion: Sshd;
-    let target: Sshd;
+    let bastion: SshdProcess;
+    let target: SshdProcess;
     let account: Account;
     let other: Account;
     let redis: RedisProcess;
@@ -40,7 +40,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
         execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-a", "4", "-N", words, "-f", join(directory, name)]);
       bastion = await start("bastion");
       target = await start("target");
-      redis = await startRedis(join(directory, "redis"), await freePort(["127.0.0.1"]), ["--requirepass", right]);
+      redis = await startRedis(join(directory, "redis"), await findFreePort(["127.0.0.1"]), ["--requirepass", right]);
     });
     afterAll(async () => {
       for (const server of [bastion, target]) await server.stop();
@@ -49,9 +49,9 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       rmSync(directory, { recursive: true, force: true });
     });
 
-    function start(name: string): Promise<Sshd> {
+    function start(name: string): Promise<SshdProcess> {
       const keys = ["id", "locked"].map((key) => readFileSync(join(directory, `${key}.pub`), "utf8").trim());
-      return freePort(["127.0.0.1"]).then((port) =>
+      return findFreePort(["127.0.0.1"]).then((port) =>
         startSshd({
           directory: join(directory, name),
           address: "127.0.0.1",
@@ -62,7 +62,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       );
     }
 
-    const host = (alias: string, sshd: Sshd, ...lines: readonly string[]): string =>
+    const host = (alias: string, sshd: SshdProcess, ...lines: readonly string[]): string =>
       [`Host ${alias}`, "HostName 127.0.0.1", `Port ${sshd.port}`, ...lines].join("\n  ");
     const byPassword = (who: Account): readonly string[] => [`User ${who.name}`, "PubkeyAuthentication no"];
     const byKey = (key: string): readonly string[] => [
@@ -74,7 +74,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
     /** A person who reads the nodes once and types to be kept what `type` says; then what the file of kept secrets opens to. */
     async function keptAfter(
       hosts: readonly string[],
-      type: (question: Question) => string | null,
+      type: (question: UserPrompt) => string | null,
       data = mkdtempSync(join(directory, "data-")),
     ): Promise<{ readonly asked: readonly string[]; readonly kept: readonly string[]; readonly data: string }> {
       const config = join(data, "ssh_config");
@@ -106,7 +106,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       const asked: string[] = [];
       core.onEvent((name, payload) => {
         if (name !== "question:raised") return;
-        const question = payload as Question;
+        const question = payload as UserPrompt;
         asked.push(`${question.kind} ${question.node}`);
         const secret = type(question);
         const answer =
@@ -145,7 +145,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
     }
 
     /** One after another, and the last again and again, for the questions of one kind about one node; all others are refused. */
-    function inTurn(kind: Question["kind"], ...answers: readonly string[]): (question: Question) => string | null {
+    function inTurn(kind: UserPrompt["kind"], ...answers: readonly string[]): (question: UserPrompt) => string | null {
       let next = 0;
       return (question) => (question.kind === kind ? (answers[Math.min(next++, answers.length - 1)] ?? null) : null);
     }
@@ -163,7 +163,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
         host("db-1", target, ...byPassword(account), "ProxyJump bastion"),
         host("bastion", bastion, ...byPassword(other)),
       ];
-      const typed = (question: Question): string | null =>
+      const typed = (question: UserPrompt): string | null =>
         question.kind === "password" ? (question.node === "bastion" ? right : "wrong") : null;
       const refused = await keptAfter(hosts, typed);
       expect(refused.asked).toEqual(["password bastion", "password db-1", "password db-1"]);

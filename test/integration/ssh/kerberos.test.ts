@@ -1,17 +1,17 @@
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { freePort } from "../../../tools/lab/free-port";
-import { hasKerberos, startKerberos, type Kerberos } from "../../../tools/lab/kerberos";
-import { startSshd, systemSshd, type Sshd } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { hasKerberos, startKerberos, type KerberosRealm } from "../../../tools/lab/kerberos";
+import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { hostLines, kindOf, makeWorld, type Transport, type World } from "./transport-world";
 
-const cannotRun = systemSshd() === null || !hasKerberos();
+const cannotRun = getSshdPath() === null || !hasKerberos();
 
 describe.skipIf(cannotRun && process.env.CI !== "true")("logins by Kerberos on a real sshd and a real realm", () => {
   let world: World;
-  let kerberos: Kerberos;
-  let sshd: Sshd;
+  let kerberos: KerberosRealm;
+  let sshd: SshdProcess;
 
   beforeAll(async () => {
     world = await makeWorld();
@@ -19,7 +19,7 @@ describe.skipIf(cannotRun && process.env.CI !== "true")("logins by Kerberos on a
     sshd = await startSshd({
       directory: join(world.scratch(), "server"),
       address: "127.0.0.1",
-      port: await freePort(["127.0.0.1"]),
+      port: await findFreePort(["127.0.0.1"]),
       authorizedKeys: [],
       // The machine's own name is not in the realm.
       config: ["GSSAPIAuthentication yes", "GSSAPIStrictAcceptorCheck no"],

@@ -6,8 +6,8 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readKeyFile } from "../../../main/ssh/keys/key-file";
 import { createSessionSecrets } from "../../../main/ssh/session-secrets";
-import { freePort } from "../../../tools/lab/free-port";
-import { startSshd, systemSshd, type Sshd } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { createPerson, kindsOf, loginTo, outcomeOf, refusalOf, secret } from "./person";
 import { securityKeyFile } from "./security-key";
 
@@ -37,9 +37,9 @@ const formats = [
   },
 ] as const;
 
-describe.skipIf(systemSshd() === null && process.env.CI !== "true")("keys that real OpenSSH and PuTTY wrote", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys that real OpenSSH and PuTTY wrote", () => {
   let directory: string;
-  let sshd: Sshd;
+  let sshd: SshdProcess;
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "evenkeel-keys-"));
@@ -48,7 +48,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("keys that r
     sshd = await startSshd({
       directory: join(directory, "sshd"),
       address: "127.0.0.1",
-      port: await freePort(["127.0.0.1"]),
+      port: await findFreePort(["127.0.0.1"]),
       authorizedKeys: kinds.map(({ type, bits }) => readFileSync(`${at(type, bits)}.pub`, "utf8").trim()),
       config: ["MaxStartups 100", "CASignatureAlgorithms -ssh-rsa", "PubkeyAcceptedAlgorithms -ssh-rsa,ssh-rsa-cert*"],
     });

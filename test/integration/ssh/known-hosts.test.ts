@@ -6,12 +6,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   addKnownHost,
-  filedName,
-  namesHost,
+  formatKnownHostName,
+  lineMatchesHost,
   readKnownHosts,
   removeKnownHost,
 } from "../../../main/ssh/host-keys/known-hosts";
-import { fingerprintOf } from "../../../main/ssh/keys/public-key";
+import { computeKeyFingerprint } from "../../../main/ssh/keys/public-key";
 
 /** Files compared; EVENKEEL_KNOWN_HOSTS_FILES lowers it for a quick look. */
 const fileCount = Number(process.env.EVENKEEL_KNOWN_HOSTS_FILES ?? 5_000);
@@ -52,9 +52,9 @@ describe("known_hosts, read as ssh-keygen -F reads it", () => {
           const path = join(directory, `known_hosts_${index}`);
           writeFileSync(path, text, "latin1");
           const theirs = await sshKeygen(path, name);
-          const lines = (await readKnownHosts([path])).filter((line) => namesHost(line, name));
+          const lines = (await readKnownHosts([path])).filter((line) => lineMatchesHost(line, name));
           const ours = lines.map(
-            (line) => `${line.line} ${line.marker} ${fingerprintOf(Buffer.from(line.key, "base64"))}`,
+            (line) => `${line.line} ${line.marker} ${computeKeyFingerprint(Buffer.from(line.key, "base64"))}`,
           );
           found += theirs.length;
           if (ours.join("\n") !== theirs.join("\n"))
@@ -213,7 +213,7 @@ const hosts = [
 /** One known_hosts text, and a name to look for that is mostly in it. */
 function generate(draw: Draw, keys: readonly string[]): Generated {
   const [host, port] = draw.of(hosts);
-  const name = filedName(host, port);
+  const name = formatKnownHostName(host, port);
   const lines = Array.from({ length: 1 + draw.below(6) }, () => line(draw, name, keys));
   const end = draw.chance(0.2) ? "\r\n" : "\n";
   return { text: lines.join(end) + (draw.chance(0.2) ? "" : end), name };

@@ -13,9 +13,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { quote } from "../../../main/ssh/quote";
+import { quoteShellArgs } from "../../../main/ssh/quote";
 import { durableScript } from "../../../main/ssh/shell/durable-script";
-import { stuckFunction } from "../../../main/ssh/shell/lease-script";
+import { stuckProcessShellFunction } from "../../../main/ssh/shell/lease-script";
 
 const shells = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"], ["/bin/mksh"]] as const;
 const isRoot = process.getuid?.() === 0;
@@ -41,8 +41,8 @@ describe("a host's lease", () => {
   const scriptAt = (): string => durableScript.replaceAll("/var/tmp", place);
   function inputOf(call: string, effect: string): string {
     const set = { ek_script: scriptAt(), ek_effect: effect, ek_listing: "", ek_spec: "spec", ek_stdin: "" };
-    const values = Object.entries(set).map(([name, value]) => `${name}=${quote([value])}\n`);
-    return `{\n${values.join("")}eval "$ek_script"\n${stuckFunction}\n${call}\n}\n`;
+    const values = Object.entries(set).map(([name, value]) => `${name}=${quoteShellArgs([value])}\n`);
+    return `{\n${values.join("")}eval "$ek_script"\n${stuckProcessShellFunction}\n${call}\n}\n`;
   }
   interface By {
     readonly uid?: number;
@@ -59,7 +59,7 @@ describe("a host's lease", () => {
   const lease = (act: string, id: string, by: By = {}, seconds = 60): string =>
     run(`ek_lease ${act} ${id} ${seconds} who-${id} || ek_stuck\necho "$said"`, by);
   const step = (id: string, leaseId: string, effect: string, by: By = {}, seconds = 60): string =>
-    run(`ek_claim ${quote([base, id, "20", "1000", "nonce", leaseId, String(seconds)])}`, by, effect);
+    run(`ek_claim ${quoteShellArgs([base, id, "20", "1000", "nonce", leaseId, String(seconds)])}`, by, effect);
 
   for (const shell of shells)
     it.skipIf(!existsSync(shell[0]))(
@@ -98,7 +98,7 @@ describe("a host's lease", () => {
     const working = spawn("/bin/sh", ["-s"], { stdio: ["pipe", "ignore", "ignore"], cwd: "/" });
     const begun = join(base, "begun");
     working.stdin.end(
-      inputOf(`ek_claim ${quote([base, "long", "20", "1000", "nonce", "a", "1"])}`, `: > ${begun}; sleep 4`),
+      inputOf(`ek_claim ${quoteShellArgs([base, "long", "20", "1000", "nonce", "a", "1"])}`, `: > ${begun}; sleep 4`),
     );
     await expect.poll(() => existsSync(begun), { timeout: 10_000 }).toBe(true);
     await pause(2_100);
@@ -124,7 +124,7 @@ describe("a host's lease", () => {
         const begun = join(base, "begun");
         working.stdin.end(
           inputOf(
-            `ek_claim ${quote([base, "stuck", "1", "1000", "nonce", "a", "1"])}`,
+            `ek_claim ${quoteShellArgs([base, "stuck", "1", "1000", "nonce", "a", "1"])}`,
             `: > ${begun}; touch ${late}; sleep 60`,
           ),
         );

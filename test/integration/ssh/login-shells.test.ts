@@ -2,10 +2,10 @@ import { chmodSync, existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { NodeAccess } from "../../../main/ssh/access";
-import { framed } from "../../../main/ssh/shell/launch";
-import { quote } from "../../../main/ssh/quote";
+import { frameScript } from "../../../main/ssh/shell/launch";
+import { quoteShellArgs } from "../../../main/ssh/quote";
 import { connectTo } from "./person";
-import type { Sshd } from "../../../tools/lab/sshd";
+import type { SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type Account } from "./accounts";
 import { cannotRun, kindOf, realSsh, type RealSsh } from "./real-node";
 import { createWords } from "./words";
@@ -39,7 +39,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
   "an account's login shell",
   () => {
     let ssh: RealSsh;
-    let sshd: Sshd;
+    let sshd: SshdProcess;
     const accounts = new Map<string, Account>();
 
     beforeAll(async () => {
@@ -101,7 +101,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
         channel.on("data", (piece: Buffer) => pieces.push(piece));
         channel.stderr.resume();
         const closed = new Promise((resolve) => channel.once("close", resolve));
-        channel.end(Buffer.from(framed(`${quote(["/usr/bin/printf", "%s\\0", ...argv])}\n`, "mark"), "latin1"));
+        channel.end(Buffer.from(frameScript(`${quoteShellArgs(["/usr/bin/printf", "%s\\0", ...argv])}\n`, "mark"), "latin1"));
         await closed;
         const framedAnswer = Buffer.concat(pieces).toString("latin1");
         wrong.push(...mismatches(argv, framedAnswer.replace(/^[^]*?\nmark\+\n/, "").replace(/\nmark- 0\n$/, "")));

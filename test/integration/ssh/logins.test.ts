@@ -6,26 +6,26 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import ssh2 from "ssh2";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Answer } from "../../../contract/model/inventory";
+import type { PromptResponse } from "../../../contract/model/inventory";
 import { systemClock } from "../../../main/clock";
-import type { DoubtfulDetection } from "../../../main/engine/engine";
+import type { TentativeDetection } from "../../../main/engine/engine";
 import { hostEngine } from "../../../main/engine/registry";
-import { gather } from "../../../main/monitor/gather";
-import { createTakeReadings } from "../../../main/probe/run-probes";
+import { gatherReadings } from "../../../main/monitor/gather";
+import { createProbeRunner } from "../../../main/probe/run-probes";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { createAccess } from "../../../main/ssh/pool";
+import { createSshAccess } from "../../../main/ssh/pool";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import { freePort } from "../../../tools/lab/free-port";
-import { startSshd, systemSshd, type Sshd, type SshdOptions } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startSshd, getSshdPath, type SshdProcess, type SshdOptions } from "../../../tools/lab/sshd";
 import { createPerson, loginTo, outcomeOf, refusalOf } from "./person";
 
 const inCi = process.env.CI === "true";
 const isRoot = process.getuid?.() === 0;
 const address = "127.0.0.1";
 
-describe.skipIf(systemSshd() === null && !inCi)("logins by key on a real sshd", () => {
+describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd", () => {
   let directory: string;
-  let sshd: Sshd;
+  let sshd: SshdProcess;
   let agent: { process: ChildProcess; socket: string };
 
   beforeAll(async () => {
@@ -45,9 +45,9 @@ describe.skipIf(systemSshd() === null && !inCi)("logins by key on a real sshd", 
     rmSync(directory, { recursive: true, force: true });
   });
 
-  async function start(name: string, config: readonly string[], more: Partial<SshdOptions> = {}): Promise<Sshd> {
+  async function start(name: string, config: readonly string[], more: Partial<SshdOptions> = {}): Promise<SshdProcess> {
     const authorizedKeys = [readFileSync(join(directory, "id.pub"), "utf8").trim()];
-    const port = await freePort([address]);
+    const port = await findFreePort([address]);
     const shared = ["MaxStartups 100"];
     return startSshd({
       directory: join(directory, name),
@@ -232,7 +232,7 @@ describe.skipIf(systemSshd() === null && !inCi)("logins by key on a real sshd", 
       ],
     ];
     const server = await fakeServer(rounds, (replies) => replies.join("|") === "one||two|three");
-    const replies: Answer[] = [
+    const replies: PromptResponse[] = [
       { kind: "replies", replies: ["one"] },
       { kind: "replies", replies: ["two", "three"] },
     ];
@@ -294,8 +294,8 @@ async function startAgent(socket: string): Promise<{ process: ChildProcess; sock
 }
 
 /** What is found of the certificate of a login, read through it as a cycle reads a host. */
-async function certificateFindings(resolved: ResolvedLogin): Promise<readonly DoubtfulDetection[]> {
-  const access = createAccess({
+async function certificateFindings(resolved: ResolvedLogin): Promise<readonly TentativeDetection[]> {
+  const access = createSshAccess({
     clock: systemClock,
     random: Math.random,
     newNonce: randomUUID,
@@ -306,9 +306,9 @@ async function certificateFindings(resolved: ResolvedLogin): Promise<readonly Do
   access.know("node", { host: "node" });
   try {
     await access.node("node").ready();
-    const take = createTakeReadings({ clock: systemClock, wire: {} as never });
+    const take = createProbeRunner({ clock: systemClock, wire: {} as never });
     return await hostEngine.open(async (engine) => {
-      const { members } = await gather(
+      const { members } = await gatherReadings(
         { access, take },
         engine,
         [{ member: "node", node: "node", settings: {} }],

@@ -4,27 +4,27 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { randomUUID } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Answer } from "../../../contract/model/inventory";
+import type { PromptResponse } from "../../../contract/model/inventory";
 import { systemClock } from "../../../main/clock";
-import type { Access } from "../../../main/ssh/access";
+import type { SshAccess } from "../../../main/ssh/access";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
 import { createHostVerifier } from "../../../main/ssh/host-keys/host-verifier";
-import { createAccess } from "../../../main/ssh/pool";
+import { createSshAccess } from "../../../main/ssh/pool";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { userInfo } from "node:os";
-import { freePort } from "../../../tools/lab/free-port";
+import { findFreePort } from "../../../tools/lab/free-port";
 import { startRelay } from "./relay";
-import { childrenOf, startSshd, systemSshd, type Sshd } from "../../../tools/lab/sshd";
+import { listDescendantPids, startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 
 const limits = { deadlineMs: 5_000, maxBytes: 100_000 };
 
-describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a node behind a real OpenSSH sshd", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node behind a real OpenSSH sshd", () => {
   let directory: string;
   let key: string;
-  let sshd: Sshd;
-  let noisy: Sshd;
-  const opened: Access[] = [];
+  let sshd: SshdProcess;
+  let noisy: SshdProcess;
+  const opened: SshAccess[] = [];
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "evenkeel-ssh-"));
@@ -44,12 +44,12 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a node behi
     ]);
     const authorizedKeys = ["id", "locked"].map((name) => readFileSync(join(directory, `${name}.pub`), "utf8").trim());
     const shared = { address: "127.0.0.1", authorizedKeys };
-    sshd = await startSshd({ ...shared, directory: join(directory, "plain"), port: await freePort(["127.0.0.1"]) });
+    sshd = await startSshd({ ...shared, directory: join(directory, "plain"), port: await findFreePort(["127.0.0.1"]) });
     const forced = `ForceCommand /bin/sh -c 'echo "Welcome, $USER"; echo noise >&2; eval "$SSH_ORIGINAL_COMMAND"'`;
     noisy = await startSshd({
       ...shared,
       directory: join(directory, "noisy"),
-      port: await freePort(["127.0.0.1"]),
+      port: await findFreePort(["127.0.0.1"]),
       config: [forced, "MaxSessions 1"],
     });
   });
@@ -87,10 +87,10 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a node behi
 
   function reach(
     login: ResolvedLogin,
-    answer: Answer = { kind: "refuse" },
-  ): { node: ReturnType<Access["node"]>; asked: string[] } {
+    answer: PromptResponse = { kind: "refuse" },
+  ): { node: ReturnType<SshAccess["node"]>; asked: string[] } {
     const asked: string[] = [];
-    const access = createAccess({
+    const access = createSshAccess({
       clock: systemClock,
       random: () => 0.5,
       newNonce: randomUUID,
@@ -125,7 +125,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a node behi
   });
 
   it("says in the reader's language why a link was not made, where that has words", async () => {
-    const access = createAccess({
+    const access = createSshAccess({
       clock: systemClock,
       random: () => 0.5,
       newNonce: randomUUID,
@@ -198,7 +198,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a node behi
     );
     // What is cut before it was sent is no command lost, but one never begun.
     await expect.poll(() => existsSync(begun), { timeout: 15_000 }).toBe(true);
-    for (const pid of childrenOf(sshd.pid)) process.kill(pid, "SIGKILL");
+    for (const pid of listDescendantPids(sshd.pid)) process.kill(pid, "SIGKILL");
     expect((await running).ending).toEqual({ kind: "lost" });
     expect(node.state().state).toBe("broken");
   });

@@ -9,8 +9,8 @@ import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { createSessionSecrets } from "../../../main/ssh/session-secrets";
 import { createShellWorker } from "../../../main/ssh/shell/shell-worker";
 import { SshError } from "../../../main/ssh/ssh-error";
-import { freePort } from "../../../tools/lab/free-port";
-import { startSshd, systemSshd, type Sshd } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { connectTo, createPerson, kindsOf, loginTo, outcomeOf, refusalOf, secret } from "./person";
 
 /** Real accounts and real PAM rules, which only root can make; they are taken away again at the end. */
@@ -22,11 +22,11 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
   const password = "correct horse";
   const otpSecret = "3132333435363738393031323334353637383930";
   let directory: string;
-  let pam: Sshd;
-  let otherPam: Sshd;
-  let twoFactor: Sshd;
-  let keyAndCode: Sshd;
-  const servers: Sshd[] = [];
+  let pam: SshdProcess;
+  let otherPam: SshdProcess;
+  let twoFactor: SshdProcess;
+  let keyAndCode: SshdProcess;
+  const servers: SshdProcess[] = [];
   const services: string[] = [];
 
   beforeAll(async () => {
@@ -64,9 +64,9 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
   });
 
   /** PAM finds its rules by the program's name, so each server runs under a name, and with rules, of its own. */
-  async function start(name: string, auth: readonly string[], config: readonly string[]): Promise<Sshd> {
+  async function start(name: string, auth: readonly string[], config: readonly string[]): Promise<SshdProcess> {
     const program = join(directory, `evk-sshd-${process.pid}-${name}`);
-    symlinkSync(systemSshd() ?? "", program);
+    symlinkSync(getSshdPath() ?? "", program);
     const service = `/etc/pam.d/evk-sshd-${process.pid}-${name}`;
     const rest = ["account required pam_unix.so", "password required pam_unix.so", "session required pam_permit.so"];
     writeFileSync(service, [...auth, ...rest, ""].join("\n"));
@@ -76,7 +76,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     const server = await startSshd({
       directory: home,
       address,
-      port: await freePort([address]),
+      port: await findFreePort([address]),
       authorizedKeys: [readFileSync(join(directory, "id.pub"), "utf8").trim()],
       program,
       config: ["UsePAM yes", "MaxStartups 200", "MaxAuthTries 6", ...config],
@@ -91,7 +91,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
       if (passwd.includes(`\n${account}:`)) execFileSync("userdel", [account], { stdio: "ignore" });
   }
 
-  const login = (server: Sshd, user: string, said: Partial<ResolvedLogin> = {}): ResolvedLogin =>
+  const login = (server: SshdProcess, user: string, said: Partial<ResolvedLogin> = {}): ResolvedLogin =>
     loginTo(server.port, { user, userKnownHostsFiles: [join(directory, "known_hosts")], ...said });
   const withKey = (): Partial<ResolvedLogin> => ({ identityFiles: [join(directory, "id")] });
 

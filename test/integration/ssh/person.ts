@@ -1,14 +1,14 @@
 import { userInfo } from "node:os";
-import type { Answer, Question } from "../../../contract/model/inventory";
+import type { PromptResponse, UserPrompt } from "../../../contract/model/inventory";
 import { systemClock } from "../../../main/clock";
 import type { Prompter } from "../../../main/ssh/prompter";
-import { connect, type ConnectionParts } from "../../../main/ssh/built-in/connection";
+import { connect, type ConnectionDeps } from "../../../main/ssh/built-in/connection";
 import { createLoginLimiter } from "../../../main/ssh/login-limiter";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { createSessionSecrets } from "../../../main/ssh/session-secrets";
 import { SshError } from "../../../main/ssh/ssh-error";
-import type { Connection } from "../../../main/ssh/transport";
+import type { SshConnection } from "../../../main/ssh/transport";
 
 type Asked = Parameters<Prompter["ask"]>[0];
 
@@ -17,7 +17,7 @@ export interface Person extends Prompter {
   readonly asked: Asked[];
 }
 
-export function createPerson(answer: (question: Asked) => Answer = () => ({ kind: "refuse" })): Person {
+export function createPerson(answer: (question: Asked) => PromptResponse = () => ({ kind: "refuse" })): Person {
   const asked: Asked[] = [];
   return {
     asked,
@@ -28,13 +28,13 @@ export function createPerson(answer: (question: Asked) => Answer = () => ({ kind
   };
 }
 
-export const secret = (text: string, forAllHosts = false): Answer => ({
+export const secret = (text: string, forAllHosts = false): PromptResponse => ({
   kind: "secret",
   secret: text,
   keep: false,
   forAllHosts,
 });
-export const kindsOf = (person: Person): readonly Question["kind"][] => person.asked.map(({ kind }) => kind);
+export const kindsOf = (person: Person): readonly UserPrompt["kind"][] => person.asked.map(({ kind }) => kind);
 
 /** A login to loopback with everything said, so that nothing of this machine's own configuration plays in. */
 export function loginTo(port: number, said: Partial<ResolvedLogin> = {}): ResolvedLogin {
@@ -63,7 +63,7 @@ export function loginTo(port: number, said: Partial<ResolvedLogin> = {}): Resolv
 }
 
 /** Connects and tells how it went by the error's kind; `connected` when it did. The connection is closed again. */
-export async function outcomeOf(login: ResolvedLogin, parts: Partial<ConnectionParts> = {}): Promise<string> {
+export async function outcomeOf(login: ResolvedLogin, parts: Partial<ConnectionDeps> = {}): Promise<string> {
   try {
     (await connectTo(login, parts)).close();
     return "connected";
@@ -73,7 +73,7 @@ export async function outcomeOf(login: ResolvedLogin, parts: Partial<ConnectionP
   }
 }
 
-export function connectTo(login: ResolvedLogin, parts: Partial<ConnectionParts> = {}): Promise<Connection> {
+export function connectTo(login: ResolvedLogin, parts: Partial<ConnectionDeps> = {}): Promise<SshConnection> {
   const secrets = createSessionSecrets();
   const standard = {
     clock: systemClock,
@@ -85,7 +85,7 @@ export function connectTo(login: ResolvedLogin, parts: Partial<ConnectionParts> 
 }
 
 /** The error of a connection that must not come about. */
-export async function refusalOf(login: ResolvedLogin, parts: Partial<ConnectionParts> = {}): Promise<SshError> {
+export async function refusalOf(login: ResolvedLogin, parts: Partial<ConnectionDeps> = {}): Promise<SshError> {
   try {
     (await connectTo(login, parts)).close();
   } catch (error) {

@@ -4,26 +4,26 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "../../../main/clock";
-import type { Access, NodeAccess } from "../../../main/ssh/access";
-import type { Given } from "../../../main/ssh/prompter";
+import type { SshAccess, NodeAccess } from "../../../main/ssh/access";
+import type { PrompterResult } from "../../../main/ssh/prompter";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { createAccess } from "../../../main/ssh/pool";
+import { createSshAccess } from "../../../main/ssh/pool";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { SshError } from "../../../main/ssh/ssh-error";
-import { freePort } from "../../../tools/lab/free-port";
-import { startSshd, systemSshd, type Sshd } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 
-export const cannotRun = systemSshd() === null && process.env.CI !== "true";
+export const cannotRun = getSshdPath() === null && process.env.CI !== "true";
 
 /** A directory with a key, and real OpenSSH servers that let it in. */
 export interface RealSsh {
   readonly directory: string;
   readonly key: string;
-  sshd(config?: readonly string[]): Promise<Sshd>;
+  sshd(config?: readonly string[]): Promise<SshdProcess>;
   login(port: number, change?: Partial<ResolvedLogin>): ResolvedLogin;
   /** An access of its own with one node, `node`, or with many that share the login. */
-  access(login: ResolvedLogin, answer?: Given, nodes?: readonly string[]): { access: Access; asked: string[] };
-  node(login: ResolvedLogin, answer?: Given): NodeAccess;
+  access(login: ResolvedLogin, answer?: PrompterResult, nodes?: readonly string[]): { access: SshAccess; asked: string[] };
+  node(login: ResolvedLogin, answer?: PrompterResult): NodeAccess;
   close(): Promise<void>;
 }
 
@@ -31,8 +31,8 @@ export function realSsh(): RealSsh {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-ssh-"));
   const key = join(directory, "id");
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
-  const servers: Sshd[] = [];
-  const opened: Access[] = [];
+  const servers: SshdProcess[] = [];
+  const opened: SshAccess[] = [];
 
   const login: RealSsh["login"] = (port, change = {}) => ({
     host: "node",
@@ -58,7 +58,7 @@ export function realSsh(): RealSsh {
   });
   const access: RealSsh["access"] = (resolved, answer = { kind: "refuse" }, nodes = ["node"]) => {
     const asked: string[] = [];
-    const made = createAccess({
+    const made = createSshAccess({
       clock: systemClock,
       random: Math.random,
       newNonce: randomUUID,
@@ -80,7 +80,7 @@ export function realSsh(): RealSsh {
         address: "127.0.0.1",
         authorizedKeys: [readFileSync(`${key}.pub`, "utf8").trim()],
         directory: join(directory, `sshd-${servers.length}`),
-        port: await freePort(["127.0.0.1"]),
+        port: await findFreePort(["127.0.0.1"]),
         config,
       });
       servers.push(sshd);

@@ -6,22 +6,22 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { hostKeyRecordSchema, type HostKeyRecord } from "../../../contract/model/host-keys";
 import { systemClock } from "../../../main/clock";
 import { RequestError } from "../../../main/core/ipc/dispatch";
-import { createHostKeyDesk, type HostKeyDesk, type Replacement } from "../../../main/core/credentials/host-keys";
+import { createHostKeyService, type HostKeyService, type HostKeyReplacement } from "../../../main/core/credentials/host-keys";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { createSessionSecrets } from "../../../main/ssh/session-secrets";
 import { openAuditLog, type AuditLog } from "../../../main/store/audit-log";
 import { StoreError } from "../../../main/store/durable-file";
-import { freePort } from "../../../tools/lab/free-port";
-import { startSshd, systemSshd, type Sshd } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { createPerson, kindsOf, loginTo, outcomeOf, type Person } from "./person";
 
-describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a changed host key is replaced", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a changed host key is replaced", () => {
   let directory: string;
-  let sshd: Sshd;
+  let sshd: SshdProcess;
   let known: string;
   let stranger: string;
   let login: ResolvedLogin;
-  let desk: HostKeyDesk;
+  let desk: HostKeyService;
   let log: AuditLog<HostKeyRecord>;
   let person: Person;
 
@@ -33,7 +33,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a changed h
     sshd = await startSshd({
       directory: join(directory, "sshd"),
       address: "127.0.0.1",
-      port: await freePort(["127.0.0.1"]),
+      port: await findFreePort(["127.0.0.1"]),
       authorizedKeys: [readFileSync(join(directory, "id.pub"), "utf8").trim()],
       hostKeyTypes: ["ed25519", "rsa"],
     });
@@ -58,12 +58,12 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a changed h
     log = openAuditLog(join(home, "host-keys.log"), hostKeyRecordSchema);
     person = createPerson();
     const parts = { clock: systemClock, prompter: person, secrets: createSessionSecrets(), operator: "admin" };
-    desk = createHostKeyDesk({ ...parts, log, resolve: () => Promise.resolve(login) });
+    desk = createHostKeyService({ ...parts, log, resolve: () => Promise.resolve(login) });
   });
 
   const printOf = (line: string): string =>
     execFileSync("ssh-keygen", ["-l", "-f", "-"], { input: `${line}\n`, encoding: "utf8" }).split(" ")[1] ?? "";
-  const asked = (said: Partial<Replacement> = {}): Replacement => ({
+  const asked = (said: Partial<HostKeyReplacement> = {}): HostKeyReplacement => ({
     login: { host: "node" },
     typed: `[127.0.0.1]:${sshd.port}`,
     oldFingerprint: printOf(stranger),
@@ -71,7 +71,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a changed h
     reason: "reinstalled",
     ...said,
   });
-  const refusal = async (said: Partial<Replacement>): Promise<string> => {
+  const refusal = async (said: Partial<HostKeyReplacement>): Promise<string> => {
     const error: unknown = await desk.replace(asked(said)).catch((one: unknown) => one);
     return error instanceof RequestError ? error.sentence.code : String(error);
   };

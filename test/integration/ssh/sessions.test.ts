@@ -5,10 +5,10 @@ import { Duplex } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { createBackoff } from "../../../main/ssh/backoff";
-import { createSessions } from "../../../main/ssh/shell/sessions";
+import { createSessionManager } from "../../../main/ssh/shell/sessions";
 import { SshError } from "../../../main/ssh/ssh-error";
 import type { ShellProcess } from "../../../main/ssh/shell/shell-process";
-import type { Connection, ShellChannel } from "../../../main/ssh/transport";
+import type { SshConnection, ShellChannel } from "../../../main/ssh/transport";
 import { fakeClock } from "../../support/fake-clock";
 import { loginTo } from "./person";
 
@@ -25,7 +25,7 @@ it("tries a shell that it cannot end ever more seldom, however often it reads, a
   const clock = fakeClock();
   let mayEnd = false;
   let opened = 0;
-  const connection: Connection = {
+  const connection: SshConnection = {
     login: loginTo(1),
     certifiedUntil: null,
     openShell: () => {
@@ -43,7 +43,7 @@ it("tries a shell that it cannot end ever more seldom, however often it reads, a
   const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
   const startTicks = Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19]);
   const abandoned = new Set<ShellProcess>([{ bootId, pid: hung.pid ?? -1, startTicks }]);
-  const sessions = createSessions(connection, {
+  const sessions = createSessionManager(connection, {
     node: "node",
     clock,
     newNonce: () => randomBytes(16).toString("hex"),
@@ -83,7 +83,7 @@ it("counts a try for which no session was to be had, unless the connection was l
   let opened = 0;
   let listener = null as ((error: SshError) => void) | null;
   let isLosing = false;
-  const connection: Connection = {
+  const connection: SshConnection = {
     login: loginTo(1),
     certifiedUntil: null,
     openShell: () => {
@@ -98,7 +98,7 @@ it("counts a try for which no session was to be had, unless the connection was l
     close: () => undefined,
   };
   const endings = createBackoff(clock, { firstMs: 1_000, longestMs: 4_000 });
-  const sessions = createSessions(connection, {
+  const sessions = createSessionManager(connection, {
     node: "node",
     clock,
     newNonce: () => randomBytes(16).toString("hex"),

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Login } from "../../../contract/model/inventory";
-import { brokenLines, resolveLogin } from "../../../main/ssh/config/resolve-login";
+import { listInvalidLines, resolveLogin } from "../../../main/ssh/config/resolve-login";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import { readSshConfig, type Desktop } from "../../../main/ssh/config/ssh-config";
+import { readSshConfig, type LocalEnvironment } from "../../../main/ssh/config/ssh-config";
 
 const count = Number(process.env.EVENKEEL_SSH_CONFIGS ?? "1200");
-const desktop: Desktop = { homeDirectory: homedir(), user: userInfo().username, environment: {} };
+const desktop: LocalEnvironment = { homeDirectory: homedir(), user: userInfo().username, environment: {} };
 
 /** The same numbers for the same seed (mulberry32), so that a difference can be found again. */
 function numbers(seed: number): () => number {
@@ -276,7 +276,7 @@ it("a config means to Evenkeel what it means to ssh -G, and the lines that ssh r
   for (const { seed, directory, login } of cases) {
     const read = (name: string): string => readFileSync(join(directory, name), "utf8");
     const config = await readSshConfig(join(directory, "config"), desktop);
-    const broken = brokenLines(config).map(({ at }) => at.line);
+    const broken = listInvalidLines(config).map(({ at }) => at.line);
     const isRefused = broken.length > 0 || read("code") !== "0\n";
     const ours = isRefused ? broken : byEvenkeel(resolveLogin(config, login));
     const theirs = isRefused ? linesRefusedBySsh(read("err")) : bySsh(read("out"));

@@ -4,12 +4,12 @@ import { homedir, tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Login } from "../../../contract/model/inventory";
-import { brokenLines, listHosts, resolveLogin } from "../../../main/ssh/config/resolve-login";
+import { listInvalidLines, listHosts, resolveLogin } from "../../../main/ssh/config/resolve-login";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import { readSshConfig, type Desktop } from "../../../main/ssh/config/ssh-config";
+import { readSshConfig, type LocalEnvironment } from "../../../main/ssh/config/ssh-config";
 import { SshError } from "../../../main/ssh/ssh-error";
 
-const desktop: Desktop = { homeDirectory: homedir(), user: userInfo().username, environment: {} };
+const desktop: LocalEnvironment = { homeDirectory: homedir(), user: userInfo().username, environment: {} };
 
 function needOf({ needsSystemSsh: need }: ResolvedLogin): string | null {
   return need?.kind === "setting" ? need.keyword : null;
@@ -88,7 +88,7 @@ describe("ssh_config", () => {
   it("reads a config that includes itself again and again only as deep as ssh does", async () => {
     const path = join(directory, "itself");
     writeFileSync(path, `Include ${path}\nInclude ${path}\nHost db1\n`);
-    const [first, ...more] = brokenLines(await readSshConfig(path, desktop));
+    const [first, ...more] = listInvalidLines(await readSshConfig(path, desktop));
     expect([first?.problem, first?.at, more]).toEqual(["ssh/config.include-deep", { file: path, line: 1 }, []]);
   });
 

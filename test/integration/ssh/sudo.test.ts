@@ -3,22 +3,22 @@ import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import type { Access, Command, DurableState } from "../../../main/ssh/access";
-import type { Given } from "../../../main/ssh/prompter";
-import { sudoersFor } from "../../../main/ssh/shell/sudo";
-import type { Sshd } from "../../../tools/lab/sshd";
+import type { SshAccess, Command, DurableState } from "../../../main/ssh/access";
+import type { PrompterResult } from "../../../main/ssh/prompter";
+import { buildSudoersRules } from "../../../main/ssh/shell/sudo";
+import type { SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type Account } from "./accounts";
 import { cannotRun, realSsh, type RealSsh } from "./real-node";
 
 const hasSudo = existsSync("/usr/bin/sudo") && canMakeAccounts;
 const limits = { deadlineMs: 30_000, maxBytes: 64 << 10 };
 const password = "correct horse 'battery'";
-const given: Given = { kind: "secret", secret: password, keep: false };
+const given: PrompterResult = { kind: "secret", secret: password, keep: false };
 const whoAmI: Command = { argv: ["/usr/bin/id", "-un"], runAs: "root" };
 
 describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a node", () => {
   let ssh: RealSsh;
-  let sshd: Sshd;
+  let sshd: SshdProcess;
   let account: Account;
   let rules: string;
 
@@ -45,12 +45,12 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
     execFileSync("install", ["-m", "440", draft, rules]);
   }
 
-  function reach(answer?: Given): { access: Access; asked: string[]; node: ReturnType<Access["node"]> } {
+  function reach(answer?: PrompterResult): { access: SshAccess; asked: string[]; node: ReturnType<SshAccess["node"]> } {
     const reached = ssh.access(ssh.login(sshd.port, { user: account.name }), answer);
     return { ...reached, node: reached.access.node("node") };
   }
 
-  const durably = (node: ReturnType<Access["node"]>, command = whoAmI): Promise<DurableState> =>
+  const durably = (node: ReturnType<SshAccess["node"]>, command = whoAmI): Promise<DurableState> =>
     node.runDurably(`test-${randomUUID()}`, command, limits);
 
   it("asks for nothing where the rule says NOPASSWD for the very command", async () => {
@@ -113,7 +113,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
     allow(`${account.name} ALL=(ALL) ALL`);
     const verdicts: boolean[] = [];
     const judged = (isRight: boolean): void => void verdicts.push(isRight);
-    for (const act of [durably, async (node: ReturnType<Access["node"]>) => node.run(whoAmI, limits)] as const) {
+    for (const act of [durably, async (node: ReturnType<SshAccess["node"]>) => node.run(whoAmI, limits)] as const) {
       await act(reach({ ...given, judged }).node);
       expect(verdicts.splice(0)).toEqual([true]);
       await act(reach({ kind: "secret", secret: "wrong", keep: false, judged }).node);
@@ -175,7 +175,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
       { argv: ["/bin/sh", "-c", 'cat > "$1" && : > "$2"\necho done', "sh", "/dev/null", "/dev/null"], runAs: "root" },
       { argv: ["/usr/bin/id"], runAs: "root" },
     ];
-    allow(...sudoersFor(account.name, commands).trim().split("\n"));
+    allow(...buildSudoersRules(account.name, commands).trim().split("\n"));
     const { node, asked } = reach();
     for (const command of commands)
       expect(await durably(node, command)).toMatchObject({ kind: "done", ending: { code: 0 } });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import { questionOf } from "../../../main/ssh/system/system-ssh-question";
+import { parseSshPrompt } from "../../../main/ssh/system/system-ssh-question";
 import { loginTo } from "./person";
 
 const bastion = loginTo(22, { host: "bastion", hostName: "bastion.example", user: "jo@corp" });
 const db = loginTo(22, { host: "DB-1", hostName: "db-1.example", user: "root", jumps: [bastion] });
-const asked = (prompt: string, login: ResolvedLogin = db): unknown => questionOf(prompt, 0, login, 0).asked;
+const asked = (prompt: string, login: ResolvedLogin = db): unknown => parseSshPrompt(prompt, 0, login, 0).asked;
 const passwordOf = (node: string, user: string): unknown => ({ kind: "password", node, user, attempt: 1 });
 
 describe("a password that the system's ssh asks for", () => {

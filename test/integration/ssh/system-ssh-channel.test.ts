@@ -3,14 +3,14 @@ import { connect, createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { wordsOf } from "../../../contract/i18n/format-message";
+import { getMessageTemplate } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
-import { problemOf } from "../../../main/ssh/ssh-error";
-import { openProxy } from "../../../main/ssh/system/system-ssh-channel";
+import { getErrorText } from "../../../main/ssh/ssh-error";
+import { openMuxProxy } from "../../../main/ssh/system/system-ssh-channel";
 import {
   muxHello,
-  muxPacket,
-  muxProxyAgreed,
+  buildMuxPacket,
+  muxProxyAccepted,
   muxTerminate,
   muxVersion,
 } from "../../../main/ssh/system/system-ssh-wire";
@@ -32,19 +32,19 @@ describe("a control socket that does not keep to the protocol", () => {
     server = createServer((socket) => socket.on("data", () => socket.write(left.shift() ?? Buffer.alloc(0))));
     await new Promise<void>((resolve) => server.listen(path, resolve));
     return new Promise((resolve) => {
-      openProxy(connect(path), resolve).catch((error: unknown) => resolve(problemOf(error)));
+      openMuxProxy(connect(path), resolve).catch((error: unknown) => resolve(getErrorText(error)));
     });
   }
 
   it.each([
     ["ssh/system-ssh.not-its-protocol", [Buffer.from("SSH-2.0-OpenSSH_9.2\r\n")]],
-    ["ssh/system-ssh.no-proxy", [muxPacket(muxHello, muxVersion), muxPacket(muxTerminate, 1)]],
+    ["ssh/system-ssh.no-proxy", [buildMuxPacket(muxHello, muxVersion), buildMuxPacket(muxTerminate, 1)]],
     [
       "ssh/system-ssh.not-its-protocol",
-      [muxPacket(muxHello, muxVersion), Buffer.concat([muxPacket(muxProxyAgreed, 1), Buffer.alloc(4, 0xff)])],
+      [buildMuxPacket(muxHello, muxVersion), Buffer.concat([buildMuxPacket(muxProxyAccepted, 1), Buffer.alloc(4, 0xff)])],
     ],
   ])("is told by a code that both languages have words for: %s", async (code, answers) => {
     expect(await told(...answers)).toBe(code);
-    for (const language of ["en", "zh-CN"] as const) expect(wordsOf(catalogues[language], code)).toBeDefined();
+    for (const language of ["en", "zh-CN"] as const) expect(getMessageTemplate(catalogues[language], code)).toBeDefined();
   });
 });

@@ -4,14 +4,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { say } from "../../../contract/i18n/format-message";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { resolveLogin } from "../../../main/ssh/config/resolve-login";
-import { withSecurityKeys } from "../../../main/ssh/keys/security-keys";
+import { detectSecurityKeyNeed } from "../../../main/ssh/keys/security-keys";
 import { readSshConfig } from "../../../main/ssh/config/ssh-config";
 import { SshError } from "../../../main/ssh/ssh-error";
-import { freePort } from "../../../tools/lab/free-port";
-import { startSshd, systemSshd, type Sshd } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { startFakeDeviceAgent } from "./fake-device-agent";
 import { securityKeyFile, securityKeyLine } from "./security-key";
 import { hostLines, kindOf, makeWorld, type World } from "./transport-world";
@@ -38,7 +38,7 @@ describe("what the config leaves to the system's ssh", () => {
     const path = join(home, "config");
     writeFileSync(path, text);
     const desktop = { homeDirectory: home, user: "ops", environment: {} };
-    const login = await withSecurityKeys(resolveLogin(await readSshConfig(path, desktop), { host: "db1" }));
+    const login = await detectSecurityKeyNeed(resolveLogin(await readSshConfig(path, desktop), { host: "db1" }));
     const need = login.needsSystemSsh;
     return need === null ? null : need.kind === "setting" ? need.keyword : need.kind;
   };
@@ -139,9 +139,9 @@ describe("what the config leaves to the system's ssh", () => {
   });
 });
 
-describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a login whose transport nobody chose", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a login whose transport nobody chose", () => {
   let world: World;
-  const servers: Sshd[] = [];
+  const servers: SshdProcess[] = [];
 
   beforeAll(async () => {
     world = await makeWorld();
@@ -155,13 +155,13 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a login who
     config: readonly string[],
     directory = world.scratch(),
     authorizedKeys = [readFileSync(`${world.key("id")}.pub`, "utf8").trim()],
-  ): Promise<Sshd> => {
-    const port = await freePort(["127.0.0.1"]);
+  ): Promise<SshdProcess> => {
+    const port = await findFreePort(["127.0.0.1"]);
     const sshd = await startSshd({ directory, address: "127.0.0.1", port, authorizedKeys, config });
     servers.push(sshd);
     return sshd;
   };
-  const at = (sshd: Sshd, lines: readonly string[]): readonly string[] => [
+  const at = (sshd: SshdProcess, lines: readonly string[]): readonly string[] => [
     "Host node",
     "  HostName 127.0.0.1",
     `  Port ${sshd.port}`,
@@ -170,7 +170,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("a login who
   const saidOf = (work: Promise<unknown>): Promise<string> =>
     work.then(
       () => "no error",
-      (error: unknown) => (error instanceof SshError ? say(catalogues.en, "en", error.sentence) : String(error)),
+      (error: unknown) => (error instanceof SshError ? formatMessage(catalogues.en, "en", error.sentence) : String(error)),
     );
   const hears = async (config: readonly string[]): Promise<string> => {
     const { node } = world.reach("auto", config);

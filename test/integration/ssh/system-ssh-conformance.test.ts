@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { systemSshd } from "../../../tools/lab/sshd";
+import { getSshdPath } from "../../../tools/lab/sshd";
 import { conformanceCases, leftBehind } from "./transport.conformance";
 import { hostLines, kindOf, makeWorld, type Reached, type Transport, type World } from "./transport-world";
 
 const transports: readonly Transport[] = ["built-in", "system"];
 
-describe.skipIf(systemSshd() === null && process.env.CI !== "true")("both transports", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("both transports", () => {
   let world: World;
   const shared = new Map<Transport, Reached>();
 

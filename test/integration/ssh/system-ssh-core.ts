@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { homedir, userInfo } from "node:os";
 import { systemClock } from "../../../main/clock";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { createAccess } from "../../../main/ssh/pool";
+import { createSshAccess } from "../../../main/ssh/pool";
 import { resolveLogin } from "../../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../../main/ssh/config/ssh-config";
 import { createSystemSsh } from "../../../main/ssh/system/system-ssh";
@@ -10,7 +10,7 @@ import { createSystemSsh } from "../../../main/ssh/system/system-ssh";
 /** A core of its own to be killed: `<config> <runtime directory> <alias>…`. It says `ready` when every host is reached, and stays. */
 const [configPath = "", runtimeDirectory = "", ...aliases] = process.argv.slice(2);
 const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
-const access = createAccess({
+const access = createSshAccess({
   clock: systemClock,
   random: Math.random,
   newNonce: randomUUID,

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { say } from "../../../contract/i18n/format-message";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { resolveLogin } from "../../../main/ssh/config/resolve-login";
-import { errorBy, readings } from "../../../main/ssh/system/system-ssh-error";
+import { createErrorFromMatch, sshErrorPatterns } from "../../../main/ssh/system/system-ssh-error";
 
 describe("what the system's ssh says", () => {
   it("has every fact of the words it is told in, in both languages", () => {
     const desktop = { homeDirectory: "/home/ops", user: "ops", environment: {} };
     const login = resolveLogin({ desktop, blocks: [] }, { host: "db1" });
-    const unfilled = readings.flatMap((reading) => {
-      const { sentence } = errorBy(reading, [], "", login);
-      const said = [say(catalogues.en, "en", sentence), say(catalogues["zh-CN"], "zh-CN", sentence)];
+    const unfilled = sshErrorPatterns.flatMap((reading) => {
+      const { sentence } = createErrorFromMatch(reading, [], "", login);
+      const said = [formatMessage(catalogues.en, "en", sentence), formatMessage(catalogues["zh-CN"], "zh-CN", sentence)];
       return said.filter((text) => text.includes("{{"));
     });
     expect(unfilled).toEqual([]);

@@ -3,13 +3,13 @@ import { chmodSync, existsSync, readdirSync, readFileSync, writeFileSync } from 
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Answer } from "../../../contract/model/inventory";
-import { systemSshd } from "../../../tools/lab/sshd";
+import type { PromptResponse } from "../../../contract/model/inventory";
+import { getSshdPath } from "../../../tools/lab/sshd";
 import { hostLines, kindOf, makeWorld, type World } from "./transport-world";
 
 const limits = { deadlineMs: 10_000, maxBytes: 100_000 };
 
-describe.skipIf(systemSshd() === null && process.env.CI !== "true")("the system's ssh", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system's ssh", () => {
   let world: World;
 
   beforeAll(async () => {
@@ -182,7 +182,7 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("the system'
     const { node, access } = world.reach("system", hostLines(world, "plain"), {
       login: { identityFile: world.key("locked") },
       ask: (_question, signal) =>
-        new Promise<Answer>((answer) => {
+        new Promise<PromptResponse>((answer) => {
           if (signal === undefined) return;
           asked.push(signal);
           signal.addEventListener("abort", () => answer({ kind: "refuse" }), { once: true });

@@ -3,15 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
-import { say } from "../../../contract/i18n/format-message";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { runCommand } from "../../../main/cli/command";
-import type { SystemSshNeed } from "../../../main/ssh/config/resolved-login";
-import { sentenceOf } from "../../../main/ssh/transport";
-import { systemSshd } from "../../../tools/lab/sshd";
+import type { SystemSshRequirement } from "../../../main/ssh/config/resolved-login";
+import { describeTransport } from "../../../main/ssh/transport";
+import { getSshdPath } from "../../../tools/lab/sshd";
 import { hostLines, kindOf, makeWorld, type World } from "./transport-world";
 
-describe.skipIf(systemSshd() === null && process.env.CI !== "true")("the transport of a login", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transport of a login", () => {
   let world: World;
   beforeAll(async () => {
     world = await makeWorld();
@@ -48,15 +48,15 @@ describe.skipIf(systemSshd() === null && process.env.CI !== "true")("the transpo
 
   it("is told in one clause, whatever asks for the system's ssh", () => {
     const problem = { problem: "ssh/system-ssh.missing" };
-    const needs: readonly SystemSshNeed[] = [
+    const needs: readonly SystemSshRequirement[] = [
       { kind: "ticket" },
       { kind: "certificates" },
       { kind: "security-key", key: "~/.ssh/id_sk" },
       { kind: "setting", keyword: "PKCS11Provider", file: "~/.ssh/config", line: 2, hasOtherWays: true },
     ];
     const said = needs.map((need) => {
-      const one = sentenceOf({ kind: "built-in", isByHand: false, insteadOf: { need, problem } });
-      return [say(catalogues.en, "en", one), say(catalogues["zh-CN"], "zh-CN", one)];
+      const one = describeTransport({ kind: "built-in", isByHand: false, insteadOf: { need, problem } });
+      return [formatMessage(catalogues.en, "en", one), formatMessage(catalogues["zh-CN"], "zh-CN", one)];
     });
     const missing = "there is no program ssh on this desktop (package openssh-client)";
     const english = (why: string): string =>

@@ -4,34 +4,34 @@ import { closeSync, constants, mkdirSync, mkdtempSync, openSync, readFileSync, r
 import { createServer, type Server, type Socket } from "node:net";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
-import type { Answer, Login } from "../../../contract/model/inventory";
+import type { PromptResponse, Login } from "../../../contract/model/inventory";
 import { systemClock } from "../../../main/clock";
-import type { Access, NodeAccess } from "../../../main/ssh/access";
+import type { SshAccess, NodeAccess } from "../../../main/ssh/access";
 import type { Prompter } from "../../../main/ssh/prompter";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { hasTicket } from "../../../main/ssh/keys/kerberos-ticket";
-import { createAccess } from "../../../main/ssh/pool";
+import { hasKerberosTicket } from "../../../main/ssh/keys/kerberos-ticket";
+import { createSshAccess } from "../../../main/ssh/pool";
 import { resolveLogin } from "../../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../../main/ssh/config/ssh-config";
-import { withSecurityKeys } from "../../../main/ssh/keys/security-keys";
+import { detectSecurityKeyNeed } from "../../../main/ssh/keys/security-keys";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { createSystemSsh } from "../../../main/ssh/system/system-ssh";
-import { freePort } from "../../../tools/lab/free-port";
-import { startSshd, type Sshd } from "../../../tools/lab/sshd";
+import { findFreePort } from "../../../tools/lab/free-port";
+import { startSshd, type SshdProcess } from "../../../tools/lab/sshd";
 
 export type Transport = "built-in" | "system" | "auto";
 type Asked = Parameters<Prompter["ask"]>[0];
 
 export interface Reached {
   readonly node: NodeAccess;
-  readonly access: Access;
+  readonly access: SshAccess;
   readonly asked: Asked[];
 }
 
 /** Servers, relays and keys that all cases share; `scratch` gives each case files of its own. */
 export interface World {
   readonly directory: string;
-  readonly servers: Readonly<Record<ServerName, Sshd>>;
+  readonly servers: Readonly<Record<ServerName, SshdProcess>>;
   /** Answers with 64 KiB pieces of what it was sent, over TCP and over a Unix socket. */
   readonly echo: { readonly port: number; readonly path: string };
   /** A script that waits for ever and takes no processor for it; the world's end lets it go. */
@@ -47,7 +47,7 @@ export interface World {
 }
 
 export interface ReachOptions {
-  readonly answer?: (asked: Asked) => Answer;
+  readonly answer?: (asked: Asked) => PromptResponse;
   /** In place of `answer`. */
   readonly ask?: Prompter["ask"];
   readonly platform?: NodeJS.Platform;
@@ -78,19 +78,19 @@ export async function makeWorld(): Promise<World> {
   }
   const publicKey = (name: KeyName): string => readFileSync(join(directory, `${name}.pub`), "utf8").trim();
   const authorizedKeys = keyNames.filter((name) => name !== "stranger").map(publicKey);
-  const servers: Partial<Record<ServerName, Sshd>> = {};
+  const servers: Partial<Record<ServerName, SshdProcess>> = {};
   for (const name of serverNames)
     servers[name] = await startSshd({
       directory: join(directory, name),
       address: "127.0.0.1",
-      port: await freePort(["127.0.0.1"]),
+      port: await findFreePort(["127.0.0.1"]),
       authorizedKeys,
       config: configOf[name],
     });
   const echo = await startEcho(join(directory, "echo.sock"));
   const gate = join(directory, "gate");
   execFileSync("mkfifo", [gate]);
-  const opened: Access[] = [];
+  const opened: SshAccess[] = [];
   let lastScratch = 0;
 
   const closeAll = async (): Promise<void> => void (await Promise.all(opened.map((access) => access.close())));
@@ -102,7 +102,7 @@ export async function makeWorld(): Promise<World> {
   };
   return {
     directory,
-    servers: servers as Record<ServerName, Sshd>,
+    servers: servers as Record<ServerName, SshdProcess>,
     echo,
     blocking: `read -r line <${gate}`,
     key: (name) => join(directory, name),
@@ -124,15 +124,15 @@ export async function makeWorld(): Promise<World> {
       const environment = { ...process.env, ...options.environment };
       const desktop = { homeDirectory: directory, user: userInfo().username, environment };
       const asked: Asked[] = [];
-      const answer = options.answer ?? ((): Answer => ({ kind: "refuse" }));
-      const access = createAccess({
+      const answer = options.answer ?? ((): PromptResponse => ({ kind: "refuse" }));
+      const access = createSshAccess({
         clock: systemClock,
         random: () => 0.5,
         newNonce: randomUUID,
         prompter: { ask: options.ask ?? ((question) => (asked.push(question), Promise.resolve(answer(question)))) },
         hostKeys: hostKeyCheck,
-        resolve: async (login) => withSecurityKeys(resolveLogin(await readSshConfig(configPath, desktop), login)),
-        hasTicket: () => hasTicket(environment),
+        resolve: async (login) => detectSecurityKeyNeed(resolveLogin(await readSshConfig(configPath, desktop), login)),
+        hasTicket: () => hasKerberosTicket(environment),
         systemSsh: createSystemSsh({
           configFiles: [configPath],
           runtimeDirectory: directory,

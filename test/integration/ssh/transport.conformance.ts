@@ -6,9 +6,9 @@ import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { setTimeout as pause } from "node:timers/promises";
 import { expect } from "vitest";
-import type { Answer } from "../../../contract/model/inventory";
-import type { Command, NodeAccess, Output } from "../../../main/ssh/access";
-import { childrenOf } from "../../../tools/lab/sshd";
+import type { PromptResponse } from "../../../contract/model/inventory";
+import type { Command, NodeAccess, CommandOutput } from "../../../main/ssh/access";
+import { listDescendantPids } from "../../../tools/lab/sshd";
 import { startRelay } from "./relay";
 import { hostLines, kindOf, type Reached, type Transport, type World } from "./transport-world";
 
@@ -20,7 +20,7 @@ export interface ConformanceCase {
 }
 
 const limits = { deadlineMs: 10_000, maxBytes: 100_000 };
-const accept: Answer = { kind: "accept" };
+const accept: PromptResponse = { kind: "accept" };
 const exited = (code: number): unknown => ({ kind: "exited", code });
 
 function sh(script: string): Command {
@@ -35,7 +35,7 @@ function plainCommand(title: string, command: Command, expected: unknown): Confo
   };
 }
 
-function told({ stdout, stderr, ending, droppedBytes }: Output): unknown {
+function told({ stdout, stderr, ending, droppedBytes }: CommandOutput): unknown {
   return droppedBytes === 0 ? [stdout, stderr, ending] : [stdout.length, stderr.length, ending, droppedBytes];
 }
 
@@ -641,7 +641,7 @@ const hostKeys: readonly ConformanceCase[] = [
   },
 ];
 
-const secret = (text: string): Answer => ({ kind: "secret", secret: text, keep: false });
+const secret = (text: string): PromptResponse => ({ kind: "secret", secret: text, keep: false });
 const logins: readonly ConformanceCase[] = [
   ...(["ecdsa", "rsa"] as const).map((name): ConformanceCase => ({
     title: `logs in with a key of type ${name}`,
@@ -791,7 +791,7 @@ const jumps: readonly ConformanceCase[] = [
 ];
 
 /** A command that is under way for certain: it has left a file. */
-async function begun(world: World, node: NodeAccess): Promise<{ readonly output: Promise<Output> }> {
+async function begun(world: World, node: NodeAccess): Promise<{ readonly output: Promise<CommandOutput> }> {
   const mark = join(world.scratch(), "begun");
   const output = node.run({ argv: ["sh", "-c", `: >"$1"; exec sleep 5`, "sh", mark] }, limits);
   while (!existsSync(mark)) await pause(20);
@@ -851,7 +851,7 @@ const failures: readonly ConformanceCase[] = [
       const { node } = world.reach(transport, hostLines(world, "single"));
       await node.ready();
       const running = await begun(world, node);
-      for (const pid of childrenOf(world.servers.single.pid)) process.kill(pid, "SIGKILL");
+      for (const pid of listDescendantPids(world.servers.single.pid)) process.kill(pid, "SIGKILL");
       return [(await running.output).ending, node.state().state];
     },
     expected: [{ kind: "lost" }, "broken"],

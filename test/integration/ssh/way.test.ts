@@ -3,20 +3,20 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { systemClock } from "../../../main/clock";
-import type { Effect } from "../../../main/engine/engine";
+import type { StepEffect } from "../../../main/engine/engine";
 import { createPerformer } from "../../../main/recovery/execute/perform";
-import { leaseAsk } from "../../../main/recovery/execute/perform-lease";
-import type { Wire } from "../../../main/probe/wire/wire";
-import type { Performer } from "../../../main/recovery/ports";
-import type { Access } from "../../../main/ssh/access";
+import { buildLeaseRequest } from "../../../main/recovery/execute/perform-lease";
+import type { ServiceClient } from "../../../main/probe/wire/wire";
+import type { StepPerformer } from "../../../main/recovery/ports";
+import type { SshAccess } from "../../../main/ssh/access";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { createAccess } from "../../../main/ssh/pool";
+import { createSshAccess } from "../../../main/ssh/pool";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import { reachedAs, routeOf } from "../../../main/ssh/config/route";
-import { baseOf } from "../../../main/ssh/shell/durable-run";
-import type { Sshd } from "../../../tools/lab/sshd";
+import { getNodeRoute, formatSshRoute } from "../../../main/ssh/config/route";
+import { getRecordDirectory } from "../../../main/ssh/shell/durable-run";
+import type { SshdProcess } from "../../../tools/lab/sshd";
 import { cannotRun, kindOf, realSsh, type RealSsh } from "./real-node";
 import { createPerson } from "./person";
 
@@ -30,7 +30,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
     const at = (port: number): ResolvedLogin => ssh.login(port, { jumps: [ssh.login(second.port, { user: "root" })] });
     let configured = at(first.port);
     const resolve = (): Promise<ResolvedLogin> => Promise.resolve(configured);
-    const access = createAccess({
+    const access = createSshAccess({
       clock: systemClock,
       random: Math.random,
       newNonce: () => "0123456789abcdef0123456789abcdef",
@@ -40,7 +40,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
     });
     access.know("node", { host: "node", transport: "built-in" });
     const node = access.node("node");
-    const told = (): ReturnType<typeof reachedAs> => reachedAs(node, resolve);
+    const told = (): ReturnType<typeof getNodeRoute> => getNodeRoute(node, resolve);
     const before = `root@127.0.0.1:${second.port} > ${configured.user}@127.0.0.1:${first.port}`;
     try {
       expect([await told(), node.transport()]).toEqual([{ way: before, isOpen: false }, null]);
@@ -58,9 +58,9 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
   });
 
   describe("changed by a config while its step is carried out", () => {
-    let first: Sshd;
-    let second: Sshd;
-    let access: Access;
+    let first: SshdProcess;
+    let second: SshdProcess;
+    let access: SshAccess;
     let configured: ResolvedLogin;
     let lease: string;
     let ways: readonly [string, string];
@@ -69,8 +69,8 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
     beforeEach(async () => {
       [first, second] = [await ssh.sshd(), await ssh.sshd()];
       configured = ssh.login(first.port);
-      ways = [routeOf(configured), routeOf(ssh.login(second.port))];
-      access = createAccess({
+      ways = [formatSshRoute(configured), formatSshRoute(ssh.login(second.port))];
+      access = createSshAccess({
         clock: systemClock,
         random: Math.random,
         newNonce: randomUUID,
@@ -82,19 +82,19 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
       await access.node("node").ready();
       // Another test run on this machine has it for a moment at most.
       const taken = async (): Promise<string> =>
-        (await access.node("node").lease(leaseAsk("take", (lease = randomUUID())))).kind;
+        (await access.node("node").lease(buildLeaseRequest("take", (lease = randomUUID())))).kind;
       await expect.poll(taken, { timeout: 60_000 }).toBe("held");
     });
     afterEach(async () => {
       access.retryNow(["node"]);
-      await access.node("node").lease(leaseAsk("end", lease));
+      await access.node("node").lease(buildLeaseRequest("end", lease));
       await access.close();
     });
     afterAll(() => ids.forEach((id) => rmSync(recordOf(id), { recursive: true, force: true })));
 
     const recordOf = (id: string): string =>
       join(
-        baseOf(process.getuid?.() === 0)
+        getRecordDirectory(process.getuid?.() === 0)
           .replace(/"/g, "")
           .replace("$HOME", process.env.HOME ?? "/"),
         id,
@@ -111,9 +111,9 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
       await expect.poll(() => access.node("node").state().state).toBe("broken");
       access.retryNow(["node"]);
     };
-    const performer = (wire: Wire["call"] = () => Promise.reject(new Error("nothing is called"))): Performer =>
+    const performer = (wire: ServiceClient["call"] = () => Promise.reject(new Error("nothing is called"))): StepPerformer =>
       createPerformer({ access, clock: systemClock, wire: { call: wire, close: () => undefined } });
-    const send = (by: Performer, id: string, effect: Effect): ReturnType<Performer["perform"]> =>
+    const send = (by: StepPerformer, id: string, effect: StepEffect): ReturnType<StepPerformer["perform"]> =>
       by.perform(
         id,
         { node: "node", reachedAs: ways[0], shown: by.show("node", effect), deadlineMs: 20_000 },
@@ -132,7 +132,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
       const [before, after] = ways;
       const elsewhere = {
         kind: "unknown",
-        reason: sentence("probe/end-elsewhere", { node: "node", before, after }),
+        reason: createMessage("probe/end-elsewhere", { node: "node", before, after }),
       };
       expect(await working).toEqual(elsewhere);
       expect(await performer().recall(id, { node: "node", reachedAs: before }, 20_000)).toEqual(elsewhere);
@@ -145,7 +145,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
     it("sends nothing by the new way, neither a command nor a call, and names both", async () => {
       await move();
       const [before, after] = ways;
-      const notSent = { kind: "not-sent", reason: sentence("ssh/way-changed", { node: "node", before, after }) };
+      const notSent = { kind: "not-sent", reason: createMessage("ssh/way-changed", { node: "node", before, after }) };
       const never = newId();
       await access.node("node").ready();
       expect(
@@ -172,7 +172,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
       });
       await access.node("node").ready();
       const step = { node: "node", reachedAs: ways[0], shown: slow.show("node", ping), deadlineMs: 20_000 };
-      const late = { kind: "not-sent", reason: sentence("ssh/too-late", { node: "node" }) };
+      const late = { kind: "not-sent", reason: createMessage("ssh/too-late", { node: "node" }) };
       for (const inMs of [-1, 400])
         expect(await slow.perform(newId(), step, ping, lease, Date.now() + inMs)).toEqual(late);
       expect(calls).toBe(0);
@@ -188,7 +188,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
       const [before, after] = ways;
       expect(await send(moving, newId(), { kind: "calls", calls: [ping, ping] })).toEqual({
         kind: "unknown",
-        reason: sentence("ssh/way-changed", { node: "node", before, after }),
+        reason: createMessage("ssh/way-changed", { node: "node", before, after }),
       });
       expect(calls).toBe(1);
     });

@@ -1,14 +1,14 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { provideDisplay } from "../../../tools/setup/display";
+import { ensureDisplay } from "../../../tools/setup/display";
 import { isolateNetwork } from "../../../tools/setup/isolation/network";
 
 it.skipIf(process.platform !== "linux")(
   "keeps its virtual display when a test in another network namespace starts and stops one",
   async () => {
     vi.stubEnv("DISPLAY", undefined);
-    const stop = await provideDisplay();
+    const stop = await ensureDisplay();
     onTestFinished(() => {
       stop?.();
       vi.unstubAllEnvs();

@@ -1,5 +1,5 @@
 // Steps that the installation scenarios of etcd and ZooKeeper share.
-import { say } from "../../../contract/i18n/format-message";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { verdict, type Console } from "../../../tools/lab/console";
 
@@ -22,5 +22,5 @@ export async function findLeader(app: Console): Promise<string> {
 export async function refusal(app: Console, action: string, target: string): Promise<string> {
   const answer = await app.plan(action, target);
   if (answer.state !== "refused") throw new Error(`${action} on ${target} was not refused`);
-  return answer.objections.map((objection) => say(catalogues.en, "en", objection)).join("\n");
+  return answer.objections.map((objection) => formatMessage(catalogues.en, "en", objection)).join("\n");
 }

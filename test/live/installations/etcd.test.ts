@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { fenceCommand, startCommand } from "../../../main/engine/shared/service";
-import { controlOf } from "../../../main/engine/shared/service-control";
-import { quote } from "../../../main/ssh/quote";
+import { buildFenceCommand, buildServiceStartCommand } from "../../../main/engine/shared/service";
+import { parseServiceControl } from "../../../main/engine/shared/service-control";
+import { quoteShellArgs } from "../../../main/ssh/quote";
 import { outcome, verdict, type Console } from "../../../tools/lab/console";
 import { findLeader, refusal, untilHealthy, untilStopped } from "./etcd-zookeeper";
 import { dockerRun, openSite, whyNoSite, type Site } from "./site";
@@ -29,7 +29,7 @@ async function addCluster(site: Site, account = "root"): Promise<Console> {
 }
 
 function listControls(app: Console) {
-  return app.cluster().members.map(({ settings }) => controlOf(String(settings.control)));
+  return app.cluster().members.map(({ settings }) => parseServiceControl(String(settings.control)));
 }
 
 async function findFollower(site: Site, app: Console) {
@@ -244,16 +244,16 @@ END
     );
     const { clusters } = await site.openConsole().discover(host.name);
     const controls = clusters.flatMap(({ members }) =>
-      members.map(({ settings }) => controlOf(String(settings.control))!),
+      members.map(({ settings }) => parseServiceControl(String(settings.control))!),
     );
     expect(controls).toHaveLength(2);
-    for (const control of controls) await site.run(host, quote(fenceCommand(control, "root", null).argv));
+    for (const control of controls) await site.run(host, quoteShellArgs(buildFenceCommand(control, "root", null).argv));
     await site.lab.faults.switchOff(host.name);
     await site.lab.faults.switchOn(host.name);
     await site.waitFor(host, "systemctl is-system-running --wait; systemctl is-active docker", /^active/m);
     expect(await site.run(host, "docker ps -q; ! systemctl start kv 2>/dev/null || echo started")).toBe("");
 
-    for (const control of controls) await site.run(host, quote(startCommand(control, "root").argv));
+    for (const control of controls) await site.run(host, quoteShellArgs(buildServiceStartCommand(control, "root").argv));
     await site.waitFor(host, "docker ps -q | wc -l", "2");
     expect(await site.run(host, "docker inspect -f {{.HostConfig.RestartPolicy.Name}} by-policy")).toMatch(/^always/);
   });

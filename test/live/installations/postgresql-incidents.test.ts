@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { PlanAnswer } from "../../../contract/model/recovery";
+import type { PlanResponse } from "../../../contract/model/recovery";
 import { outcome, targetsOf } from "../../../tools/lab/console";
 import {
   addCluster,
@@ -13,7 +13,7 @@ import {
 import { installLikeRpm, killServer, type Installed } from "./postgresql-site";
 import { openSite, whyNoSite, type SiteHost } from "./site";
 
-function summarize(answer: PlanAnswer) {
+function summarize(answer: PlanResponse) {
   if (answer.state === "refused") throw new Error(JSON.stringify(answer.objections));
   return {
     risk: answer.plan.risk,

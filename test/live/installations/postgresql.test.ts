@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { say } from "../../../contract/i18n/format-message";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import {
   addCluster,
@@ -172,7 +172,7 @@ describe.skipIf(whyNoSite !== null)("PostgreSQL installations", { timeout: 480_0
     expect(clusters).toEqual([]);
     expect(problems).toContainEqual(expect.objectContaining({ code: "postgresql/rights-missing" }));
     const advice = problems.find(({ code }) => code === "postgresql/rights-missing")!;
-    expect(say(catalogues.en, "en", advice)).toContain("ops ALL=(postgres) NOPASSWD: ALL");
+    expect(formatMessage(catalogues.en, "en", advice)).toContain("ops ALL=(postgres) NOPASSWD: ALL");
 
     await site.run(first, cluster.buildSql(String(advice.facts["grant"])));
     await expectReplication(cluster, first);

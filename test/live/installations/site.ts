@@ -4,14 +4,14 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { switchOff, type Ended } from "../../../tools/lab/hosts/host";
-import { runInside } from "../../../tools/lab/hosts/keeper";
-import { runningLabs, type HostRecord } from "../../../tools/lab/hosts/labs";
-import { openLab, startLab, whyNoLab, type Lab } from "../../../tools/lab/start-lab";
+import { powerOffHost, type ScriptResult } from "../../../tools/lab/hosts/host";
+import { runInLabNamespaces } from "../../../tools/lab/hosts/keeper";
+import { listRunningLabs, type LabHostRecord } from "../../../tools/lab/hosts/labs";
+import { openLab, startLab, checkLabRequirements, type Lab } from "../../../tools/lab/start-lab";
 import type { Console, openConsole } from "../../../tools/lab/console";
 
 /** Null if installation scenarios can run on this machine, otherwise the reason to skip them. */
-export const whyNoSite = whyNoLab("blank");
+export const whyNoSite = checkLabRequirements("blank");
 
 export interface SiteHost {
   readonly name: string;
@@ -120,7 +120,7 @@ export async function startSite(createConsole?: typeof openConsole): Promise<Sit
   };
 }
 
-async function waitForOutput(attempt: () => Promise<Ended>, expected: string | RegExp, what: string): Promise<void> {
+async function waitForOutput(attempt: () => Promise<ScriptResult>, expected: string | RegExp, what: string): Promise<void> {
   for (const deadline = Date.now() + 120_000; ; await sleep(400)) {
     const { code, stdout, stderr } = await attempt();
     if (code === 0 && (typeof expected === "string" ? stdout.includes(expected) : expected.test(stdout))) return;
@@ -128,7 +128,7 @@ async function waitForOutput(attempt: () => Promise<Ended>, expected: string | R
   }
 }
 
-function describeHost({ name, address }: HostRecord): SiteHost {
+function describeHost({ name, address }: LabHostRecord): SiteHost {
   return { name, address, spareAddress: shiftAddress(address, 20) };
 }
 
@@ -137,14 +137,14 @@ function shiftAddress(address: string, by: number): string {
 }
 
 async function reinstallHosts(letter: string): Promise<Lab> {
-  const record = runningLabs().find(({ hosts }) => hosts.some(({ name }) => name === `${letter}1`));
+  const record = listRunningLabs().find(({ hosts }) => hosts.some(({ name }) => name === `${letter}1`));
   if (record === undefined) throw new Error(`EVENKEEL_SITE is "${letter}", but no running lab has a host ${letter}1`);
   const lab = openLab(record);
   const hosts = record.hosts.filter(({ name }) => name.startsWith(letter));
   for (const host of hosts) {
-    await switchOff(record, host);
+    await powerOffHost(record, host);
     const discard = 'cd "$1/room"; ip link delete "v-$2"; umount -l "net/$2" "hosts/$2"; rm -r "net/$2" "hosts/$2"';
-    await runInside(record.inside, "sh", ["-ec", discard, "sh", record.directory, host.name]);
+    await runInLabNamespaces(record.inside, "sh", ["-ec", discard, "sh", record.directory, host.name]);
     // The host returns with another hardware address.
     execFileSync("ip", ["neighbour", "flush", "to", host.address]);
   }

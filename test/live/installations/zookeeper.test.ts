@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { controlOf } from "../../../main/engine/shared/service-control";
+import { parseServiceControl } from "../../../main/engine/shared/service-control";
 import { outcome, verdict, type Console } from "../../../tools/lab/console";
 import { findLeader, refusal, untilHealthy, untilStopped } from "./etcd-zookeeper";
 import { dockerRun, openSite, whyNoSite, type Site } from "./site";
@@ -31,7 +31,7 @@ describe.skipIf(whyNoSite !== null)("ZooKeeper as people install it", { timeout:
     await site.runOnAll(`${unpack}; echo $N >/data/zookeeper/myid; printf '%s\\n' ${basics} dataDir=/data/zookeeper ${servers} >conf/zoo.cfg
       runuser -u zookeeper -- bin/zkServer.sh start >/dev/null 2>&1`);
     const app = await addEnsemble(site, "admin");
-    expect(controlOf(String(app.cluster().members[0].settings.control))).toMatchObject({
+    expect(parseServiceControl(String(app.cluster().members[0].settings.control))).toMatchObject({
       kind: "script",
       start: ["/opt/zookeeper/bin/zkServer.sh", "start", "/opt/zookeeper/bin/../conf/zoo.cfg"],
     });

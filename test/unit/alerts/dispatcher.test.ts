@@ -1,8 +1,8 @@
 import { createHmac } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { channelDefaults } from "../../../contract/model/alerts";
-import { say } from "../../../contract/i18n/format-message";
-import { sentence } from "../../../contract/i18n/message";
+import { formatMessage } from "../../../contract/i18n/format-message";
+import { createMessage } from "../../../contract/i18n/message";
 import { checkChannel, isLiteralSecret } from "../../../main/alerts/channel-check";
 import { createDispatcher } from "../../../main/alerts/dispatcher";
 import { alertStateSchema, emptyAlertState } from "../../../main/alerts/state";
@@ -10,7 +10,7 @@ import { catalogues } from "../../../main/core/catalogue";
 import { withFinding } from "../store/assessments";
 import { startReceiver } from "./receiver";
 
-const wording = { has: (code) => code in catalogues.en, format: (message) => say(catalogues.en, "en", message) };
+const wording = { has: (code) => code in catalogues.en, format: (message) => formatMessage(catalogues.en, "en", message) };
 const makeCluster = (name, environment?) => ({ clusterId: name, name, engine: "postgresql", environment });
 
 /** A dispatcher with a clock that the test moves. `restart` keeps only what was stored, as after `kill -9`. */
@@ -91,7 +91,7 @@ describe("an alert", () => {
     const world = openWorld({ url: receiver.url });
     const [finding] = withFinding(world.nowMs, "degraded").findings;
     world.poll("unknown", {
-      findings: [{ ...finding, level: "unknown", mayBeCritical: true, reason: sentence("assess/seen-once.reason") }],
+      findings: [{ ...finding, level: "unknown", mayBeCritical: true, reason: createMessage("assess/seen-once.reason") }],
     });
     world.poll("degraded");
     await world.pass(16);

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { answerFromPasswordFile } from "../../../main/core/credentials/password-file";
+import { createPasswordFilePrompter } from "../../../main/core/credentials/password-file";
 
 async function ask(text, question, mode = 0o600) {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-passwords-"));
@@ -10,7 +10,7 @@ async function ask(text, question, mode = 0o600) {
   const path = join(directory, "passwords");
   writeFileSync(path, text, { mode });
   const problems = [];
-  const prompter = answerFromPasswordFile(
+  const prompter = createPasswordFilePrompter(
     { ask: () => Promise.resolve({ kind: "refuse" }) },
     { EVENKEEL_PASSWORD_FILE: path },
     () => ["orders"],

@@ -1,17 +1,17 @@
 import { expect, it } from "vitest";
-import { say } from "../../../contract/i18n/format-message";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import type { Engine } from "../../../main/engine/engine";
-import { redisClusterMembers } from "../../../main/engine/redis-cluster/members";
-import { redisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
+import { listRedisClusterMembers } from "../../../main/engine/redis-cluster/members";
+import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
-import { snapshotCluster } from "../../../main/engine/redis-cluster/snapshot";
+import { buildRedisClusterSnapshot } from "../../../main/engine/redis-cluster/snapshot";
 import { replay } from "../../../tools/record/case";
 
-const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: redisClusterProbes };
+const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 
 function figures(name: string): ReadonlyMap<string, Readonly<Record<string, string>>> {
-  const members = redisClusterMembers(
-    snapshotCluster(replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name)),
+  const members = listRedisClusterMembers(
+    buildRedisClusterSnapshot(replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name)),
   );
   return new Map(
     members.map(({ member, figures: all }) => [
@@ -32,13 +32,13 @@ it("what a role does not have is none, and what was not read is missing", () => 
 });
 
 it("a name that every object has a property of is said as it is", () => {
-  expect(say({ "a/b": "The slot {{slot}}." }, "en", { code: "a/b", facts: { slot: "constructor" } })).toBe(
+  expect(formatMessage({ "a/b": "The slot {{slot}}." }, "en", { code: "a/b", facts: { slot: "constructor" } })).toBe(
     "The slot constructor.",
   );
-  expect(say({}, "en", { code: "toString", facts: {} })).toBe("toString {}");
+  expect(formatMessage({}, "en", { code: "toString", facts: {} })).toBe("toString {}");
 });
 
 it("a list of nobody is said as none", () => {
   const catalogue = { "assess/none": "none", "a/b": "To spare: {{spare}}." };
-  expect(say(catalogue, "en", { code: "a/b", facts: { spare: "" } })).toBe("To spare: none.");
+  expect(formatMessage(catalogue, "en", { code: "a/b", facts: { spare: "" } })).toBe("To spare: none.");
 });

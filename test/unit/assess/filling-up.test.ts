@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { DayMean } from "../../../contract/model/history";
-import { say } from "../../../contract/i18n/format-message";
-import { fillingFigures, fillingOf, fillingRules } from "../../../main/assess/filling-up";
-import type { ShownFigures } from "../../../main/assess/watched-figures";
+import { formatMessage } from "../../../contract/i18n/format-message";
+import { listCapacityMetrics, forecastCapacity, capacityRules } from "../../../main/assess/filling-up";
+import type { ClusterMetrics } from "../../../main/assess/watched-figures";
 
 import { catalogues } from "../../../main/core/catalogue";
 import { etcd } from "../../../main/engine/etcd";
@@ -19,39 +19,39 @@ const steady = (from: number, perDay: number): readonly DayMean[] =>
   days(...Array.from({ length: 8 }, (_, day) => from + day * perDay));
 
 it("foretells a steady growth to the day, and one odd day does not move it", () => {
-  expect(fillingOf(steady(0.5, 0.04), 0.8)?.inMs).toBeCloseTo(5 * dayMs, -3);
+  expect(forecastCapacity(steady(0.5, 0.04), 0.8)?.inMs).toBeCloseTo(5 * dayMs, -3);
   const odd = steady(0.5, 0.04).map((one) => (one.daysAgo === 3 ? { ...one, mean: 0.95 } : one));
-  const filling = fillingOf(odd, 0.8);
+  const filling = forecastCapacity(odd, 0.8);
   expect((filling?.inMs ?? 0) / dayMs).toBeCloseTo(5, 0);
 });
 
 it("says nothing of a disk that does not grow, grows for years, or is cleaned up each week", () => {
-  expect(fillingOf(steady(0.8, 0), 0.8)).toBeNull();
-  expect(fillingOf(steady(0.8, -0.01), 0.72)).toBeNull();
-  expect(fillingOf(steady(0.2, 0.001), 0.21)).toBeNull();
+  expect(forecastCapacity(steady(0.8, 0), 0.8)).toBeNull();
+  expect(forecastCapacity(steady(0.8, -0.01), 0.72)).toBeNull();
+  expect(forecastCapacity(steady(0.2, 0.001), 0.21)).toBeNull();
   for (let cleaned = 1; cleaned < 7; cleaned += 1) {
     const week = Array.from({ length: 8 }, (_, day) => 0.6 + ((day + cleaned) % 7) * 0.05);
-    expect(fillingOf(days(...week), week.at(-1) ?? 0), `cleaned on day ${7 - cleaned}`).toBeNull();
+    expect(forecastCapacity(days(...week), week.at(-1) ?? 0), `cleaned on day ${7 - cleaned}`).toBeNull();
   }
 });
 
 it("says nothing from few days, or from days of which little was read", () => {
-  expect(fillingOf(steady(0.5, 0.04).slice(-3), 0.8)).toBeNull();
+  expect(forecastCapacity(steady(0.5, 0.04).slice(-3), 0.8)).toBeNull();
   const seldom = steady(0.5, 0.04).map((one) => (one.daysAgo > 2 ? { ...one, coverage: 0.2 } : one));
-  expect(fillingOf(seldom, 0.8)).toBeNull();
+  expect(forecastCapacity(seldom, 0.8)).toBeNull();
 });
 
 /** What is foretold where the last eight days of some figures led to what they are now in equal steps, so that they are full in five. */
-function foretold(shown: ShownFigures, isGrowing: (who: string) => boolean): readonly (readonly string[])[] {
+function foretold(shown: ClusterMetrics, isGrowing: (who: string) => boolean): readonly (readonly string[])[] {
   const days = new Map(
-    fillingFigures(shown).flatMap(({ series, who, figure }) => {
+    listCapacityMetrics(shown).flatMap(({ series, who, figure }) => {
       const ratio = figure.state === "known" ? Number(figure.value) : NaN;
       const left = 1 - ratio;
       return isGrowing(who) ? [[series, steady(ratio - (8 * left) / 5, left / 5)] as const] : [];
     }),
   );
-  return fillingRules.flatMap(({ code, find }) =>
-    find({ shown, days }).map(({ facts }) => [code, say(catalogues.en, "en", { code, facts: { ...facts } })]),
+  return capacityRules.flatMap(({ code, find }) =>
+    find({ shown, days }).map(({ facts }) => [code, formatMessage(catalogues.en, "en", { code, facts: { ...facts } })]),
   );
 }
 
@@ -76,7 +76,7 @@ it("keeps the likely day within its range, whatever the days show", () => {
       fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 9 }),
       fc.double({ min: 0, max: 1, noNaN: true }),
       (means, used) => {
-        const filling = fillingOf(days(...means), used);
+        const filling = forecastCapacity(days(...means), used);
         if (filling === null) return;
         expect(filling.earliestMs).toBeLessThanOrEqual(filling.inMs);
         expect(filling.inMs).toBeLessThanOrEqual(filling.latestMs);

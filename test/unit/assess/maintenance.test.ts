@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { changedSince, type Maintenance } from "../../../contract/model/maintenance";
-import { maintainedAt } from "../../../main/assess/maintenance";
+import { listChangedMembers, type Maintenance } from "../../../contract/model/maintenance";
+import { getActiveMaintenance } from "../../../main/assess/maintenance";
 import { engines } from "../../../main/engine/registry";
-import { whyHeld } from "../../../main/recovery/automatic/policy";
+import { findAutoRecoveryBlocker } from "../../../main/recovery/automatic/policy";
 import { replay } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/judged";
 
@@ -19,7 +19,7 @@ const on = (node: string, untilMs: number): Maintenance => ({
 function assessed(engine: string, name: string, work: readonly Maintenance[], nowMs = 1_000): Assessment {
   const found = engines.find(({ id }) => id === engine);
   if (found === undefined) throw new Error(`there is no engine ${engine}`);
-  return found.open((one) => assessMembers(one, name, replay(one, name), maintainedAt(work, nowMs)));
+  return found.open((one) => assessMembers(one, name, replay(one, name), getActiveMaintenance(work, nowMs)));
 }
 
 const codes = (findings: Assessment["findings"]): readonly string[] => findings.map(({ code }) => code);
@@ -33,7 +33,7 @@ it("puts aside what is found of a host that somebody works on, and tells what it
     facts: { node: "z3", count: 1, reason: "kernel update" },
   });
   expect(
-    whyHeld(
+    findAutoRecoveryBlocker(
       { kind: "start", finding: seen.findings[0]! },
       { assessment: seen, fleet: [], runs: [], ready: null, nowMs: 0 },
     )?.code,
@@ -59,7 +59,7 @@ it("never hides that a cluster serves nobody, or a part of it", () => {
 });
 
 it("ends with what is not as it was before, and what makes it so", () => {
-  expect(changedSince(on("z3", 0), [assessed("zookeeper", "leader-killed", [])])).toMatchObject([
+  expect(listChangedMembers(on("z3", 0), [assessed("zookeeper", "leader-killed", [])])).toMatchObject([
     {
       member: "z3",
       before: "zookeeper/role.leader",
@@ -70,5 +70,5 @@ it("ends with what is not as it was before, and what makes it so", () => {
   const [leader] = assessed("zookeeper", "healthy", []).members.filter(
     ({ role }) => role.state === "known" && role.value === "zookeeper/role.leader",
   );
-  expect(changedSince(on(leader?.member ?? "", 0), [assessed("zookeeper", "healthy", [])])).toEqual([]);
+  expect(listChangedMembers(on(leader?.member ?? "", 0), [assessed("zookeeper", "healthy", [])])).toEqual([]);
 });

@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { worstFirst } from "../../../contract/logic/findings";
-import type { NamedFigure } from "../../../contract/model/health";
+import { listRootFindings } from "../../../contract/logic/findings";
+import type { NamedMetric } from "../../../contract/model/health";
 import type { HourRange } from "../../../contract/model/history";
-import { say } from "../../../contract/i18n/format-message";
-import { assess } from "../../../main/assess/assess";
-import { odditiesOf, oddRules, type Before, type Oddities } from "../../../main/assess/odd-figures";
-import { usualAt } from "../../../main/assess/usual";
-import { watchedFigures, withReadings, type Figures, type LastReadings } from "../../../main/assess/watched-figures";
+import { formatMessage } from "../../../contract/i18n/format-message";
+import { buildAssessment } from "../../../main/assess/assess";
+import { detectAnomalies, anomalyRules, type AnomalyHistory, type AnomalyDetections } from "../../../main/assess/odd-figures";
+import { computeBaseline } from "../../../main/assess/usual";
+import { listWatchedMetrics, appendMetricSamples, type PolledMetrics, type RecentSamples } from "../../../main/assess/watched-figures";
 import { catalogues } from "../../../main/core/catalogue";
 import { fakeCluster, fakeEngine } from "../../support/fake-service";
 
@@ -34,7 +34,7 @@ const waiting = "zookeeper/figure.waiting";
 type Values = Readonly<Record<string, number | null>>;
 
 /** What six servers show at one moment; the first of them leads, unless another is said to. */
-function shown(atMs: number, valuesOf: (node: string) => Values, leader = "r1"): Figures {
+function shown(atMs: number, valuesOf: (node: string) => Values, leader = "r1"): PolledMetrics {
   const rises: Readonly<Record<string, number>> = { [latency]: 20, [waiting]: 10 };
   return {
     nodes: [],
@@ -51,7 +51,7 @@ function shown(atMs: number, valuesOf: (node: string) => Values, leader = "r1"):
       member: node,
       node,
       role: { state: "known", value: node === leader ? "leader" : "follower", unit: "text", evidence: node },
-      figures: Object.entries(valuesOf(node)).map(([name, value]): NamedFigure => ({
+      figures: Object.entries(valuesOf(node)).map(([name, value]): NamedMetric => ({
         name,
         notableRise: rises[name] ?? NaN,
         figure:
@@ -103,8 +103,8 @@ const past = new Map(
   }),
 );
 
-function usualFrom(atMs: number): Before["usual"] {
-  return new Map([...past].map(([series, hours]) => [series, usualAt(hours, atMs)]));
+function usualFrom(atMs: number): AnomalyHistory["usual"] {
+  return new Map([...past].map(([series, hours]) => [series, computeBaseline(hours, atMs)]));
 }
 
 /** Reads rounds one after the other, and gives what each has to say. */
@@ -112,24 +112,24 @@ function rounds(
   fromMs: number,
   count: number,
   valuesOf: (node: string, atMs: number) => Values,
-  options: { readonly usual?: Before["usual"]; readonly leader?: string; readonly everyMs?: number } = {},
-): readonly Oddities[] {
-  let last: LastReadings = new Map();
+  options: { readonly usual?: AnomalyHistory["usual"]; readonly leader?: string; readonly everyMs?: number } = {},
+): readonly AnomalyDetections[] {
+  let last: RecentSamples = new Map();
   let usual = options.usual ?? usualFrom(fromMs);
   return Array.from({ length: count }, (_, round) => {
     const atMs = fromMs + round * (options.everyMs ?? paceMs);
     if (options.usual === undefined && atMs % hourMs === 0) usual = usualFrom(atMs);
     const now = shown(atMs, (node) => valuesOf(node, atMs), options.leader);
-    const oddities = odditiesOf(now, { usual, last }, new Set());
-    last = withReadings(last, now);
+    const oddities = detectAnomalies(now, { usual, last }, new Set());
+    last = appendMetricSamples(last, now);
     return oddities;
   });
 }
 
 /** As the window, the report and the command line are given it. */
-function assessed(now: Figures, before: Before): Assessment {
+function assessed(now: PolledMetrics, before: AnomalyHistory): Assessment {
   return fakeEngine([]).open((engine) =>
-    assess({
+    buildAssessment({
       cluster: fakeCluster,
       engine: { ...engine, members: () => now.members },
       members: [],
@@ -147,9 +147,9 @@ function assessed(now: Figures, before: Before): Assessment {
   );
 }
 
-const titles = (found: Oddities): readonly string[] =>
-  oddRules.flatMap(({ code, find }) =>
-    find(found).map(({ facts }) => say(catalogues.en, "en", { code, facts: { ...facts } })),
+const titles = (found: AnomalyDetections): readonly string[] =>
+  anomalyRules.flatMap(({ code, find }) =>
+    find(found).map(({ facts }) => formatMessage(catalogues.en, "en", { code, facts: { ...facts } })),
   );
 
 describe("a made week of six servers", () => {
@@ -183,21 +183,21 @@ describe("a made week of six servers", () => {
   it("says one thing of a slowdown of all, whatever rises with it", () => {
     const noon = judgedFrom + 12 * hourMs;
     const usual = usualFrom(noon);
-    let last: LastReadings = new Map();
+    let last: RecentSamples = new Map();
     for (let round = 0; round < 40; round += 1) {
       const atMs = noon + round * paceMs;
       const now = shown(atMs, (node) => slower(calm(node, atMs), round >= 10 ? 3 : 1));
       const { level, findings } = assessed(now, { usual, last });
-      const told = worstFirst(findings).map(({ code }) => code);
+      const told = listRootFindings(findings).map(({ code }) => code);
       if (round < 10) expect([level, told]).toEqual(["ok", []]);
       if (round >= 15) expect([level, told]).toEqual(["watch", ["assess/OddTogether"]]);
-      last = withReadings(last, now);
+      last = appendMetricSamples(last, now);
     }
   });
 });
 
 describe("what is odd", () => {
-  const usual = (low: number, high: number): Before["usual"] =>
+  const usual = (low: number, high: number): AnomalyHistory["usual"] =>
     new Map(nodes.map((node) => [`member/${latency}/${node}`, { low, high }]));
   const still =
     (values: Readonly<Record<string, number | null>>, standard = 12) =>
@@ -239,19 +239,19 @@ describe("what is odd", () => {
 
   it("is said of no host that has something worse, and of no cluster whose servers do the work of one that is down", () => {
     const all = shown(start, still({ r3: 41 }));
-    const last: LastReadings = new Map(
-      watchedFigures(all).map(({ series, who }) => [
+    const last: RecentSamples = new Map(
+      listWatchedMetrics(all).map(({ series, who }) => [
         series,
         [4, 3, 2, 1].map((ago) => ({ takenAt: start - ago * paceMs, value: who === "r3" ? 41 : 12 })),
       ]),
     );
     const before = { usual: usual(8, 15), last };
-    expect(odditiesOf(all, before, new Set()).alone).toHaveLength(1);
-    expect(odditiesOf(all, before, new Set(["r3"])).alone).toEqual([]);
+    expect(detectAnomalies(all, before, new Set()).alone).toHaveLength(1);
+    expect(detectAnomalies(all, before, new Set(["r3"])).alone).toEqual([]);
     const risen = { usual: usual(2, 3), last };
     const slow = shown(start, still({}, 41));
-    const of = (ailing: readonly string[]): Oddities =>
-      odditiesOf(
+    const of = (ailing: readonly string[]): AnomalyDetections =>
+      detectAnomalies(
         slow,
         { ...risen, last: new Map([...last].map(([key, all]) => [key, all.map((one) => ({ ...one, value: 41 }))])) },
         new Set(ailing),
@@ -270,7 +270,7 @@ describe("weeks of real servers", () => {
       const [minute = NaN, value = NaN] = line.split(",").map(Number);
       const atMs = Date.parse(began) + minute * minuteMs;
       const hour = Math.floor(atMs / hourMs) * hourMs;
-      const range = usualAt([...hours.values()], atMs);
+      const range = computeBaseline([...hours.values()], atMs);
       const { low, high } = hours.get(hour) ?? { low: value, high: value };
       hours.set(hour, { atMs: hour, low: Math.min(low, value), high: Math.max(high, value) });
       const now = {
@@ -285,7 +285,7 @@ describe("weeks of real servers", () => {
         [`member/${latency}/r1`, [4, 3, 2, 1].map((ago) => ({ takenAt: atMs - ago * paceMs, value }))],
       ]);
       const usual = new Map([[`member/${latency}/r1`, range]]);
-      const { alone } = odditiesOf({ ...now, members }, { usual, last }, new Set());
+      const { alone } = detectAnomalies({ ...now, members }, { usual, last }, new Set());
       return alone.length === 0 ? [] : [new Date(atMs).toISOString().slice(0, 13)];
     });
   }

@@ -1,19 +1,19 @@
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { DayMean } from "../../../contract/model/history";
-import type { Level } from "../../../contract/model/health";
-import type { IfGone } from "../../../contract/model/tolerance";
-import { assess } from "../../../main/assess/assess";
+import type { HealthLevel } from "../../../contract/model/health";
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { buildAssessment } from "../../../main/assess/assess";
 import { readinessRules } from "../../../main/assess/readiness";
 import { fakeCluster, fakeEngine } from "../../support/fake-service";
 
-const ifGone = (...levels: readonly Level[]): readonly IfGone[] =>
+const ifGone = (...levels: readonly HealthLevel[]): readonly FailureImpact[] =>
   levels.map((level, at) => ({ member: `r${at + 1}`, level, outcome: { code: "assess/stop.unknown", facts: {} } }));
 const yesterday = (mean: number, coverage = 1): readonly DayMean[] => [
   { daysAgo: 0, mean: 1, coverage: 0.2 },
   { daysAgo: 1, mean, coverage },
 ];
-const told = (now: readonly IfGone[], before: readonly IfGone[], days: readonly DayMean[]): readonly unknown[] =>
+const told = (now: readonly FailureImpact[], before: readonly FailureImpact[], days: readonly DayMean[]): readonly unknown[] =>
   readinessRules.flatMap(({ find }) => find({ now, before, days }).map(({ facts }) => facts["members"]));
 
 it("tells whom nobody could replace any more since yesterday, once two looks show it", () => {
@@ -31,9 +31,9 @@ it("says nothing of a cluster that was so yesterday, or of which yesterday is no
 });
 
 it("is in the assessment of a cluster that is well otherwise, and not beside something worse", () => {
-  const seen = (finding: Level | null, previous: Assessment | null = null): Assessment =>
+  const seen = (finding: HealthLevel | null, previous: Assessment | null = null): Assessment =>
     fakeEngine([]).open((engine) =>
-      assess({
+      buildAssessment({
         cluster: fakeCluster,
         engine: {
           ...engine,

@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import type { Figure } from "../../../contract/model/figure";
-import { unfilled } from "../../../contract/i18n/format-message";
+import type { ObservedMetric } from "../../../contract/model/figure";
+import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import { findThroughputDrops } from "../../../main/assess/throughput-drops";
-import { listThroughput, withReadings, type Figures, type LastReadings } from "../../../main/assess/watched-figures";
+import { listThroughput, appendMetricSamples, type PolledMetrics, type RecentSamples } from "../../../main/assess/watched-figures";
 import { catalogues } from "../../../main/core/catalogue";
 
 const brokers = ["k1", "k2"];
 type Rates = (second: number, broker: string) => number | null;
 
-function poll(second: number, rates: Rates): Figures {
-  const figure = (broker: string): Figure => {
+function poll(second: number, rates: Rates): PolledMetrics {
+  const figure = (broker: string): ObservedMetric => {
     const value = rates(second, broker);
     return value === null
       ? { state: "missing", reason: { code: "probe/not-told", facts: {} }, evidence: broker }
@@ -39,11 +39,11 @@ function poll(second: number, rates: Rates): Figures {
 function watch(rates: Rates, usualLow: number | null = 100) {
   const range = usualLow === null ? null : { low: usualLow, high: 3 * usualLow };
   const usual = new Map(listThroughput(poll(0, rates)).map(({ series }) => [series, range]));
-  let last: LastReadings = new Map();
+  let last: RecentSamples = new Map();
   return Array.from({ length: 240 }, (_, at) => at * 5).flatMap((second) => {
     const now = poll(second, rates);
     const drops = findThroughputDrops(now, { usual, last });
-    last = withReadings(last, now);
+    last = appendMetricSamples(last, now);
     return drops.map((drop) => ({ second, drop }));
   });
 }
@@ -54,7 +54,7 @@ describe("a drop in throughput", () => {
     expect([found[0]?.second, found.at(-1)?.second]).toEqual([600, 895]);
     const { facts } = found[0]!.drop;
     expect(facts).toMatchObject({ rate: 0, usual: 200 });
-    expect(unfilled(catalogues.en, { code: "assess/ThroughputDropped", facts: { ...facts } })).toEqual([]);
+    expect(listUnfilledPlaceholders(catalogues.en, { code: "assess/ThroughputDropped", facts: { ...facts } })).toEqual([]);
   });
 
   it.each<[string, Rates, (number | null)?]>([

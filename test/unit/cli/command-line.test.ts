@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { runCommand } from "../../../main/cli/command";
-import { commandIn } from "../../../main/cli/commands";
-import { replace } from "../../../main/store/durable-file";
+import { findCliCommand } from "../../../main/cli/commands";
+import { replaceFileWithBackup } from "../../../main/store/durable-file";
 import { readCase } from "../../../tools/record/case";
 
 /** What a monitoring system gets of a command line that does nothing: its code, and a first line it can show. */
@@ -90,7 +90,7 @@ describe("the command line, before any cluster", () => {
     const nodes = [{ node: "db-1", login: { host: "127.0.0.1", port: 1 } }];
     const members = [{ ...readCase("etcd", "healthy").members[0]?.member, member: "db-1", node: "db-1" }];
     const cluster = { clusterId: "1", name: "db", engine: "etcd", nodes, members, addedAt: 0 };
-    replace(join(data, "inventory.json"), JSON.stringify([cluster]));
+    replaceFileWithBackup(join(data, "inventory.json"), JSON.stringify([cluster]));
     await vi.waitFor(() => expect(lines.at(-1)).toMatch(/^\[unknown\] db: /), { timeout: 30_000 });
     end();
     expect(await first).toBe(0);
@@ -142,7 +142,7 @@ it.each([
   [["-e", "anything", "check"], null],
   [["evenkeel://run?command=check"], null],
 ])("the app's program started with %j carries out %j, and opens its window for null", (args, command) => {
-  expect(commandIn(args, false)).toEqual(command);
+  expect(findCliCommand(args, false)).toEqual(command);
 });
 
 it.each([
@@ -158,5 +158,5 @@ it.each([
   [["/home/someone/hosts.ini"], null],
   [[], null],
 ])("the installed app started with %j leaves %j to the command line", (args, command) => {
-  expect(commandIn(args, true)).toEqual(command);
+  expect(findCliCommand(args, true)).toEqual(command);
 });

@@ -2,13 +2,13 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
-import { confirmByOptions } from "../../../main/cli/approve-plan";
+import { getConfirmationFromOptions } from "../../../main/cli/approve-plan";
 import { runCommand } from "../../../main/cli/command";
-import { commands } from "../../../main/cli/commands";
+import { commandNames } from "../../../main/cli/commands";
 import { createOutput, printTable } from "../../../main/cli/output";
-import { parseCommandLine, splitWords } from "../../../main/cli/parse";
-import { chooseTarget, findShortcut } from "../../../main/cli/recover-commands";
-import { registry } from "../../../main/cli/registry";
+import { parseCommandLine, splitArguments } from "../../../main/cli/parse";
+import { chooseTarget, findShortcutOffer } from "../../../main/cli/recover-commands";
+import { commandRegistry } from "../../../main/cli/registry";
 import { allowsColour } from "../../../main/cli/terminal";
 import { engines } from "../../../main/engine/registry";
 import { openFixture } from "../upgrade/fixture";
@@ -88,7 +88,7 @@ describe("a mistake on the command line", () => {
 
 describe("help", () => {
   it.each(["en", "zh-CN"])("describes every command and option, with an example, in %s", async (language) => {
-    for (const { name, options } of registry) {
+    for (const { name, options } of commandRegistry) {
       const { code, out } = await runBare([...name.split(" "), "--help", "--language", language]);
       expect([name, code, out]).toEqual([name, 0, expect.stringContaining(`\n  evenkeel ${name}`)]);
       expect(out).not.toMatch(/cli\/[a-z]/);
@@ -97,16 +97,16 @@ describe("help", () => {
   });
 
   it("has only examples that parse", () => {
-    for (const { examples } of registry)
+    for (const { examples } of commandRegistry)
       for (const example of examples) {
         const argv = example.replace(/ [>&].*/, "").match(/"[^"]*"|\S+/g)!;
-        expect(parseCommandLine(registry, splitWords(argv), ({ code }) => code).kind).toBe("run");
+        expect(parseCommandLine(commandRegistry, splitArguments(argv), ({ code }) => code).kind).toBe("run");
       }
   });
 
   it("agrees with the app's list of commands and with docs/cli.md", () => {
-    const names = registry.map(({ name }) => name);
-    expect(commands.toSorted()).toEqual([...names.filter((name) => !name.includes(" ")), "help"].toSorted());
+    const names = commandRegistry.map(({ name }) => name);
+    expect(commandNames.toSorted()).toEqual([...names.filter((name) => !name.includes(" ")), "help"].toSorted());
     const manual = readFileSync(resolve(import.meta.dirname, "../../../docs/cli.md"), "utf8");
     expect(names.filter((name) => !manual.includes(`\`${name}`))).toEqual([]);
   });
@@ -262,7 +262,7 @@ describe("approval without a prompt", () => {
     ["R2", { fingerprint: "f1" }, often, "cli/needs-confirm"],
     ["R2", { fingerprint: "f1", confirm: "orders" }, often, "orders"],
   ] as const)("of a %s plan with %j and warnings %j gives %s", (risk, options, warnings, expected) => {
-    const result = confirmByOptions(plan(risk, [...warnings]), options);
+    const result = getConfirmationFromOptions(plan(risk, [...warnings]), options);
     expect(typeof result === "string" ? result : (result?.code ?? null)).toBe(expected);
   });
 });
@@ -282,7 +282,7 @@ describe("the shortcuts", () => {
     ["cassandra", undefined, undefined],
   ])("of %s are %s and %s", (id, ...expected) => {
     const offers = engines.find((one) => one.id === id)!.open((engine) => engine.recoveries) as never;
-    const names = (["failover", "switchover"] as const).map((one) => findShortcut(offers, one)?.action.split("/")[1]);
+    const names = (["failover", "switchover"] as const).map((one) => findShortcutOffer(offers, one)?.action.split("/")[1]);
     expect(names).toEqual(expected);
   });
 

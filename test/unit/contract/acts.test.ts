@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { actsFor, choiceFor } from "../../../contract/logic/acts";
-import { worstFirst } from "../../../contract/logic/findings";
+import { listSuggestedActions, selectTopActions } from "../../../contract/logic/acts";
+import { listRootFindings } from "../../../contract/logic/findings";
 import { engines } from "../../../main/engine/registry";
 import { catalogues } from "../../../main/core/catalogue";
 import { assessCase } from "../../../tools/record/judged";
 
-function actsOf(engine: string, name: string, of = actsFor): readonly string[] {
+function actsOf(engine: string, name: string, of = listSuggestedActions): readonly string[] {
   const found = engines.find(({ id }) => id === engine)!;
   const { findings, recoveries } = found.open((opened) => assessCase(opened, name));
-  return of(worstFirst(findings)[0]!, findings, recoveries).map(
+  return of(listRootFindings(findings)[0]!, findings, recoveries).map(
     ({ action, target, objections }) => `${objections.length === 0 ? "" : "not "}${action.split("/")[1]} ${target}`,
   );
 }
@@ -29,8 +29,8 @@ describe("what helps against a finding", () => {
   });
 
   it("is narrowed to a choice without what may lose data beside a safe way, and without what comes later", () => {
-    expect(actsOf("postgresql", "primary-killed", choiceFor)).toEqual(["start-primary pg-1", "failover pg-2"]);
-    expect(actsOf("redis-cluster", "majority-killed", choiceFor).join()).toMatch(/(?<!not )takeover/);
+    expect(actsOf("postgresql", "primary-killed", selectTopActions)).toEqual(["start-primary pg-1", "failover pg-2"]);
+    expect(actsOf("redis-cluster", "majority-killed", selectTopActions).join()).toMatch(/(?<!not )takeover/);
   });
 
   it("concerns the finding's own subject", () => {
@@ -39,14 +39,14 @@ describe("what helps against a finding", () => {
     const shards = assess("redis-cluster", "majority-killed");
     const lost = shards.findings.filter(({ code }) => code === "redis-cluster/ShardWithoutMaster");
     const targetsOf = (action: string) =>
-      lost.map((one) => actsFor(one, [one], shards.recoveries).find((act) => act.action === action)?.target);
+      lost.map((one) => listSuggestedActions(one, [one], shards.recoveries).find((act) => act.action === action)?.target);
     expect(targetsOf("redis-cluster/start-node")).toEqual(["r1", "r2"]);
     expect(targetsOf("redis-cluster/takeover")).toEqual(["r5", "r6"]);
 
     const slots = assess("postgresql", "slot-left-over");
     const left = slots.findings.find(({ code }) => code === "postgresql/SlotLeftOver")!;
     const dropped = (targets: readonly string[]) =>
-      actsFor(
+      listSuggestedActions(
         left,
         [left],
         [
@@ -65,7 +65,7 @@ describe("what helps against a finding", () => {
       for (const name of ["one-node-silent", "garbled"]) {
         const { findings, recoveries } = engine.open((opened) => assessCase(opened, name));
         for (const doubt of findings.filter(({ level }) => level === "unknown"))
-          expect(actsFor(doubt, findings, recoveries)).toEqual([]);
+          expect(listSuggestedActions(doubt, findings, recoveries)).toEqual([]);
       }
   });
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { chainUnder, explainedBy, wantsAnotherLook, worstFirst } from "../../../contract/logic/findings";
+import { listConsequenceChain, listConsequences, shouldPollAgain, listRootFindings } from "../../../contract/logic/findings";
 import type { Finding, FindingCode } from "../../../contract/model/health";
 import { kafka } from "../../../main/engine/kafka";
 import { postgresql } from "../../../main/engine/postgresql";
@@ -19,9 +19,9 @@ it("tells the first of findings that explain one another in a circle, and the ot
   const alone = finding("x/Alone", null);
   const circle = [finding("x/A", "x/C"), finding("x/B", "x/A"), finding("x/C", "x/B")];
   const findings = [...circle, alone];
-  expect(worstFirst(findings)).toEqual([alone, circle[0]]);
-  expect(explainedBy(circle[0]!, findings)).toEqual(circle.slice(1));
-  expect(explainedBy(alone, findings)).toEqual([]);
+  expect(listRootFindings(findings)).toEqual([alone, circle[0]]);
+  expect(listConsequences(circle[0]!, findings)).toEqual(circle.slice(1));
+  expect(listConsequences(alone, findings)).toEqual([]);
 });
 
 it("tells a member that is not read under its own host, whatever cut the asking, and not under another's", () => {
@@ -35,7 +35,7 @@ it("tells a member that is not read under its own host, whatever cut the asking,
     reason: { code: "ssh/deadline", facts: { node: "z2", deadlineMs: 3_000 } },
   };
   const findings = [host("z1"), host("z2"), member];
-  expect(findings.map((one) => explainedBy(one, findings))).toEqual([[], [member], []]);
+  expect(findings.map((one) => listConsequences(one, findings))).toEqual([[], [member], []]);
 });
 
 it("looks again at once at what turned critical, and at a silence that is new", () => {
@@ -43,15 +43,15 @@ it("looks again at once at what turned critical, and at a silence that is new", 
     { ...finding("x/NotRead", null), level: "unknown", reason: { code, facts: {} } },
   ];
   const silent = because("x/silent.once");
-  expect(wantsAnotherLook(because("assess/seen-once.reason"), [])).toBe(true);
-  expect(wantsAnotherLook(silent, [])).toBe(true);
-  expect(wantsAnotherLook(silent, silent)).toBe(false);
-  expect(wantsAnotherLook([finding("x/Stopped", null)], [])).toBe(false);
+  expect(shouldPollAgain(because("assess/seen-once.reason"), [])).toBe(true);
+  expect(shouldPollAgain(silent, [])).toBe(true);
+  expect(shouldPollAgain(silent, silent)).toBe(false);
+  expect(shouldPollAgain([finding("x/Stopped", null)], [])).toBe(false);
 });
 
 it("begins a chain with the server that is gone, unless something else was seen before", () => {
   const { findings } = kafka.open((opened) => assessCase(opened, "last-copy-killed"));
-  const first = (all: readonly Finding[]): string | undefined => chainUnder(worstFirst(all)[0]!, all)[0]?.code;
+  const first = (all: readonly Finding[]): string | undefined => listConsequenceChain(listRootFindings(all)[0]!, all)[0]?.code;
   expect(first(findings)).toBe("kafka/ServerStopped");
   const lacking = "kafka/PartitionsLackReplicas";
   expect(first(findings.map((one) => (one.code === lacking ? { ...one, firstSeenAt: -1 } : one)))).toBe(lacking);
@@ -59,5 +59,5 @@ it("begins a chain with the server that is gone, unless something else was seen 
 
 it("tells first that writes may have stopped, where standbys receive nothing from a host that is lost", () => {
   const { findings } = postgresql.open((engine) => assessCase(engine, "primary-host-gone"));
-  expect(worstFirst(findings)[0]).toMatchObject({ code: "postgresql/NoPrimary", level: "unknown" });
+  expect(listRootFindings(findings)[0]).toMatchObject({ code: "postgresql/NoPrimary", level: "unknown" });
 });

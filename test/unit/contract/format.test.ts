@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatUnit, messageFormats } from "../../../contract/i18n/format";
-import { unitSchema } from "../../../contract/model/figure";
+import { metricUnitSchema } from "../../../contract/model/figure";
 
 it.each([
   [0, "0 B"],
@@ -41,7 +41,7 @@ it("has short words for every number there is", () => {
   fc.assert(
     fc.property(number, fc.constantFrom("en" as const, "zh-CN" as const), (value, language) => {
       const said = [
-        ...unitSchema.options.map((unit) => formatUnit(value, unit, language)),
+        ...metricUnitSchema.options.map((unit) => formatUnit(value, unit, language)),
         ...Object.values(messageFormats).map((format) => format(value, language)),
       ];
       for (const one of said) expect(one).toMatch(/^.{1,50}$/);

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { ifHostStops } from "../../../contract/logic/host-stop";
-import type { Level } from "../../../contract/model/health";
+import { assessHostStop } from "../../../contract/logic/host-stop";
+import type { HealthLevel } from "../../../contract/model/health";
 import { engines } from "../../../main/engine/registry";
 import { replay } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/judged";
@@ -11,10 +11,10 @@ import { chooseLength } from "../../../tools/setup/property-runs";
 /** How many of these members are on other hosts. */
 type Left = (...members: readonly string[]) => number;
 
-const needs = (isEnough: boolean, otherwise: Level = "ok"): Level => (isEnough ? otherwise : "critical");
+const needs = (isEnough: boolean, otherwise: HealthLevel = "ok"): HealthLevel => (isEnough ? otherwise : "critical");
 
 /** What becomes of each recorded healthy cluster, by counting who is left. */
-const oracles: Readonly<Record<string, (left: Left) => Level>> = {
+const oracles: Readonly<Record<string, (left: Left) => HealthLevel>> = {
   etcd: (left) => needs(left("e1", "e2", "e3") >= 2),
   zookeeper: (left) => needs(left("z1", "z2", "z3") >= 2),
   patroni: (left) => needs(left("t1", "t2", "t3") >= 1),
@@ -55,7 +55,7 @@ it("tells of every host of a generated fleet what counting the servers that are 
               (...names) => members.filter(({ member, node }) => node !== host && names.includes(member)).length,
             ),
           ]);
-        const told = ifHostStops(fleet, host, 1_000).map(({ engine, level }) => [engine, level]);
+        const told = assessHostStop(fleet, host, 1_000).map(({ engine, level }) => [engine, level]);
         expect(Object.fromEntries(told)).toEqual(Object.fromEntries(counted));
       }
     }),

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { ifHostStops } from "../../../contract/logic/host-stop";
-import { say } from "../../../contract/i18n/format-message";
+import { assessHostStop } from "../../../contract/logic/host-stop";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { assessCase } from "../../../tools/record/judged";
@@ -10,9 +10,9 @@ function told(engineId: string, name: string, node: string, nowMs = 1_000): read
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
   const assessment = { ...engine.open((opened) => assessCase(opened, name)), staleAfterMs: 10_000 };
-  return ifHostStops([assessment], node, nowMs).flatMap(({ level, members, first }) => [
+  return assessHostStop([assessment], node, nowMs).flatMap(({ level, members, first }) => [
     level,
-    ...members.map((one) => `${one.member}: ${one.level}: ${say(catalogues.en, "en", one.outcome)}`),
+    ...members.map((one) => `${one.member}: ${one.level}: ${formatMessage(catalogues.en, "en", one.outcome)}`),
     ...first.map(({ action, target }) => `first ${action} ${target}`),
   ]);
 }

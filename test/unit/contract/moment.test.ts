@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
-import { momentOf } from "../../../contract/logic/moment";
-import type { Episode, Told } from "../../../contract/model/past";
+import { getHistoricalState } from "../../../contract/logic/moment";
+import type { EventEpisode, HistoryEvent } from "../../../contract/model/past";
 
 const finding: Finding = {
   code: "postgresql/NoPrimary",
@@ -12,8 +12,8 @@ const finding: Finding = {
   explainedBy: null,
   firstSeenAt: 100,
 };
-const role = (member: string, name: string): Told => ({ kind: "role", member, role: name });
-const episode = (fromMs: number, untilMs: number, end: Episode["end"], told: Told): Episode => ({
+const role = (member: string, name: string): HistoryEvent => ({ kind: "role", member, role: name });
+const episode = (fromMs: number, untilMs: number, end: EventEpisode["end"], told: HistoryEvent): EventEpisode => ({
   fromMs,
   untilMs,
   end,
@@ -48,7 +48,7 @@ it.each([
   // The next reading is still to come.
   [501, "watch", 0, {}],
 ])("at %i the cluster was %s with %i findings", (atMs, level, findings, roles) => {
-  const moment = momentOf(past, atMs);
+  const moment = getHistoricalState(past, atMs);
   expect([moment.level, moment.findings.length]).toEqual([level, findings]);
   expect(Object.fromEntries(moment.roles)).toEqual(roles);
 });

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { objectionsSince } from "../../../contract/logic/acts";
+import { findNewPlanBlockers } from "../../../contract/logic/acts";
 import { postgresql } from "../../../main/engine/postgresql";
 import { assessCase } from "../../../tools/record/judged";
 
 it("tells of an open plan what a later reading has against it, and nothing of an earlier one", () => {
   const plan = { action: "postgresql/failover", target: "pg-2", madeAt: 10, undoes: null };
   const told = (name: string, takenAt: number): readonly string[] =>
-    objectionsSince(plan, { ...postgresql.open((opened) => assessCase(opened, name)), takenAt }).map(
+    findNewPlanBlockers(plan, { ...postgresql.open((opened) => assessCase(opened, name)), takenAt }).map(
       ({ code }) => code,
     );
   expect([told("healthy", 11), told("healthy", 9), told("primary-killed", 11)]).toEqual([

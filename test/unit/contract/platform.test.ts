@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { findNeighbours } from "../../../contract/logic/platform";
-import { summaryOf } from "../../../main/core/summary";
+import { buildClusterSummary } from "../../../main/core/summary";
 import { listHosts } from "../../../renderer/views/hosts/hosts-model";
-import { assessmentOfCase, clusterOfCase } from "../../../tools/gallery/recorded-fleet";
+import { buildCaseAssessment, buildCaseCluster } from "../../../tools/gallery/recorded-fleet";
 
 it("finds the clusters on the same hosts, likely dependencies first", () => {
   const cluster = (clusterId: string, engine: string, ...nodes: string[]) => ({ clusterId, engine, nodes });
@@ -21,12 +21,12 @@ it("finds the clusters on the same hosts, likely dependencies first", () => {
 
 it("lists each host once with its worst level, and gives no values from stale or absent readings", () => {
   const [healthy, down] = ["postgresql/healthy", "postgresql/primary-killed"].map((id) =>
-    summaryOf(clusterOfCase(id), assessmentOfCase(id, 0), null),
+    buildClusterSummary(buildCaseCluster(id), buildCaseAssessment(id, 0), null),
   );
   const [first] = listHosts([healthy!, down!], new Set());
   expect(first).toMatchObject({ node: "pg-1", level: "degraded", cpu: expect.any(Number) });
   expect(first?.clusters.map(({ roles }) => roles)).toEqual([["postgresql/role.primary"], ["postgresql/role.stopped"]]);
   const unknown = { level: "unknown", cpu: null, disk: null };
   expect(listHosts([healthy!], new Set([healthy!.clusterId]))[0]).toMatchObject(unknown);
-  expect(listHosts([summaryOf(clusterOfCase("postgresql/healthy"), null, null)], new Set())[0]).toMatchObject(unknown);
+  expect(listHosts([buildClusterSummary(buildCaseCluster("postgresql/healthy"), null, null)], new Set())[0]).toMatchObject(unknown);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { say, unfilled } from "../../../contract/i18n/format-message";
-import { visible } from "../../../contract/logic/visible";
+import { formatMessage, listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
+import { escapeInvisibleChars } from "../../../contract/logic/visible";
 
 const catalogue = {
   "x/failed": "It failed: {{problem}}.",
@@ -9,12 +9,12 @@ const catalogue = {
 };
 
 it("never shows a slot, whatever facts are missing or lead back to their own sentence", () => {
-  const said = (code: string, facts: Record<string, string>): string => say(catalogue, "en", { code, facts });
+  const said = (code: string, facts: Record<string, string>): string => formatMessage(catalogue, "en", { code, facts });
   expect(said("x/failed", {})).toBe("It failed: (not told).");
   expect(said("x/failed", { problem: "x/answers" })).toBe("It failed: It answers: It answers: (not told).");
   expect(said("x/failed", { problem: "{{problem}}" })).toBe("It failed: {{problem}}.");
-  expect(unfilled(catalogue, { code: "x/failed", facts: {} })).toEqual(["problem"]);
-  expect(unfilled(catalogue, { code: "x/failed", facts: { problem: "no room" } })).toEqual([]);
+  expect(listUnfilledPlaceholders(catalogue, { code: "x/failed", facts: {} })).toEqual(["problem"]);
+  expect(listUnfilledPlaceholders(catalogue, { code: "x/failed", facts: { problem: "no room" } })).toEqual([]);
 });
 
 it("chooses its words by a number or a text, as the language has it", () => {
@@ -22,10 +22,10 @@ it("chooses its words by a number or a text, as the language has it", () => {
     "x/left":
       "{{count, plural, one {# server is} other {# servers are}}} left on {{disk, select, full {a full} other {its}}} disk.",
   };
-  const said = (facts: Record<string, string | number>): string => say(words, "en", { code: "x/left", facts });
+  const said = (facts: Record<string, string | number>): string => formatMessage(words, "en", { code: "x/left", facts });
   expect(said({ count: 1, disk: "full" })).toBe("1 server is left on a full disk.");
   expect(said({ count: 1_200, disk: "well" })).toBe("1,200 servers are left on its disk.");
-  expect(unfilled(words, { code: "x/left", facts: { count: 1 } })).toEqual(["disk"]);
+  expect(listUnfilledPlaceholders(words, { code: "x/left", facts: { count: 1 } })).toEqual(["disk"]);
 });
 
 it("shows by its number what cannot be seen or turns the direction of other characters", () => {
@@ -50,15 +50,15 @@ it("shows by its number what cannot be seen or turns the direction of other char
   ] as const;
   for (const [first, last] of hidden)
     for (let code = first; code <= last; code += 1)
-      expect(visible(`a${String.fromCodePoint(code)}b`)).toBe(`a\\u{${code.toString(16)}}b`);
+      expect(escapeInvisibleChars(`a${String.fromCodePoint(code)}b`)).toBe(`a\\u{${code.toString(16)}}b`);
   const seen = "Größe 数据库 دیتابیس ⚠️ €\t\n\u00a0'\"<&>";
-  expect(visible(seen)).toBe(seen);
+  expect(escapeInvisibleChars(seen)).toBe(seen);
 });
 
 it("words a closed port plainly, and keeps the SSH client's words for any other refusal", () => {
   const words = { "ssh/dial-refused": "{{target}}: {{problem}}", "report/port-closed": "{{target}} is closed" };
   const refused = (problem: string) =>
-    say(words, "en", { code: "ssh/dial-refused", facts: { target: "127.0.0.1:5432", problem } });
+    formatMessage(words, "en", { code: "ssh/dial-refused", facts: { target: "127.0.0.1:5432", problem } });
   expect(refused("(SSH) Channel open failure: Connection refused")).toBe("127.0.0.1:5432 is closed");
   expect(refused("administratively prohibited")).toBe("127.0.0.1:5432: administratively prohibited");
 });

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
-import type { Episode } from "../../../contract/model/past";
-import { coursesOf, happeningsOf, takeovers } from "../../../contract/logic/story";
-import { whyTakeover } from "../../../contract/logic/why-takeover";
+import type { EventEpisode } from "../../../contract/model/past";
+import { listFindingSpans, buildEventTimeline, listTakeovers } from "../../../contract/logic/story";
+import { explainTakeover } from "../../../contract/logic/why-takeover";
 
 const minuteMs = 60_000;
 
@@ -10,17 +10,17 @@ function finding(code: Finding["code"], level: Finding["level"], explainedBy: Fi
   return { code, level, subject: { kind: "cluster" }, facts: {}, evidence: [], firstSeenAt: 0, explainedBy };
 }
 /** From and until in minutes. */
-function found(from: number, until: number, one: Finding): Episode {
+function found(from: number, until: number, one: Finding): EventEpisode {
   return { fromMs: from * minuteMs, untilMs: until * minuteMs, end: "over", told: { kind: "finding", finding: one } };
 }
-function role(from: number, member: string, name: string): Episode {
+function role(from: number, member: string, name: string): EventEpisode {
   const told = { kind: "role", member, role: `postgresql/role.${name}` } as const;
   return { fromMs: from * minuteMs, untilMs: 100 * minuteMs, end: "lasts", told };
 }
 
 it("takes what goes for a moment and comes back, better or worse, for one course", () => {
   const disk = "linux/DiskFull";
-  const courses = coursesOf({
+  const courses = listFindingSpans({
     episodes: [
       found(0, 10, finding(disk, "watch")),
       found(10, 12, finding(disk, "critical")),
@@ -46,33 +46,33 @@ it.each([
   ["kafka/role.combined", "kafka/role.combined-leader"],
   ["redis-cluster/role.replica", "redis-cluster/role.master"],
 ])("knows a takeover by the roles %s and then %s", (before, after) => {
-  const told = (fromMs: number, one: string): Episode => ({
+  const told = (fromMs: number, one: string): EventEpisode => ({
     fromMs,
     untilMs: fromMs + 1,
     end: "over",
     told: { kind: "role", member: "m", role: one },
   });
-  expect(takeovers({ episodes: [told(0, before), told(1, after), told(2, before)] })).toEqual([
+  expect(listTakeovers({ episodes: [told(0, before), told(1, after), told(2, before)] })).toEqual([
     { kind: "leads", fromMs: 1, member: "m", role: after, before: null },
   ]);
 });
 
 it("tells from whom a member took over and after how long, and nobody where it may have been either of two", () => {
-  const led = (member: string, until: number): Episode => ({
+  const led = (member: string, until: number): EventEpisode => ({
     ...role(0, member, "primary"),
     untilMs: until * minuteMs,
     end: "over",
   });
   const next = [role(0, "p2", "standby"), role(8, "p2", "primary")];
-  expect(takeovers({ episodes: [led("p1", 5), ...next] })[0]?.before).toEqual({ member: "p1", gapMs: 3 * minuteMs });
-  expect(takeovers({ episodes: [led("p1", 5), led("p3", 6), ...next] })[0]?.before).toBeNull();
+  expect(listTakeovers({ episodes: [led("p1", 5), ...next] })[0]?.before).toEqual({ member: "p1", gapMs: 3 * minuteMs });
+  expect(listTakeovers({ episodes: [led("p1", 5), led("p3", 6), ...next] })[0]?.before).toBeNull();
   const onlyUnread = [led("p1", 5), led("p3", 6), ...next, role(9, "p3", "primary")];
-  expect(takeovers({ episodes: onlyUnread })[0]?.before?.member).toBe("p1");
-  expect(takeovers({ episodes: next })[0]?.before).toBeNull();
+  expect(listTakeovers({ episodes: onlyUnread })[0]?.before?.member).toBe("p1");
+  expect(listTakeovers({ episodes: next })[0]?.before).toBeNull();
 });
 
 it("tells who took over, and neither what follows from something else nor a doubt that went by itself", () => {
-  const happened = happeningsOf(
+  const happened = buildEventTimeline(
     {
       episodes: [
         role(0, "p1", "primary"),
@@ -91,7 +91,7 @@ it("tells who took over, and neither what follows from something else nor a doub
   ).toEqual(["postgresql/NoPrimary", "p2"]);
 });
 
-function logged(at: number, member: string, code: string): Episode {
+function logged(at: number, member: string, code: string): EventEpisode {
   const atMs = at * minuteMs;
   return {
     fromMs: atMs,
@@ -110,7 +110,7 @@ function logged(at: number, member: string, code: string): Episode {
 }
 
 it("tells of each of two failovers in a row who led, who noticed and what was found", () => {
-  const led = (from: number, until: number, member: string): Episode => ({
+  const led = (from: number, until: number, member: string): EventEpisode => ({
     ...role(from, member, "primary"),
     untilMs: until * minuteMs,
     end: "over",
@@ -124,8 +124,8 @@ it("tells of each of two failovers in a row who led, who noticed and what was fo
     ],
     ...[found(5, 6, finding("postgresql/NoPrimary", "critical")), led(6, 8, "p2"), role(8, "p3", "primary")],
   ];
-  const told = takeovers({ episodes }).map((one) => {
-    const { noticed, steps } = whyTakeover(one, { episodes }, []);
+  const told = listTakeovers({ episodes }).map((one) => {
+    const { noticed, steps } = explainTakeover(one, { episodes }, []);
     return [one.before?.member, noticed?.member, steps.map(({ kind }) => kind)];
   });
   expect(told).toEqual([
@@ -135,25 +135,25 @@ it("tells of each of two failovers in a row who led, who noticed and what was fo
 });
 
 it("takes no link that broke minutes before for the first sign of a failover", () => {
-  const episodes: Episode[] = [
+  const episodes: EventEpisode[] = [
     { ...role(0, "p1", "primary"), untilMs: 5 * minuteMs, end: "over" },
     role(0, "p2", "standby"),
     logged(2, "p3", "postgresql/log.link-lost"),
     logged(4.9, "p2", "postgresql/log.link-lost"),
     role(6, "p2", "primary"),
   ];
-  expect(whyTakeover(takeovers({ episodes })[0]!, { episodes }, []).noticed?.member).toBe("p2");
+  expect(explainTakeover(listTakeovers({ episodes })[0]!, { episodes }, []).noticed?.member).toBe("p2");
 });
 
 it("tells a line that is written again and again where it began", () => {
   const episodes = [1, 2, 9, 40].map((at) => logged(at, `p${at}`, "lost"));
-  expect(happeningsOf({ episodes }, []).map(({ fromMs }) => fromMs / minuteMs)).toEqual([1, 40]);
+  expect(buildEventTimeline({ episodes }, []).map(({ fromMs }) => fromMs / minuteMs)).toEqual([1, 40]);
 });
 
 it("looks for the cause of a failover that nobody watched in all the time in which nobody did", () => {
-  const asleep: Episode = { ...role(0, "p2", "standby"), untilMs: 10 * minuteMs, end: "unwatched" };
+  const asleep: EventEpisode = { ...role(0, "p2", "standby"), untilMs: 10 * minuteMs, end: "unwatched" };
   const episodes = [asleep, logged(180, "p2", "postgresql/log.link-lost"), role(480, "p2", "primary")];
-  const [takeover] = takeovers({ episodes });
+  const [takeover] = listTakeovers({ episodes });
   expect(takeover?.unwatchedFromMs).toBe(10 * minuteMs);
-  expect(whyTakeover(takeover!, { episodes }, []).noticed?.fromMs).toBe(180 * minuteMs);
+  expect(explainTakeover(takeover!, { episodes }, []).noticed?.fromMs).toBe(180 * minuteMs);
 });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { topologyOf } from "../../../contract/logic/topology-of";
+import { buildTopology } from "../../../contract/logic/topology-of";
 import { engines } from "../../../main/engine/registry";
-import { worstOf } from "../../../renderer/components/topology/topology-model";
+import { takeMostSevere } from "../../../renderer/components/topology/topology-model";
 import { assessCase } from "../../../tools/record/judged";
 
 /** `a→b` flows, `a✗b` is cut, `a?b` cannot be told; who would take over has a star. */
 function drawn(engine: string, name: string): readonly string[] {
   const found = engines.find(({ id }) => id === engine)!;
-  const { groups } = topologyOf(found.open((opened) => assessCase(opened, name)));
+  const { groups } = buildTopology(found.open((opened) => assessCase(opened, name)));
   const signs = { flows: "→", cut: "✗", unknown: "?" };
   return groups.map(({ members, links }) =>
     [
@@ -33,14 +33,14 @@ describe("who copies from whom", () => {
   ])("is told of %s, %s", (engine, name, expected) => expect(drawn(engine, name)).toEqual(expected));
 
   it("leaves out those that are well where not all can be drawn", () => {
-    expect(worstOf([1, 2, 3, 4], 2, (one) => (one === 4 ? "critical" : "ok"))).toEqual([1, 4]);
+    expect(takeMostSevere([1, 2, 3, 4], 2, (one) => (one === 4 ? "critical" : "ok"))).toEqual([1, 4]);
   });
 
   it("has every member once, also those that were not read", () => {
     for (const engine of engines)
       for (const name of ["one-node-silent", "refused"]) {
         const assessment = engine.open((opened) => assessCase(opened, name));
-        const members = topologyOf(assessment).groups.flatMap((group) => group.members.map(({ member }) => member));
+        const members = buildTopology(assessment).groups.flatMap((group) => group.members.map(({ member }) => member));
         expect([engine.id, name, members.toSorted()]).toEqual([
           engine.id,
           name,

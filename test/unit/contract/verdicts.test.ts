@@ -2,21 +2,21 @@ import { describe, expect, it } from "vitest";
 import { assessmentSchema } from "../../../contract/model/assessment";
 import { findOutliers, predictShares } from "../../../contract/logic/balance-limits";
 import { listMetrics } from "../../../contract/logic/metrics";
-import { unfilled } from "../../../contract/i18n/format-message";
+import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import {
   assessStatus,
   assessStatusNow,
-  judgeBalance,
-  judgeConsistency,
-  wordVerdict,
+  evaluateBalance,
+  evaluateConsistency,
+  getVerdictHeadline,
 } from "../../../contract/logic/verdicts";
 import { catalogues } from "../../../main/core/catalogue";
 import { engines } from "../../../main/engine/registry";
-import { figuresOf } from "../../../main/store/history-figures";
-import { allClusterIds, assessmentOfCase } from "../../../tools/gallery/recorded-fleet";
+import { extractMetricSamples } from "../../../main/store/history-figures";
+import { listRecordedClusterIds, buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 
 const nowMs = 1_800_000_000_000;
-const read = (clusterId: string) => assessmentOfCase(clusterId, nowMs);
+const read = (clusterId: string) => buildCaseAssessment(clusterId, nowMs);
 
 describe("the status of a cluster", () => {
   it.each(engines.map(({ id }) => id))(
@@ -28,7 +28,7 @@ describe("the status of a cluster", () => {
     },
   );
 
-  it.each(allClusterIds().filter((id) => /\/(?:refused|garbled|one-node-silent)$/.test(id)))(
+  it.each(listRecordedClusterIds().filter((id) => /\/(?:refused|garbled|one-node-silent)$/.test(id)))(
     "is not all green for %s",
     (id) => {
       const { balance, consistency } = assessStatus(read(id));
@@ -54,16 +54,16 @@ describe("the status of a cluster", () => {
     const { witnesses, tables, maps } = now.consistency;
     expect(witnesses.map(({ verdict }) => verdict)).not.toContain("broken");
     const stored = assessmentSchema.parse({ ...now, consistency: { witnesses, tables, maps } });
-    expect(judgeConsistency(stored)).toMatchObject({ level: "critical", headline: { code: "hdfs/BlocksMissing" } });
-    expect(judgeConsistency({ ...now, findings: [] }).level).toBe("critical");
+    expect(evaluateConsistency(stored)).toMatchObject({ level: "critical", headline: { code: "hdfs/BlocksMissing" } });
+    expect(evaluateConsistency({ ...now, findings: [] }).level).toBe("critical");
   });
 
   it("has complete words in every recorded case", () => {
     const has = (code: string) => code in catalogues.en;
-    const wrong = allClusterIds()
-      .flatMap((id) => [judgeBalance(read(id)), judgeConsistency(read(id))])
-      .flatMap((verdict) => [wordVerdict(verdict, has), ...verdict.details])
-      .filter((said) => !has(said.code) || unfilled(catalogues.en, said).length > 0);
+    const wrong = listRecordedClusterIds()
+      .flatMap((id) => [evaluateBalance(read(id)), evaluateConsistency(read(id))])
+      .flatMap((verdict) => [getVerdictHeadline(verdict, has), ...verdict.details])
+      .filter((said) => !has(said.code) || listUnfilledPlaceholders(catalogues.en, said).length > 0);
     expect(wrong).toEqual([]);
   }, 120_000);
 });
@@ -74,7 +74,7 @@ describe("an uneven cluster", () => {
     const used = uneven.balances[0]!;
     const { above, below } = findOutliers(used);
     expect(above.length + below.length).toBeGreaterThan(0);
-    expect(judgeBalance(uneven)).toMatchObject({ level: "degraded", action: { action: "hdfs/start-balancer" } });
+    expect(evaluateBalance(uneven)).toMatchObject({ level: "degraded", action: { action: "hdfs/start-balancer" } });
     const predicted = [...predictShares(used).values()];
     expect(predicted).toHaveLength(used.shares.length);
     expect(Math.max(...predicted)).toBeLessThanOrEqual(used.limits!.high! + 1e-6);
@@ -84,7 +84,7 @@ describe("an uneven cluster", () => {
     const uneven = read("hdfs/healthy-uneven");
     const objections = [{ code: "hdfs/no-one-active", facts: {} }];
     const recoveries = uneven.recoveries.map((offer) => ({ ...offer, objections }));
-    expect(judgeBalance({ ...uneven, recoveries }).action).toBeNull();
+    expect(evaluateBalance({ ...uneven, recoveries }).action).toBeNull();
   });
 });
 
@@ -93,7 +93,7 @@ it.each(engines.map(({ id }) => id))("every metric of %s with a value is recorde
   const lines = listMetrics(healthy)
     .flatMap((metric) => metric.lines)
     .filter(({ figure }) => figure.state === "known");
-  const stored = figuresOf(healthy);
+  const stored = extractMetricSamples(healthy);
   expect(lines.length).toBeGreaterThan(5);
   expect(lines.filter(({ series }) => !stored.has(series))).toEqual([]);
 });

@@ -1,14 +1,14 @@
 import { expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { Mute } from "../../../contract/model/mutes";
-import { standardPreferences } from "../../../contract/model/preferences";
-import { sentence } from "../../../contract/i18n/message";
-import { alarmWords, createAlarms, isQuietNow } from "../../../main/core/alerts/alarms";
-import { attentionOf } from "../../../main/core/alerts/attention";
+import { defaultPreferences } from "../../../contract/model/preferences";
+import { createMessage } from "../../../contract/i18n/message";
+import { buildAlarmNotification, createAlarms, isQuietNow } from "../../../main/core/alerts/alarms";
+import { buildAttentionSummary } from "../../../main/core/alerts/attention";
 import { catalogues } from "../../../main/core/catalogue";
-import { muteAt, withMute } from "../../../main/core/handlers/mutes";
-import { summaryOf } from "../../../main/core/summary";
-import { assessmentOfCase } from "../../../tools/gallery/recorded-fleet";
+import { findActiveMute, replaceMute } from "../../../main/core/handlers/mutes";
+import { buildClusterSummary } from "../../../main/core/summary";
+import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 import { withFinding } from "../store/assessments";
 
 const cluster: Cluster = { clusterId: "one", name: "db", engine: "postgresql", nodes: [], members: [], addedAt: 0 };
@@ -36,7 +36,7 @@ it("calls once for what turned critical and once for its end, and never for a do
 it("does not call for one look alone, nor on what was read before the desktop slept", () => {
   const alarms = createAlarms(never, never);
   const seen = withFinding(0, "critical");
-  const once = seen.findings.map((one) => ({ ...one, reason: sentence("assess/seen-once.reason") }));
+  const once = seen.findings.map((one) => ({ ...one, reason: createMessage("assess/seen-once.reason") }));
   expect(alarms({ ...seen, findings: once })).toBeNull();
   expect(alarms({ ...seen, staleAfterMs: 0 })).toBeNull();
   expect(alarms(seen)?.kind).toBe("critical");
@@ -45,7 +45,7 @@ it("does not call for one look alone, nor on what was read before the desktop sl
 it("notifies of each new kind of critical finding once, however soon after the last notification", () => {
   const alarms = createAlarms(never, never);
   const bodies = ["primary-killed", "two-primaries", "primary-killed", "two-primaries"].flatMap((name, at) => {
-    const alarm = alarms({ ...assessmentOfCase(`postgresql/${name}`, 0), clusterId: "one", takenAt: at * 5_000 });
+    const alarm = alarms({ ...buildCaseAssessment(`postgresql/${name}`, 0), clusterId: "one", takenAt: at * 5_000 });
     return alarm === null ? [] : [alarm.newCodes];
   });
   expect(bodies).toEqual([["postgresql/NoPrimary"], ["postgresql/TwoPrimaries"]]);
@@ -55,11 +55,11 @@ it("notifies of each new kind of critical finding once, however soon after the l
 function callsOver(...cases: readonly string[]): readonly string[] {
   const alarms = createAlarms(never, never);
   return cases.flatMap((name, at) => {
-    const seen = assessmentOfCase(`postgresql/${name}`, 0);
+    const seen = buildCaseAssessment(`postgresql/${name}`, 0);
     const findings = seen.findings.map((one) => ({ ...one, firstSeenAt: at * 60_000 }));
     return [0, 20_000, 40_000, 59_000].flatMap((afterMs) => {
       const alarm = alarms({ ...seen, clusterId: "one", name: "db", findings, takenAt: at * 60_000 + afterMs });
-      return alarm === null ? [] : [alarmWords(alarm, catalogues.en, "en").title];
+      return alarm === null ? [] : [buildAlarmNotification(alarm, catalogues.en, "en").title];
     });
   });
 }
@@ -96,7 +96,7 @@ it("tells what began in quiet hours when they are over, if it is still so", () =
   expect(alarms(withFinding(0, "critical"))).toBeNull();
   isQuiet = false;
   const alarm = alarms(withFinding(5_000, "critical"));
-  expect(alarm && alarmWords(alarm, catalogues.en, "en")).toMatchObject({ clusterId: "one", title: "db is critical" });
+  expect(alarm && buildAlarmNotification(alarm, catalogues.en, "en")).toMatchObject({ clusterId: "one", title: "db is critical" });
 });
 
 it("calls anew when a mute ends and it is still so", () => {
@@ -117,15 +117,15 @@ it("a mute ends by itself, when it is taken back and when another one begins, an
     operator: "ops",
     reason: "INC-1",
   });
-  const first = withMute([], "one", mute(0, 1_000), 0);
-  expect([muteAt(first, "one", 999), muteAt(first, "one", 1_000), muteAt(first, "two", 0)]).toEqual([
+  const first = replaceMute([], "one", mute(0, 1_000), 0);
+  expect([findActiveMute(first, "one", 999), findActiveMute(first, "one", 1_000), findActiveMute(first, "two", 0)]).toEqual([
     mute(0, 1_000),
     null,
     null,
   ]);
-  const second = withMute(first, "one", mute(500, 2_000), 500);
+  const second = replaceMute(first, "one", mute(500, 2_000), 500);
   expect(second).toEqual([mute(500, 2_000), mute(0, 500)]);
-  expect(withMute(second, "one", null, 600)).toEqual([mute(500, 600), mute(0, 500)]);
+  expect(replaceMute(second, "one", null, 600)).toEqual([mute(500, 600), mute(0, 500)]);
 });
 
 it.each([
@@ -135,7 +135,7 @@ it.each([
   ["after midnight", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 419, true],
   ["in the morning", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 420, false],
 ])("is quiet %s: %j at minute %i: %s", (_when, given, minute, isQuiet) => {
-  expect(isQuietNow({ ...standardPreferences, ...given }, minute)).toBe(isQuiet);
+  expect(isQuietNow({ ...defaultPreferences, ...given }, minute)).toBe(isQuiet);
 });
 
 it.each([
@@ -144,12 +144,12 @@ it.each([
   ["what is down alone", ["critical", "unknown", "watch", null], ["critical", 1, "1 down, 2 to look at"]],
   ["what needs a look", ["watch", "unknown", null], ["unknown", 2, "0 down, 2 to look at"]],
 ] as const)("the icon beside the clock counts %s", (_what, levels, expected) => {
-  const fleet = levels.map((level) => summaryOf(cluster, withFinding(0, level), null));
-  const { level, count, title } = attentionOf(fleet, 1_000, catalogues.en, "en");
+  const fleet = levels.map((level) => buildClusterSummary(cluster, withFinding(0, level), null));
+  const { level, count, title } = buildAttentionSummary(fleet, 1_000, catalogues.en, "en");
   expect([level, count, title]).toEqual(expected);
 });
 
 it("what was well and has not been read since is looked at", () => {
-  const fleet = [summaryOf(cluster, withFinding(0, null), null)];
-  expect(attentionOf(fleet, 3_600_000, catalogues.en, "en")).toMatchObject({ level: "unknown", count: 1 });
+  const fleet = [buildClusterSummary(cluster, withFinding(0, null), null)];
+  expect(buildAttentionSummary(fleet, 3_600_000, catalogues.en, "en")).toMatchObject({ level: "unknown", count: 1 });
 });

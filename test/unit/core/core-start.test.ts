@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFile
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Gives, RequestName, Takes } from "../../../contract/ipc/channels";
+import type { RequestOutput, RequestName, RequestInput } from "../../../contract/ipc/channels";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { runCommand } from "../../../main/cli/command";
 import { systemClock } from "../../../main/clock";
@@ -76,7 +76,7 @@ describe("the start of the core", () => {
     return core;
   }
 
-  async function ask<N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>> {
+  async function ask<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> {
     const reply = await core?.handle(name, argument);
     if (reply?.ok !== true) throw new Error(`${name}: ${JSON.stringify(reply)}`);
     return reply.value;

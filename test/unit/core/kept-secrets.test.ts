@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Answer } from "../../../contract/model/inventory";
-import type { Sentence } from "../../../contract/i18n/message";
-import { answerFromKept, type KeptSecretsAsker } from "../../../main/core/credentials/kept-secrets";
-import type { Given } from "../../../main/ssh/prompter";
+import type { PromptResponse } from "../../../contract/model/inventory";
+import type { Message } from "../../../contract/i18n/message";
+import { createSavedSecretPrompter, type SavedSecretPrompter } from "../../../main/core/credentials/kept-secrets";
+import type { PrompterResult } from "../../../main/ssh/prompter";
 import { createSecretVault, type KeyStorage, type SecretVault } from "../../../main/store/secrets";
 import { fakeKeyStorage } from "../../support/fake-key-storage";
 import { createPerson, type Person } from "../../integration/ssh/person";
@@ -13,14 +13,14 @@ import { createPerson, type Person } from "../../integration/ssh/person";
 let directory: string;
 let vault: SecretVault;
 let person: Person;
-let desk: KeptSecretsAsker;
-let notKept: Sentence[];
+let desk: SavedSecretPrompter;
+let notKept: Message[];
 
-function start(answer: Answer = typed("typed", false, false), storage: KeyStorage = fakeKeyStorage("me")): void {
+function start(answer: PromptResponse = typed("typed", false, false), storage: KeyStorage = fakeKeyStorage("me")): void {
   vault = createSecretVault({ path: join(directory, "secrets.json"), storage, nowMs: () => 1 });
   person = createPerson(() => answer);
   notKept = [];
-  desk = answerFromKept(person, vault, (why) => notKept.push(why));
+  desk = createSavedSecretPrompter(person, vault, (why) => notKept.push(why));
 }
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "evenkeel-kept-"));
@@ -28,7 +28,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-function typed(secret: string, forAllHosts = false, keep = true): Answer {
+function typed(secret: string, forAllHosts = false, keep = true): PromptResponse {
   return { kind: "secret", secret, keep, forAllHosts };
 }
 const password = (node: string, attempt = 1) => ({ kind: "password", user: "admin", node, attempt }) as const;
@@ -39,9 +39,9 @@ const engine = { kind: "engine-password", node: "db-1", engine: "postgresql", us
 /** A person gives this answer to the question, and it is judged so. */
 async function answered(
   question: Parameters<typeof desk.ask>[0],
-  answer: Answer,
+  answer: PromptResponse,
   ...verdicts: readonly boolean[]
-): Promise<Given> {
+): Promise<PrompterResult> {
   start(answer);
   const given = await desk.ask(question);
   for (const isRight of verdicts) given.judged?.(isRight);
@@ -126,7 +126,7 @@ describe("what is kept of a service", () => {
     await answered(at("db-1", 5432), typed("kept"), true);
     start();
     const clusterIdAt = (_: string, target: string): string => (target.endsWith(":5432") ? "orders" : "sales");
-    desk = answerFromKept(person, vault, () => undefined, clusterIdAt);
+    desk = createSavedSecretPrompter(person, vault, () => undefined, clusterIdAt);
     expect(await desk.ask(at("db-2", 5432))).toMatchObject({ secret: "kept" });
     expect(person.asked).toEqual([]);
     await desk.ask(at("db-1", 5433));

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { cassandraDiscovery } from "../../../main/engine/cassandra/discovery";
-import type { Discovery } from "../../../main/engine/engine";
+import type { EngineDiscovery } from "../../../main/engine/engine";
 import { etcdDiscovery } from "../../../main/engine/etcd/discovery";
 import { hdfsDiscovery } from "../../../main/engine/hdfs/discovery";
 import { kafkaDiscovery } from "../../../main/engine/kafka/discovery";
@@ -28,7 +28,7 @@ function writeFiles(files: Record<string, string>) {
 }
 
 /** Runs a discovery's real scripts on these files. The server does not answer, so every setting comes from the files. */
-async function discover(discovery: Discovery, name: string, argv: string[], files: Record<string, string>) {
+async function discover(discovery: EngineDiscovery, name: string, argv: string[], files: Record<string, string>) {
   const folder = writeFiles(files);
   let sent = "";
   const run = ({ argv: [program, ...words] }: Command) => {

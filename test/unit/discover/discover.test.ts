@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { SettingValue } from "../../../contract/model/inventory";
-import { discover, type DiscoverParts } from "../../../main/discover/discover";
-import type { AnyEngine, Discovered } from "../../../main/engine/engine";
+import { discoverClusters, type DiscoveryDeps } from "../../../main/discover/discover";
+import type { AnyEngine, HostDiscoveryResult } from "../../../main/engine/engine";
 import type { NodeAccess } from "../../../main/ssh/access";
 
 type Settings = Readonly<Record<string, SettingValue>>;
@@ -18,8 +18,8 @@ function seen(
   sightings: readonly Settings[],
   hosts: Readonly<Record<string, FakeHost>> = {},
   visited: string[] = [],
-): ReturnType<typeof discover> {
-  const look = (access: NodeAccess): Promise<Discovered> =>
+): ReturnType<typeof discoverClusters> {
+  const look = (access: NodeAccess): Promise<HostDiscoveryResult> =>
     Promise.resolve({
       members: sightings.map((settings) => ({
         clusterKeys: ["shop"],
@@ -30,7 +30,7 @@ function seen(
       problems: [],
     });
   const engine = { id: "redis-sentinel", discovery: { processNames: [], look } } as unknown as AnyEngine;
-  const reach: DiscoverParts["reach"] = ({ node }) => {
+  const reach: DiscoveryDeps["reach"] = ({ node }) => {
     visited.push(node);
     const run = () => Promise.resolve({ stdout: hosts[node]?.says ?? "", stderr: "", exitCode: 0 });
     return Promise.resolve({
@@ -38,12 +38,12 @@ function seen(
       address: node,
     });
   };
-  return discover(
+  return discoverClusters(
     {
       engines: [engine],
       reach,
       aliasOf: () => null,
-      asks: () => ({}) as ReturnType<DiscoverParts["asks"]>,
+      asks: () => ({}) as ReturnType<DiscoveryDeps["asks"]>,
       reasonOf: () => ({ code: "ssh/unreachable", facts: {} }),
       progress: () => undefined,
     },

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import type { DiscoveryAsk, HostProcess } from "../../../main/engine/engine";
+import type { DiscoveryContext, HostProcess } from "../../../main/engine/engine";
 import { kafkaDiscovery } from "../../../main/engine/kafka/discovery";
-import { kafkaProbes } from "../../../main/engine/kafka/probes";
-import type { KafkaSite } from "../../../main/engine/kafka/settings";
+import { createKafkaProbes } from "../../../main/engine/kafka/probes";
+import type { KafkaMemberConfig } from "../../../main/engine/kafka/settings";
 import type { Command, NodeAccess } from "../../../main/ssh/access";
 import { readResponse } from "../../../tools/record/case";
 
@@ -37,7 +37,7 @@ log.dirs=${folder}/data
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function discovered(): Promise<{ readonly process: HostProcess; readonly settings: KafkaSite["settings"] }> {
+async function discovered(): Promise<{ readonly process: HostProcess; readonly settings: KafkaMemberConfig["settings"] }> {
   // Started as Kafka's own quick start says, in its directory.
   const process: HostProcess = {
     pid: 214,
@@ -63,15 +63,15 @@ async function discovered(): Promise<{ readonly process: HostProcess; readonly s
     processes: () => Promise.resolve([process]),
     call: () => Promise.resolve(readResponse("kafka", "healthy", "k1", "served")),
     reasonOf: () => ({ code: "ssh/deadline", facts: {} }),
-  } as unknown as DiscoveryAsk;
+  } as unknown as DiscoveryContext;
   const { members, problems } = await kafkaDiscovery.look(access, ask);
   expect(problems).toEqual([]);
-  return { process, settings: members[0]?.member.settings as KafkaSite["settings"] };
+  return { process, settings: members[0]?.member.settings as KafkaMemberConfig["settings"] };
 }
 
 it("looks for a broker's process by words that its command line has, also where it was started beside its configuration", async () => {
   const { process, settings } = await discovered();
-  const { liveness } = kafkaProbes({ member: "k1", node: "k1", settings });
+  const { liveness } = createKafkaProbes({ member: "k1", node: "k1", settings });
   const script = liveness.ask.kind === "read" ? liveness.ask.script : "";
   const wanted = [...script.matchAll(/case \$line in \*'?([^'*]+)'?\*\)/g)].map(([, word = ""]) => word);
   expect(wanted).toHaveLength(2);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { discover, type DiscoverParts } from "../../../main/discover/discover";
-import type { AnyEngine, DiscoveryAsk, HostProcess } from "../../../main/engine/engine";
+import { discoverClusters, type DiscoveryDeps } from "../../../main/discover/discover";
+import type { AnyEngine, DiscoveryContext, HostProcess } from "../../../main/engine/engine";
 import { patroni } from "../../../main/engine/patroni";
-import { NotThere, type HttpCall } from "../../../main/probe/probe";
+import { ValueUnavailableError, type HttpCall } from "../../../main/probe/probe";
 import type { NodeAccess } from "../../../main/ssh/access";
 import { findResponse, readCase, type RecordedCase } from "../../../tools/record/case";
 
@@ -98,7 +98,7 @@ async function found(
   return seen.clusters.map(({ members }) => members.map(({ node, settings }) => `${node}:${String(settings.port)}`));
 }
 
-function discovered(clusters: readonly RecordedCluster[], from: string): ReturnType<typeof discover> {
+function discovered(clusters: readonly RecordedCluster[], from: string): ReturnType<typeof discoverClusters> {
   const on = (node: string) =>
     clusters.flatMap((cluster) => membersOn(cluster, node).map((member) => ({ cluster, member })));
   const accessTo = (node: string): NodeAccess =>
@@ -113,7 +113,7 @@ function discovered(clusters: readonly RecordedCluster[], from: string): ReturnT
         return Promise.resolve({ stdout: text, stderr: "", exitCode: 0 });
       },
     }) as unknown as NodeAccess;
-  const asks = (node: string): DiscoveryAsk => ({
+  const asks = (node: string): DiscoveryContext => ({
     address: addressOf(clusters, node),
     addresses: [],
     given: { user: "", certFile: "", keyFile: "" },
@@ -126,12 +126,12 @@ function discovered(clusters: readonly RecordedCluster[], from: string): ReturnT
       const probe = path === "/patroni" ? "status" : "cluster";
       const said = asked === undefined ? null : answer(asked.cluster, asked.member, probe);
       return said === null
-        ? Promise.reject(new NotThere({ code: "probe/not-told", facts: {} }))
+        ? Promise.reject(new ValueUnavailableError({ code: "probe/not-told", facts: {} }))
         : Promise.resolve(said);
     },
     reasonOf: () => ({ code: "probe/not-told", facts: {} }),
   });
-  const parts: DiscoverParts = {
+  const parts: DiscoveryDeps = {
     engines: [patroni, neighbours],
     reach: ({ node }) => Promise.resolve({ access: accessTo(node), address: addressOf(clusters, node) }),
     aliasOf: (name) => hosts.find((host) => host === name || addressOf(clusters, host) === name) ?? null,
@@ -139,7 +139,7 @@ function discovered(clusters: readonly RecordedCluster[], from: string): ReturnT
     reasonOf: (error) => ({ code: "probe/not-told", facts: { problem: String(error) } }),
     progress: () => undefined,
   };
-  return discover(parts, "test", { host: from });
+  return discoverClusters(parts, "test", { host: from });
 }
 
 const first = recorded("healthy-first-of-scope");

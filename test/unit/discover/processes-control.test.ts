@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { parseProcesses } from "../../../main/discover/processes";
-import { dialAddress, hostPath } from "../../../main/engine/shared/control/container";
-import { findControlObjections } from "../../../main/engine/shared/control/objections";
-import { judgeUnit } from "../../../main/engine/shared/control/unit-check";
+import { toDialAddress, mapPathToHost } from "../../../main/engine/shared/control/container";
+import { findControlBlockers } from "../../../main/engine/shared/control/objections";
+import { evaluateUnitCheck } from "../../../main/engine/shared/control/unit-check";
 import { parseProcessTable } from "../../../main/engine/shared/control/process-table";
-import { applyOperatorCommands, controlOf, controlText } from "../../../main/engine/shared/service-control";
+import { applyOperatorCommands, parseServiceControl, serializeControl } from "../../../main/engine/shared/service-control";
 
 /** Rows of the process table in one unit, each as `pid parent name [worker]`. */
 function listRows(cgroup: string, ...rows: string[]): string {
@@ -57,7 +57,7 @@ describe("a unit is the server's own", () => {
     const { service } = describeServer("/user.slice/user-1000.slice/user@1000.service/app.slice/kv.service", [
       "20 9 etcd",
     ]);
-    expect(controlOf(controlText(service))).toEqual({
+    expect(parseServiceControl(serializeControl(service))).toEqual({
       kind: "systemd",
       unit: "kv.service",
       user: { account: "app", uid: 1000 },
@@ -76,12 +76,12 @@ it.each([
   ["Ambari", "/user.slice/session-c4.scope", ["agent ambari", "arg -Dhadoop.home.dir=/usr/hdp/3.1.4.0-315/hadoop"]],
 ])("a server under %s (%s) is not stopped or started until commands are entered", (manager, cgroup, lines) => {
   const { service } = describeServer(cgroup, ["20 1 java"], ...lines);
-  expect(findControlObjections(service, "n1")).toEqual([{ code: "control/managed", facts: { node: "n1", manager } }]);
-  const entered = controlOf(
-    applyOperatorCommands(controlText(service), { stopCommand: "a stop", startCommand: "a start" }),
+  expect(findControlBlockers(service, "n1")).toEqual([{ code: "control/managed", facts: { node: "n1", manager } }]);
+  const entered = parseServiceControl(
+    applyOperatorCommands(serializeControl(service), { stopCommand: "a stop", startCommand: "a start" }),
   );
   expect(entered).toMatchObject({ kind: "commands", stop: "a stop", start: "a start", found: { manager } });
-  expect(findControlObjections(entered!, "n1")).toEqual([]);
+  expect(findControlBlockers(entered!, "n1")).toEqual([]);
 });
 
 it("no secret of the arguments or the environment is stored, and such arguments are not run", () => {
@@ -92,9 +92,9 @@ it("no secret of the arguments or the environment is stored, and such arguments 
     "variable KAFKA_OPTS=-Dapi_key=hunter4",
   ];
   const { service } = describeServer("/", ["20 1 java"], ...lines);
-  expect(controlText(service)).not.toContain("hunter");
+  expect(serializeControl(service)).not.toContain("hunter");
   expect(service).toMatchObject({ required: ["KAFKA_OPTS"] });
-  expect(findControlObjections(service, "n1")).toMatchObject([{ code: "control/arguments-withheld" }]);
+  expect(findControlBlockers(service, "n1")).toMatchObject([{ code: "control/arguments-withheld" }]);
 });
 
 describe("a control text", () => {
@@ -103,22 +103,22 @@ describe("a control text", () => {
     "supervisor:shop:redis",
     "runit:/etc/sv/etcd",
     'plain:["/usr/bin/etcd","a] {"] /var/lib/my etcd',
-  ])("of an earlier release opens unchanged: %s", (text) => expect(controlText(controlOf(text)!)).toBe(text));
+  ])("of an earlier release opens unchanged: %s", (text) => expect(serializeControl(parseServiceControl(text)!)).toBe(text));
 
   it.each(["", "pg_ctl", "plain:[] /", "plain:[1] /", "container:{}", "script:null", "systemd:{", "docker:etcd"])(
     "that is malformed names no control: %s",
-    (text) => expect(controlOf(text)).toBeNull(),
+    (text) => expect(parseServiceControl(text)).toBeNull(),
   );
 
   it("of a Hadoop daemon without its class path is refused", () => {
-    const control = controlOf('plain:["/usr/bin/java","-Dproc_datanode","org.apache.hadoop.DataNode"] /')!;
-    expect(findControlObjections(control, "n1")).toMatchObject([{ code: "control/environment-not-stored" }]);
+    const control = parseServiceControl('plain:["/usr/bin/java","-Dproc_datanode","org.apache.hadoop.DataNode"] /')!;
+    expect(findControlBlockers(control, "n1")).toMatchObject([{ code: "control/environment-not-stored" }]);
   });
 });
 
 describe("the check of a unit before a restart", () => {
   const judge = (shown: string, rows: string[], pid = 20) =>
-    judgeUnit(
+    evaluateUnitCheck(
       { unit: "kv.service" },
       { node: "n1", account: "app", pid, stops: true, needsStart: true },
       `LoadState=loaded\nMainPID=20\n${shown}`,
@@ -149,9 +149,9 @@ it("paths and addresses of a container are mapped to the host's", () => {
     ],
   };
   const control = { kind: "container", container } as never;
-  const paths = ["/data", "/data/wal/0.wal", "/database"].map((path) => hostPath(control, path));
+  const paths = ["/data", "/data/wal/0.wal", "/database"].map((path) => mapPathToHost(control, path));
   expect(paths).toEqual(["/srv/data", "/fast/wal/0.wal", null]);
-  expect([2379, 2381].map((port) => dialAddress(control, "127.0.0.1", port))).toEqual([
+  expect([2379, 2381].map((port) => toDialAddress(control, "127.0.0.1", port))).toEqual([
     { host: "127.0.0.1", port: 12379 },
     { host: "172.17.0.2", port: 2381 },
   ]);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parseProcesses } from "../../../main/discover/processes";
-import { controlOf, controlText } from "../../../main/engine/shared/service-control";
+import { parseServiceControl, serializeControl } from "../../../main/engine/shared/service-control";
 
 /** Redis 7.0.15 under supervisor 4.2.5 of Debian 12: it has written its title over its environment. */
 const underSupervisor = (supervised: string): string => `process 214 190 redis-server
@@ -15,7 +15,7 @@ arg /usr/bin/redis-server 0.0.0.0:6379 [cluster]
 it("the unit of all that supervisor keeps is never taken for the keeper of one program", () => {
   const controls = ["redis", "shop:redis", ""].map((name) => {
     const [process] = parseProcesses(underSupervisor(name));
-    return process && controlOf(controlText(process.service));
+    return process && parseServiceControl(serializeControl(process.service));
   });
   expect(controls).toEqual([
     { kind: "supervisor", program: "redis" },

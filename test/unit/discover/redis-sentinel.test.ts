@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { discover, type DiscoverParts } from "../../../main/discover/discover";
-import type { DiscoveryAsk, HostProcess } from "../../../main/engine/engine";
-import { redisSentinel } from "../../../main/engine/redis-sentinel";
-import { NotThere, type RedisCall } from "../../../main/probe/probe";
+import { discoverClusters, type DiscoveryDeps } from "../../../main/discover/discover";
+import type { DiscoveryContext, HostProcess } from "../../../main/engine/engine";
+import { redisSentinelEngine } from "../../../main/engine/redis-sentinel";
+import { ValueUnavailableError, type RedisCall } from "../../../main/probe/probe";
 import type { NodeAccess } from "../../../main/ssh/access";
 import { findResponse, readCase, type RecordedCase } from "../../../tools/record/case";
 
@@ -56,7 +56,7 @@ function processOf(member: RecordedMember): HostProcess {
 }
 
 /** What the recorded servers of one host answer; a discovery asks for the list of masters, each recording holds the one it has. */
-function asksOf(sets: readonly RecordedSet[], node: string): DiscoveryAsk {
+function asksOf(sets: readonly RecordedSet[], node: string): DiscoveryContext {
   const all = sets.flatMap((set) => membersOn(set, node).map((member) => ({ set, member })));
   const probes = new Map([
     ["INFO", "info"],
@@ -76,7 +76,7 @@ function asksOf(sets: readonly RecordedSet[], node: string): DiscoveryAsk {
         ({ member }) => login.target.kind === "tcp" && Number(portOf(member)) === login.target.port,
       );
       const said = asked === undefined ? null : answer(asked.set, asked.member, probes.get(words) ?? words);
-      if (said === null) return Promise.reject(new NotThere({ code: "probe/not-told", facts: {} }));
+      if (said === null) return Promise.reject(new ValueUnavailableError({ code: "probe/not-told", facts: {} }));
       return Promise.resolve(words === "SENTINEL MASTERS" ? `[${said}]` : said);
     },
     reasonOf: () => ({ code: "probe/not-told", facts: {} }),
@@ -91,15 +91,15 @@ async function found(...sets: readonly RecordedSet[]): Promise<readonly (readonl
       ready: () => Promise.resolve(),
       run: () => Promise.resolve({ stdout: "", stderr: "", exitCode: 0 }),
     }) as unknown as NodeAccess;
-  const parts: DiscoverParts = {
-    engines: [redisSentinel],
+  const parts: DiscoveryDeps = {
+    engines: [redisSentinelEngine],
     reach: ({ node }) => Promise.resolve({ access: accessTo(node), address: addresses.get(node) ?? "" }),
     aliasOf: (name) => hosts.find((host) => host === name || addresses.get(host) === name) ?? null,
     asks: ({ node }) => asksOf(sets, node),
     reasonOf: (error) => ({ code: "probe/not-told", facts: { problem: String(error) } }),
     progress: () => undefined,
   };
-  const { clusters, problems } = await discover(parts, "test", { host: "s1" });
+  const { clusters, problems } = await discoverClusters(parts, "test", { host: "s1" });
   expect(problems).toEqual([]);
   return clusters.map(({ members }) => members.map(({ node, settings }) => `${node}:${String(settings.port)}`).sort());
 }

@@ -1,17 +1,17 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { createPasswords } from "../../../main/core/credentials/passwords";
-import { createQuestions } from "../../../main/core/credentials/questions";
+import { createPasswordCache } from "../../../main/core/credentials/passwords";
+import { createPromptQueue } from "../../../main/core/credentials/questions";
 import { startCallTimer } from "../../../main/probe/wire/call-timer";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 const openQuestions = () =>
-  createQuestions({ newId: () => "q", raised: () => undefined, settled: () => undefined, waitMs: 60_000 });
+  createPromptQueue({ newId: () => "q", raised: () => undefined, settled: () => undefined, waitMs: 60_000 });
 
 it("does not count the time spent typing a password against a call's deadline", async () => {
   const questions = openQuestions();
-  const passwords = createPasswords(questions, () => "shop");
+  const passwords = createPasswordCache(questions, () => "shop");
   const remainingMs = startCallTimer(5_000, passwords, "db-1");
   const taken = passwords.take("db-1", { service: "Redis", user: "", target: { kind: "socket", path: "/run/r" } });
   await vi.advanceTimersByTimeAsync(20_000);

@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { requestNames } from "../../../contract/ipc/channel-names";
-import { originOf, refuse } from "../../../main/electron/refuse";
+import { parseOrigin, validateIpcRequest } from "../../../main/electron/refuse";
 
 const origin = "app://evenkeel";
 const window = { isWindow: true, url: "app://evenkeel/index.html" };
 
 describe("a request to the core", () => {
   it("is taken from the window at the app's own origin, and from nobody else", () => {
-    expect(refuse(origin, window, "fleet:read", undefined)).toBeNull();
+    expect(validateIpcRequest(origin, window, "fleet:read", undefined)).toBeNull();
     const forged = [
       "",
       "about:blank",
@@ -24,9 +24,9 @@ describe("a request to the core", () => {
       "blob:app://evenkeel/1",
       "https://evenkeel/index.html",
     ];
-    const taken = forged.filter((url) => refuse(origin, { isWindow: true, url }, "fleet:read", undefined) === null);
+    const taken = forged.filter((url) => validateIpcRequest(origin, { isWindow: true, url }, "fleet:read", undefined) === null);
     expect(taken).toEqual([]);
-    expect(refuse(origin, { ...window, isWindow: false }, "fleet:read", undefined)).not.toBeNull();
+    expect(validateIpcRequest(origin, { ...window, isWindow: false }, "fleet:read", undefined)).not.toBeNull();
   });
 
   it("is refused in a few words, whatever is sent by whomever", () => {
@@ -39,8 +39,8 @@ describe("a request to the core", () => {
     const url = fc.oneof(fc.constant(window.url), fc.webUrl(), fc.string());
     fc.assert(
       fc.property(fc.boolean(), url, name, argument, (isWindow, from, asked, given) => {
-        const failure = refuse(origin, { isWindow, url: from }, asked, given);
-        const isOurs = isWindow && originOf(from) === origin;
+        const failure = validateIpcRequest(origin, { isWindow, url: from }, asked, given);
+        const isOurs = isWindow && parseOrigin(from) === origin;
         if (failure === null) expect([isOurs, requestNames]).toEqual([true, expect.arrayContaining([asked])]);
         else expect(JSON.stringify(failure).length).toBeLessThan(5_000);
       }),

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { iconSize, trayIcon } from "../../../main/electron/tray-icon";
+import { iconSize, drawTrayIcon } from "../../../main/electron/tray-icon";
 
 /** Opacity and whether it is white. */
 function at(icon: Buffer, x: number, y: number): readonly [number, boolean] {
@@ -9,10 +9,10 @@ function at(icon: Buffer, x: number, y: number): readonly [number, boolean] {
 
 it("the icon shows a count in a disc, and a ring where there is none", () => {
   const middle = iconSize / 2;
-  expect(at(trayIcon("ok", 0), middle, middle)).toEqual([0, false]);
-  expect(at(trayIcon("critical", 1), middle, middle)).toEqual([255, true]);
-  expect(at(trayIcon("critical", 1), 0, 0)).toEqual([0, false]);
-  const icons = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10].map((count) => trayIcon("watch", count).toString("hex"));
+  expect(at(drawTrayIcon("ok", 0), middle, middle)).toEqual([0, false]);
+  expect(at(drawTrayIcon("critical", 1), middle, middle)).toEqual([255, true]);
+  expect(at(drawTrayIcon("critical", 1), 0, 0)).toEqual([0, false]);
+  const icons = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10].map((count) => drawTrayIcon("watch", count).toString("hex"));
   expect(new Set(icons).size).toBe(11);
-  expect(trayIcon("watch", 40).toString("hex")).toBe(icons[10]);
+  expect(drawTrayIcon("watch", 40).toString("hex")).toBe(icons[10]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import {
   checkClientsReachLeader,
   createClientAddressRules,
@@ -8,7 +8,7 @@ import { addClientRouting } from "../../../main/engine/shared/client-routing/pro
 
 const evidence = { id: "e" };
 const value = (answer) => ({ kind: "value", value: answer, evidence });
-const failure = (code) => ({ kind: "failed", reason: sentence(code), evidence });
+const failure = (code) => ({ kind: "failed", reason: createMessage(code), evidence });
 const reaches = (instanceId, acceptsWrites = instanceId === "a") => value({ instanceId, acceptsWrites });
 
 /** Members a (the leader), b and c, each with what its host found at the client address. */
@@ -77,7 +77,7 @@ describe("a promotion", () => {
       ...["after-promotion c", "after-promotion b"],
     ]);
     expect(planned.steps[0].preconditions).toEqual(promote.preconditions);
-    expect(planned.warnings).toEqual([sentence("postgresql/warning.commands-skipped", { node: "a" })]);
+    expect(planned.warnings).toEqual([createMessage("postgresql/warning.commands-skipped", { node: "a" })]);
   });
 
   it("powers no host off unless the operator attests to its loss", () => {

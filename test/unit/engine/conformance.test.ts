@@ -2,11 +2,11 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
-import { explainedBy, worstFirst } from "../../../contract/logic/findings";
+import { listConsequences, listRootFindings } from "../../../contract/logic/findings";
 import type { Step } from "../../../main/engine/engine";
 import { engines, hostEngine } from "../../../main/engine/registry";
-import { NotThere, ParseError } from "../../../main/probe/probe";
-import { siteOf } from "../../../main/monitor/gather";
+import { ValueUnavailableError, ParseError } from "../../../main/probe/probe";
+import { buildMemberConfig } from "../../../main/monitor/gather";
 import { chooseLength } from "../../../tools/setup/property-runs";
 import {
   casesOf,
@@ -48,7 +48,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
 
   it.each(names)("%s loses no finding where one explains another: all are shown or stand under one that is", (name) => {
     const { findings } = engine.open((opened) => assessCase(opened, name));
-    const told = new Set(worstFirst(findings).flatMap((one) => [one, ...explainedBy(one, findings)]));
+    const told = new Set(listRootFindings(findings).flatMap((one) => [one, ...listConsequences(one, findings)]));
     expect(findings.filter((one) => !told.has(one))).toEqual([]);
   });
 
@@ -111,7 +111,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
     for (const name of names) {
       for (const { member, probes } of readCase(id, name).members) {
         engine.open((opened) => {
-          for (const [probe, { parse }] of Object.entries(opened.probes(siteOf(opened, member)))) {
+          for (const [probe, { parse }] of Object.entries(opened.probes(buildMemberConfig(opened, member)))) {
             if (probes[probe] === undefined || probes[probe].reason !== undefined) continue;
             const raw = readResponse(id, name, member.member, probe);
             for (const at of cuts(raw.length, (recordings += 1))) parseSafely(parse, raw.slice(0, at));
@@ -147,7 +147,7 @@ function parseSafely(parse: (text: string) => unknown, text: string): void {
   try {
     parse(text);
   } catch (error) {
-    if (error instanceof ParseError || error instanceof NotThere) return;
+    if (error instanceof ParseError || error instanceof ValueUnavailableError) return;
     // A real fault: parse again to throw it with its stack trace.
     Error.stackTraceLimit = stackTraceLimit;
     parse(text);

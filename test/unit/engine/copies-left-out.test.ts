@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings, PlannedSteps } from "../../../main/engine/engine";
-import { postgresqlProbes, type PostgresqlProbes } from "../../../main/engine/postgresql/probes";
-import { failover, failoverOnAttestation } from "../../../main/engine/postgresql/recovery/failover";
+import { createPostgresqlProbes, type PostgresqlProbes } from "../../../main/engine/postgresql/probes";
+import { failoverAction, attestedFailoverAction } from "../../../main/engine/postgresql/recovery/failover";
 import { postgresqlSettings } from "../../../main/engine/postgresql/settings";
-import { snapshotServers } from "../../../main/engine/postgresql/snapshot";
-import { redisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
-import { forcedFailover } from "../../../main/engine/redis-cluster/recovery/failover";
+import { buildServersSnapshot } from "../../../main/engine/postgresql/snapshot";
+import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
+import { forcedFailoverAction } from "../../../main/engine/redis-cluster/recovery/failover";
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
-import { snapshotCluster } from "../../../main/engine/redis-cluster/snapshot";
-import { redisSentinelProbes, type RedisSentinelProbes } from "../../../main/engine/redis-sentinel/probes";
-import { failoverAfterLoss } from "../../../main/engine/redis-sentinel/recovery/failover";
+import { buildRedisClusterSnapshot } from "../../../main/engine/redis-cluster/snapshot";
+import { createSentinelProbes, type RedisSentinelProbes } from "../../../main/engine/redis-sentinel/probes";
+import { emergencyFailoverAction } from "../../../main/engine/redis-sentinel/recovery/failover";
 import { redisSentinelSettings } from "../../../main/engine/redis-sentinel/settings";
-import { snapshotSentinels } from "../../../main/engine/redis-sentinel/snapshot";
+import { buildSentinelSnapshot } from "../../../main/engine/redis-sentinel/snapshot";
 import { replay } from "../../../tools/record/case";
 
 /** What a plan says of copies that do not answer, and its own risk. */
@@ -22,20 +22,20 @@ const told = ({ warnings, risk }: PlannedSteps): unknown => [
 
 describe("a copy that does not run may have what was acknowledged and the new master lacks, and that is said beforehand", () => {
   it("of a PostgreSQL standby that crashed with its primary", () => {
-    const parts = { id: "postgresql", settings: postgresqlSettings, probes: postgresqlProbes };
+    const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
     const recorded = (name: string): readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] =>
       replay(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
     const killed = recorded("primary-killed");
     const crashed = recorded("standby-stopped").find(({ site }) => site.member === "pg-3");
-    const both = snapshotServers(killed.map((one) => (one.site.member === "pg-3" ? (crashed ?? one) : one)));
-    expect(failover.objections(both)).toEqual([]);
-    for (const recovery of [failover, failoverOnAttestation])
+    const both = buildServersSnapshot(killed.map((one) => (one.site.member === "pg-3" ? (crashed ?? one) : one)));
+    expect(failoverAction.objections(both)).toEqual([]);
+    for (const recovery of [failoverAction, attestedFailoverAction])
       expect(told(recovery.plan(both, "pg-2"))).toEqual([{ member: "pg-2", members: "pg-3" }, "R3"]);
-    expect(told(failover.plan(snapshotServers(killed), "pg-2"))).toEqual([undefined, undefined]);
+    expect(told(failoverAction.plan(buildServersSnapshot(killed), "pg-2"))).toEqual([undefined, undefined]);
   });
 
   it("of a Redis replica that went with its master, and not of one that was gone long before", () => {
-    const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: redisClusterProbes };
+    const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
     const killed: readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[] = replay(
       parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
       "master-killed",
@@ -54,25 +54,25 @@ describe("a copy that does not run may have what was acknowledged and the new ma
         );
         return { ...one, readings: { ...one.readings, nodes: { ...nodes, value } } };
       });
-      return told(forcedFailover.plan(snapshotCluster(members), "r5"));
+      return told(forcedFailoverAction.plan(buildRedisClusterSnapshot(members), "r5"));
     };
     expect(goneBefore(0)).toEqual([{ member: "r5", members: "r6" }, "R3"]);
     expect(goneBefore(3_600_000)).toEqual([undefined, undefined]);
   });
 
   it("of one that no sentinel can promote", () => {
-    const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: redisSentinelProbes };
+    const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
     const killed: readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] = replay(
       parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
       "no-quorum-master-killed",
     );
-    const snapshot = snapshotSentinels(killed);
-    const [lost = ""] = failoverAfterLoss.targets(snapshot).map(({ target }) => target);
-    expect(told(failoverAfterLoss.plan(snapshot, lost))).toEqual([undefined, undefined]);
+    const snapshot = buildSentinelSnapshot(killed);
+    const [lost = ""] = emergencyFailoverAction.targets(snapshot).map(({ target }) => target);
+    expect(told(emergencyFailoverAction.plan(snapshot, lost))).toEqual([undefined, undefined]);
     const gone = killed.find(({ site }) => site.member === lost)?.readings;
     const [first = "", second = ""] = snapshot.data.map(({ member }) => member).filter((member) => member !== lost);
     const members = killed.map((one) => (one.site.member === first ? { ...one, readings: gone ?? one.readings } : one));
-    expect(told(failoverAfterLoss.plan(snapshotSentinels(members), lost))).toEqual([
+    expect(told(emergencyFailoverAction.plan(buildSentinelSnapshot(members), lost))).toEqual([
       { member: second, members: first },
       undefined,
     ]);

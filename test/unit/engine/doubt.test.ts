@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { engines } from "../../../main/engine/registry";
 import type { Reading } from "../../../main/probe/probe";
 import { replay } from "../../../tools/record/case";
@@ -11,7 +11,7 @@ function offeredWithout(engineId: string, name: string, action: string, member =
   return engine.open((opened) => {
     const members = replay(opened, name).map((one) => {
       if (one.site.member !== member) return one;
-      const reason = sentence("ssh/deadline", { node: one.site.node, deadlineMs: 5_000 });
+      const reason = createMessage("ssh/deadline", { node: one.site.node, deadlineMs: 5_000 });
       const readings = Object.entries<Reading<unknown>>(one.readings).map(([name, reading]) => [
         name,
         probe === "" || name === probe ? { kind: "failed", reason, evidence: reading.evidence } : reading,

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { engines, hostEngine } from "../../../main/engine/registry";
-import { siteOf } from "../../../main/monitor/gather";
+import { buildMemberConfig } from "../../../main/monitor/gather";
 import type { RedisReply } from "../../../main/probe/parse/redis-reply";
-import { NotThere, ParseError } from "../../../main/probe/probe";
-import { createReplyReader } from "../../../main/probe/wire/redis-reply-reader";
+import { ValueUnavailableError, ParseError } from "../../../main/probe/probe";
+import { createRespParser } from "../../../main/probe/wire/redis-reply-reader";
 import { casesOf, readCase, readResponse } from "../../../tools/record/case";
 
 /** What a broken, foreign or malicious service puts where something else stood. */
@@ -57,7 +57,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
     for (const name of casesOf(id))
       for (const { member, probes } of readCase(id, name).members)
         engine.open((opened) => {
-          for (const [probe, { parse }] of Object.entries(opened.probes(siteOf(opened, member))))
+          for (const [probe, { parse }] of Object.entries(opened.probes(buildMemberConfig(opened, member))))
             if (!recorded.has(probe) && probes[probe] !== undefined && probes[probe].reason === undefined)
               recorded.set(probe, {
                 raw: readResponse(id, name, member.member, probe),
@@ -71,7 +71,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
           try {
             parse(changed(raw, by));
           } catch (error) {
-            if (!(error instanceof ParseError) && !(error instanceof NotThere))
+            if (!(error instanceof ParseError) && !(error instanceof ValueUnavailableError))
               throw new Error(`${probe}: a fault of its own`, { cause: error });
           }
         }),
@@ -108,7 +108,7 @@ describe("the reader of Redis' replies", () => {
     fc.assert(
       fc.property(fc.array(reply, { maxLength: 4 }), cuts, (replies, at) => {
         const read: RedisReply[] = [];
-        const take = createReplyReader((one) => read.push(one));
+        const take = createRespParser((one) => read.push(one));
         for (const piece of inPieces(Buffer.from(replies.map(encode).join("")), at)) take(piece);
         expect(read).toEqual(replies);
       }),
@@ -121,7 +121,7 @@ describe("the reader of Redis' replies", () => {
       fc.property(reply, changes, cuts, (one, by, at) => {
         const bytes = Buffer.from(changed(encode(one).repeat(20), by));
         let given = 0;
-        const take = createReplyReader((read) => (given += JSON.stringify(read).length));
+        const take = createRespParser((read) => (given += JSON.stringify(read).length));
         try {
           for (const piece of inPieces(bytes, at)) take(piece);
         } catch (error) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { say } from "../../../contract/i18n/format-message";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { hdfs } from "../../../main/engine/hdfs";
 import { yarn } from "../../../main/engine/yarn";
@@ -175,7 +175,7 @@ describe("HDFS without high availability", () => {
   });
 
   it("leaves the advice of a stored finding as it was", () => {
-    expect(say(catalogues.en, "en", { code: "hdfs/NameNodeStopped.remedy", facts: {} })).toContain("as a standby");
+    expect(formatMessage(catalogues.en, "en", { code: "hdfs/NameNodeStopped.remedy", facts: {} })).toContain("as a standby");
   });
 
   it("leaves safe mode only when the disk has room again", () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { levelOf } from "../../../contract/logic/level";
-import { say } from "../../../contract/i18n/format-message";
+import { getMostSevereLevel } from "../../../contract/logic/level";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import type { AnyEngine } from "../../../main/engine/engine";
 import { engines } from "../../../main/engine/registry";
@@ -12,7 +12,7 @@ function told(engineId: string, name: string): readonly string[] {
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
   const { ifGone } = engine.open((opened) => assessCase(opened, name));
-  return ifGone.map(({ member, level, outcome }) => `${member}: ${level}: ${say(catalogues.en, "en", outcome)}`);
+  return ifGone.map(({ member, level, outcome }) => `${member}: ${level}: ${formatMessage(catalogues.en, "en", outcome)}`);
 }
 
 it("says what the end of each server of a healthy cluster would mean", () => {
@@ -204,7 +204,7 @@ it("says of each engine that its cluster does not survive the end of all its ser
     engine.open((opened) => {
       const snapshot = opened.snapshot(replay(opened, "healthy"));
       const all = new Set(opened.members(snapshot).map(({ member }) => member));
-      return levelOf(opened.ifGone(snapshot, all));
+      return getMostSevereLevel(opened.ifGone(snapshot, all));
     });
   expect(engines.filter((one) => without(one) !== "critical").map(({ id }) => id)).toEqual([]);
 });
@@ -214,7 +214,7 @@ it("says of a leader how long the others would wait, what would be lost, and wha
     engines
       .filter((one) => one.id === id)
       .flatMap((engine) => engine.open((opened) => assessCase(opened, name)).ifGone[0]?.notes ?? [])
-      .map((one) => say(catalogues.en, "en", one));
+      .map((one) => formatMessage(catalogues.en, "en", one));
   expect([
     ...["patroni", "redis-cluster", "redis-sentinel", "postgresql"].map((id) => notes(id, "healthy")),
     notes("postgresql", "one-node-silent"),

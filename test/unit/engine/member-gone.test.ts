@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { sentence } from "../../../contract/i18n/message";
-import { keepDown, type ReplacedMember } from "../../../main/engine/shared/keep-down";
-import { parseKeeper, type Keeper } from "../../../main/engine/shared/keeper";
-import { controlObjections, notServing, type Witnesses } from "../../../main/engine/shared/member-process";
-import type { Activity } from "../../../main/engine/shared/process-activity";
+import { createMessage } from "../../../contract/i18n/message";
+import { planMemberFencing, type ReplacedMember } from "../../../main/engine/shared/keep-down";
+import { parseServiceManagerState, type ServiceManagerState } from "../../../main/engine/shared/keeper";
+import { listControlBlockers, classifyNotServing, type LivenessEvidence } from "../../../main/engine/shared/member-process";
+import type { ProcessActivityStats } from "../../../main/engine/shared/process-activity";
 import type { Reading } from "../../../main/probe/probe";
 
 function read<T>(value: T, takenAt = 0): Reading<T> {
@@ -12,24 +12,24 @@ function read<T>(value: T, takenAt = 0): Reading<T> {
 }
 
 const running = read({ kind: "running", pid: 7, isStopped: false, ageMs: 60_000 } as const);
-const ran = (ranMicroseconds: number, takenAt: number): Reading<Activity> =>
+const ran = (ranMicroseconds: number, takenAt: number): Reading<ProcessActivityStats> =>
   read({ pid: 7, ranMicroseconds, clientCount: 2 }, takenAt);
-const silence = sentence("wire/silent", { service: "etcd", node: "a" });
+const silence = createMessage("wire/silent", { service: "etcd", node: "a" });
 
 describe("a member that does not answer", () => {
-  const still: Witnesses = {
+  const still: LivenessEvidence = {
     liveness: running,
     activity: ran(90, 2_000),
     activityBefore: ran(90, 1_000),
     receivers: [],
   };
-  const standing = (changed: Partial<Witnesses>, reason = silence): readonly unknown[] => {
-    const seen = notServing("etcd", "e1", reason, { ...still, ...changed });
+  const standing = (changed: Partial<LivenessEvidence>, reason = silence): readonly unknown[] => {
+    const seen = classifyNotServing("etcd", "e1", reason, { ...still, ...changed });
     return [seen.kind, "reason" in seen ? seen.reason.code : null];
   };
 
   it("is gone where its host shows no process, or where nothing of it ran between two looks", () => {
-    const refused = sentence("ssh/dial-refused", { node: "a" });
+    const refused = createMessage("ssh/dial-refused", { node: "a" });
     expect(standing({ liveness: read({ kind: "not-running" } as const) }, refused)).toEqual(["stopped", null]);
     expect(standing({})).toEqual(["hung", "wire/silent"]);
   });
@@ -42,7 +42,7 @@ describe("a member that does not answer", () => {
 });
 
 describe("a replaced member", () => {
-  const keptBy = (keeper: Partial<Keeper>): ReplacedMember => ({
+  const keptBy = (keeper: Partial<ServiceManagerState>): ReplacedMember => ({
     member: "e1",
     node: "a",
     site: { settings: { control: "systemd:etcd.service", account: "etcd" } },
@@ -59,26 +59,26 @@ describe("a replaced member", () => {
   });
 
   it("is not stopped where its unit is masked, for it would not start again, and the command that helps is told", () => {
-    const told = (state: string): Keeper =>
-      parseKeeper(
+    const told = (state: string): ServiceManagerState =>
+      parseServiceManagerState(
         "systemd",
         `Restart=no\nRestartUSec=100ms\nActiveState=active\nSubState=running\nUnitFileState=${state}\nmay=yes\n`,
       );
-    const against = (state: string): unknown => controlObjections("etcd", keptBy(told(state)));
+    const against = (state: string): unknown => listControlBlockers("etcd", keptBy(told(state)));
     expect([against("enabled"), against("disabled")]).toEqual([[], []]);
     const back = "systemctl unmask etcd.service";
     for (const state of ["masked", "masked-runtime"])
-      expect(against(state)).toEqual([sentence("etcd/is-masked", { member: "e1", node: "a", back })]);
+      expect(against(state)).toEqual([createMessage("etcd/is-masked", { member: "e1", node: "a", back })]);
   });
 
   it("is kept down by its service manager, which is told before anybody is promoted", () => {
-    const { steps, goal, risk } = keepDown("etcd", keptBy({}));
+    const { steps, goal, risk } = planMemberFencing("etcd", keptBy({}));
     expect(steps.map(({ title }) => title.code)).toEqual(["etcd/step.keepDown"]);
     expect([goal.map(({ code }) => code), risk]).toEqual([["etcd/holds.kept-down"], undefined]);
   });
 
   it("is a person's risk where this login may not stop its service, and is watched for longer than that waits", () => {
-    const { steps, warnings, risk, watchMs } = keepDown("etcd", keptBy({ mayStop: "no" }));
+    const { steps, warnings, risk, watchMs } = planMemberFencing("etcd", keptBy({ mayStop: "no" }));
     expect([steps, risk]).toEqual([[], "R3"]);
     expect(warnings.map(({ code }) => code)).toEqual(["etcd/warning.restarts-by-itself"]);
     expect(watchMs).toBeGreaterThan(30_000);

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { AnyEngine } from "../../../main/engine/engine";
 import { engines } from "../../../main/engine/registry";
-import { readingOf } from "../../../main/probe/run-probes";
+import { parseProbeResponse } from "../../../main/probe/run-probes";
 import { chooseLength } from "../../../tools/setup/property-runs";
 import { casesOf, findResponse, replay } from "../../../tools/record/case";
 import type { Parsed } from "../../support/field-cases";
@@ -61,7 +61,7 @@ function removeEachField(engine: AnyEngine, name: string, words: ReadonlySet<str
           const answer = answers.find((one) => one.member === member && one.probe === probe && one.fields.has(field));
           if (answer === undefined) return member;
           const before = member.readings[probe];
-          const reading = readingOf(
+          const reading = parseProbeResponse(
             answer.definition,
             answer.raw.replace(occurrence, `removed_${field}`),
             () => before.evidence,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
-import { rebootObjections, takesCommand, withCommand } from "../../../main/recovery/plan/own-command";
+import { listRebootBlockers, supportsCustomCommand, insertCustomCommand } from "../../../main/recovery/plan/own-command";
 import { replay } from "../../../tools/record/case";
 
 /** Of every engine's healthy cluster, what can be done on it, with the steps that it takes. */
@@ -17,7 +17,7 @@ const plans = engines.flatMap((engine) =>
 );
 
 it("has a place in restarts alone: nowhere else is a server stopped and started by the same word", () => {
-  expect(plans.filter(({ steps }) => takesCommand(steps)).map(({ action }) => action)).toMatchInlineSnapshot(`
+  expect(plans.filter(({ steps }) => supportsCustomCommand(steps)).map(({ action }) => action)).toMatchInlineSnapshot(`
     [
       "patroni/rolling-restart-patroni",
       "patroni/restart-patroni",
@@ -49,10 +49,10 @@ it("has a place in restarts alone: nowhere else is a server stopped and started 
 
 it("runs only while its server is down, and minds no server that it started itself", () => {
   const restart = plans.find(({ action }) => action === "postgresql/restart-server")?.steps ?? [];
-  const [stop, command, start] = withCommand(restart, "true").slice(-3);
+  const [stop, command, start] = insertCustomCommand(restart, "true").slice(-3);
   expect(command).toMatchObject({ preconditions: stop?.postconditions, node: stop?.node });
   for (const isDown of stop?.postconditions ?? []) expect(start?.preconditions).not.toContainEqual(isDown);
-  expect(withCommand([], "true")).toEqual([]);
+  expect(insertCustomCommand([], "true")).toEqual([]);
 });
 
 it.each([
@@ -68,7 +68,7 @@ it.each([
   ["echo reboot", [["echo reboot", false]]],
 ])("makes a step of its own of a reboot at its end, and of nothing else: %j", (command, wanted) => {
   const restart = plans.find(({ action }) => action === "etcd/restart-member")?.steps ?? [];
-  const own = withCommand(restart, command).slice(1, -1);
+  const own = insertCustomCommand(restart, command).slice(1, -1);
   expect(
     own.map(({ effect, reboots = false }) => [effect.kind === "run" && effect.command.argv.at(-1), reboots]),
   ).toEqual(wanted);
@@ -83,7 +83,7 @@ it.each([
 ])(
   "is refused with a reboot that nobody would wait for, or that could make two primaries: %s, %j",
   (engine, command, wanted) => {
-    const steps = withCommand(plans.find(({ action }) => action === `${engine}/rolling-restart`)?.steps ?? [], command);
-    expect(rebootObjections(steps, command, (node) => [node]).map(({ code }) => code)).toEqual(wanted);
+    const steps = insertCustomCommand(plans.find(({ action }) => action === `${engine}/rolling-restart`)?.steps ?? [], command);
+    expect(listRebootBlockers(steps, command, (node) => [node]).map(({ code }) => code)).toEqual(wanted);
   },
 );

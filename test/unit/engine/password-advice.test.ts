@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { say } from "../../../contract/i18n/format-message";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 
 it.each(["en", "zh-CN"] as const)("advises a Unix socket for PostgreSQL only, in %s", (language) => {
   const advise = (service: string) =>
-    say(catalogues[language], language, { code: "wire/password-missing", facts: { service } });
+    formatMessage(catalogues[language], language, { code: "wire/password-missing", facts: { service } });
   expect([advise("PostgreSQL"), advise("Cassandra")].map((text) => text.includes("Unix"))).toEqual([true, false]);
 });

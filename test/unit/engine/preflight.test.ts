@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { chooseTrials } from "../../../main/core/handlers/preflight-checks";
 import type { AnyEngine } from "../../../main/engine/engine";
 import { engines } from "../../../main/engine/registry";
-import { lookFrom } from "../../../main/recovery/execute/look";
+import { createObservation } from "../../../main/recovery/execute/look";
 import { replay, type Alter } from "../../../tools/record/case";
 
 /** By recovery, the objection codes of each trial. A trial without objections must have steps and hold its own assumptions. */
@@ -17,7 +17,7 @@ function planTrials(engine: AnyEngine, name: string, alter?: Alter): Record<stri
           const objections = [...recovery.objections(snapshot), ...own.objections];
           if (objections.length > 0) return objections.map(({ code }) => code);
           const plan = recovery.plan(snapshot, target);
-          const unfounded = lookFrom(opened, snapshot).missing(plan.assumptions);
+          const unfounded = createObservation(opened, snapshot).missing(plan.assumptions);
           const late = [...(plan.objections ?? []), ...(unfounded === null ? [] : [unfounded])];
           return plan.steps.length === 0 ? ["no steps"] : late.map(({ code }) => code);
         });

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { fillingRules } from "../../../main/assess/filling-up";
+import { capacityRules } from "../../../main/assess/filling-up";
 import type { AnyEngine } from "../../../main/engine/engine";
 import { engines, hostEngine } from "../../../main/engine/registry";
 import { casesOf, readExpected } from "../../../tools/record/case";
@@ -60,7 +60,7 @@ describe("the alerts that an engine's community publishes", () => {
     const rows = table.split("\n").filter((line) => line.startsWith("|"));
     expect(rows.length).toBeGreaterThan(5);
     const ofEngines = all.flatMap((engine) => engine.open(({ health }) => health.map(({ code }) => code)));
-    const known = new Set([...ofEngines, ...fillingRules.map(({ code }) => code)].map(nameOf));
+    const known = new Set([...ofEngines, ...capacityRules.map(({ code }) => code)].map(nameOf));
     for (const row of rows.slice(2)) {
       const [, , answer = "", by = ""] = row.split("|");
       const named = [...answer.matchAll(/`(?:linux\/)?([A-Z][A-Za-z]+)`/g)].map(([, name = ""]) => name);

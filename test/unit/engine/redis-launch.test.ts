@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { buildConfigFileCommand, parseConfigFile } from "../../../main/engine/shared/redis-server/config-file";
 import { reconstructLaunch } from "../../../main/engine/shared/redis-server/launch-options";
-import { repairControl } from "../../../main/engine/shared/redis-server/settings";
-import { controlOf } from "../../../main/engine/shared/service-control";
-import { NotThere } from "../../../main/probe/probe";
+import { migrateLegacyStartCommand } from "../../../main/engine/shared/redis-server/settings";
+import { parseServiceControl } from "../../../main/engine/shared/service-control";
+import { ValueUnavailableError } from "../../../main/probe/probe";
 
 function readConfig(files) {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-redis-"));
@@ -33,7 +33,7 @@ describe("a configuration file", () => {
   });
 
   it.each(["missing.conf", "redis.conf"])("counts as unread if it includes %s", (name) => {
-    expect(() => parseConfigFile(readConfig({ "redis.conf": `include ${name}\n` }))).toThrow(NotThere);
+    expect(() => parseConfigFile(readConfig({ "redis.conf": `include ${name}\n` }))).toThrow(ValueUnavailableError);
   });
 });
 
@@ -68,7 +68,7 @@ describe("the start command of a hand-started server", () => {
 
   it("starts in the data directory if an earlier release stored /", () => {
     const settings = { control: 'plain:["/opt/redis-server","/srv/7001/redis.conf"] /', dataDirectory: "/srv/7001" };
-    const repaired = repairControl({ member: "a", node: "a", settings } as Parameters<typeof repairControl>[0]);
-    expect(controlOf(repaired.settings.control)).toMatchObject({ workingDirectory: "/srv/7001" });
+    const repaired = migrateLegacyStartCommand({ member: "a", node: "a", settings } as Parameters<typeof migrateLegacyStartCommand>[0]);
+    expect(parseServiceControl(repaired.settings.control)).toMatchObject({ workingDirectory: "/srv/7001" });
   });
 });

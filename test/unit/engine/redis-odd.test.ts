@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { redisClusterHealth } from "../../../main/engine/redis-cluster/health";
-import { redisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
+import { redisClusterHealthRules } from "../../../main/engine/redis-cluster/health";
+import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
-import { snapshotCluster } from "../../../main/engine/redis-cluster/snapshot";
+import { buildRedisClusterSnapshot } from "../../../main/engine/redis-cluster/snapshot";
 import type { Engine } from "../../../main/engine/engine";
 import { assessAltered, codesOf } from "../../support/altered";
 import { replay, type Alter } from "../../../tools/record/case";
@@ -16,7 +16,7 @@ const factsOf = ({ findings }: Assessment, code: string): readonly unknown[] =>
   findings.filter((one) => one.code === code).map(({ level, facts }) => [level, facts["next"]]);
 
 describe("a save that failed on a master", () => {
-  const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: redisClusterProbes };
+  const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
   const failing = replay(
     parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
     "healthy",
@@ -26,14 +26,14 @@ describe("a save that failed on a master", () => {
   const levelWith = (save: string, stops: string): unknown => {
     const [first] = failing;
     if (first === undefined) throw new Error("the recording has no member");
-    const probe = redisClusterProbes(first.site).saving;
+    const probe = createRedisClusterProbes(first.site).saving;
     const value = probe.parse(JSON.stringify(["save", save, "stop-writes-on-bgsave-error", stops]));
     const told = failing.map((one) => ({
       ...one,
       readings: { ...one.readings, saving: { kind: "value" as const, value, evidence: one.readings.info.evidence } },
     }));
-    const rule = redisClusterHealth.find(({ code }) => code === "redis-cluster/PersistenceFails");
-    return rule?.find(snapshotCluster(told)).map(({ level }) => level);
+    const rule = redisClusterHealthRules.find(({ code }) => code === "redis-cluster/PersistenceFails");
+    return rule?.find(buildRedisClusterSnapshot(told)).map(({ level }) => level);
   };
 
   it("stops its writes where it is told to save and to stop, and else does not", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { redisReplication } from "../../../main/engine/redis-replication";
+import { redisReplicationEngine } from "../../../main/engine/redis-replication";
 import { assessAltered, codesOf, offered } from "../../support/altered";
 import { replay, type Alter } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/judged";
@@ -7,7 +7,7 @@ import { assessMembers } from "../../../tools/record/judged";
 const id = "redis-replication";
 
 function plan(name: string, action: string, target: string, alter?: Alter) {
-  return redisReplication.open((engine) =>
+  return redisReplicationEngine.open((engine) =>
     engine.recoveries
       .find((recovery) => recovery.action === `${id}/${action}`)!
       .plan(engine.snapshot(replay(engine, name, alter)), target),
@@ -54,7 +54,7 @@ describe("a switchover", () => {
   it("is a critical finding if it is still pending at the second poll", () => {
     const alter: Alter = (raw, _, member) => (member === "g1" ? raw.replace("no-failover", "waiting-for-sync") : raw);
     expect(codesOf(assessAltered(id, "healthy", alter))).toEqual([]);
-    const twice = redisReplication.open((engine) =>
+    const twice = redisReplicationEngine.open((engine) =>
       assessMembers(
         engine,
         "healthy",
@@ -95,7 +95,7 @@ describe("a failover", () => {
 });
 
 it("a single server is green and tolerates no failure", () => {
-  const single = redisReplication.open((engine) => {
+  const single = redisReplicationEngine.open((engine) => {
     const members = replay(engine, "healthy", (raw) => raw.replace(/slave\d:ip=[^\\]*\\r\\n/g, ""));
     return assessMembers(engine, "healthy", members.slice(0, 1));
   });

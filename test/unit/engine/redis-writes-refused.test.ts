@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { Engine, MemberReadings } from "../../../main/engine/engine";
-import { redisClusterHealth } from "../../../main/engine/redis-cluster/health";
-import { redisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
+import { redisClusterHealthRules } from "../../../main/engine/redis-cluster/health";
+import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
-import { snapshotCluster } from "../../../main/engine/redis-cluster/snapshot";
+import { buildRedisClusterSnapshot } from "../../../main/engine/redis-cluster/snapshot";
 import { assessAltered } from "../../support/altered";
 import { replay } from "../../../tools/record/case";
 
 type Member = MemberReadings<typeof redisClusterSettings, RedisClusterProbes>;
 
-const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: redisClusterProbes };
+const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 /** r1 hears one replica and asks for two. */
 const recorded: readonly Member[] = replay(
   parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
@@ -20,7 +20,7 @@ const recorded: readonly Member[] = replay(
 /** As recorded, but read with a login that may not ask for settings. */
 function withoutSettings(one: Member): Member {
   const { replicasNeeded } = one.readings;
-  const reason = sentence("wire/permission-denied", { user: "reader", node: one.site.node, problem: "NOPERM" });
+  const reason = createMessage("wire/permission-denied", { user: "reader", node: one.site.node, problem: "NOPERM" });
   return {
     ...one,
     readings: { ...one.readings, replicasNeeded: { kind: "failed", reason, evidence: replicasNeeded.evidence } },
@@ -36,9 +36,9 @@ function hearing(one: Member, goodReplicaCount: number): Member {
 }
 
 const refused = (members: readonly Member[]): readonly unknown[] =>
-  redisClusterHealth
+  redisClusterHealthRules
     .filter(({ code }) => code === "redis-cluster/WritesRefused")
-    .flatMap(({ find }) => find(snapshotCluster(members)))
+    .flatMap(({ find }) => find(buildRedisClusterSnapshot(members)))
     .map(({ facts, cannotTell }) => (cannotTell === undefined ? facts : { ...facts, cannotTell }));
 
 describe("a master that counts the replicas it hears", () => {

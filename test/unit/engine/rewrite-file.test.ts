@@ -12,9 +12,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { sentence } from "../../../contract/i18n/message";
-import { editStep } from "../../../main/engine/shared/hadoop/exclude-file";
-import { rewriteFile } from "../../../main/engine/shared/rewrite-file";
+import { createMessage } from "../../../contract/i18n/message";
+import { buildExcludeEditStep } from "../../../main/engine/shared/hadoop/exclude-file";
+import { buildRewriteFileArgv } from "../../../main/engine/shared/rewrite-file";
 
 let directory: string;
 let file: string;
@@ -33,25 +33,25 @@ it("rewrites the file behind a link, keeps its mode, and takes words as they are
   writeFileSync(file, "a\\tb\nx=1\n");
   chmodSync(file, 0o640);
   const change = "$0 == word[1] { $0 = word[2] } { print }";
-  expect(run(rewriteFile(join(directory, "link"), change, ["a\\tb", 'c\\n"&d']))).toBe(0);
-  expect(run(rewriteFile(join(directory, "link"), change, ["x=1", "x=2"]))).toBe(0);
+  expect(run(buildRewriteFileArgv(join(directory, "link"), change, ["a\\tb", 'c\\n"&d']))).toBe(0);
+  expect(run(buildRewriteFileArgv(join(directory, "link"), change, ["x=1", "x=2"]))).toBe(0);
   expect(readFileSync(file, "utf8")).toBe('c\\n"&d\nx=2\n');
   expect(statSync(file).mode & 0o777).toBe(0o640);
 });
 
 it("leaves the old file, and nothing else, where the program fails", () => {
   writeFileSync(file, "kept\n");
-  expect(run(rewriteFile(file, "END { exit 1 }", []))).toBe(1);
+  expect(run(buildRewriteFileArgv(file, "END { exit 1 }", []))).toBe(1);
   expect([readFileSync(file, "utf8"), readdirSync(directory)]).toEqual(["kept\n", ["link", "real"]]);
 });
 
 it("writes a worker into a list as Hadoop reads it, and takes it off under any of its names", () => {
-  const holds = sentence("yarn/holds.runs", { member: "y1" });
+  const holds = createMessage("yarn/holds.runs", { member: "y1" });
   const any = (): typeof holds => holds;
   const edit = (how: "exclude" | "include"): number | null => {
     const master = { member: "y1", node: "y1", site: { settings: { excludeFile: file } } };
     const asked = { master, name: "y3", ways: ["y3", "10.0.0.3"], othersKept: holds };
-    const { effect } = editStep("yarn", { runs: any, listRead: any, excluded: any, notExcluded: any }, how, asked);
+    const { effect } = buildExcludeEditStep("yarn", { runs: any, listRead: any, excluded: any, notExcluded: any }, how, asked);
     return effect.kind === "run" ? run(effect.command.argv) : null;
   };
   writeFileSync(file, "# workers\ny1\t10.0.0.3 # bad disks\n10.0.0.3 # bad too\n");

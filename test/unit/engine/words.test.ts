@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
-import { unfilled } from "../../../contract/i18n/format-message";
-import type { Sentence } from "../../../contract/i18n/message";
+import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
+import type { Message } from "../../../contract/i18n/message";
 import { catalogues } from "../../../main/core/catalogue";
 import type { Engine, SettingFields } from "../../../main/engine/engine";
 import { engines, hostEngine } from "../../../main/engine/registry";
@@ -17,7 +17,7 @@ function codesIn(engine: string, value: unknown): readonly string[] {
 }
 
 /** Every sentence within a value; of a finding its meaning and its remedy too, also as they are said in doubt. */
-function sentencesIn(value: unknown): readonly Sentence[] {
+function sentencesIn(value: unknown): readonly Message[] {
   if (typeof value !== "object" || value === null) return [];
   const inner = Object.values(value).flatMap((part) => sentencesIn(part));
   if (!("code" in value && "facts" in value)) return inner;
@@ -50,7 +50,7 @@ it.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine })))(
       const silent = codesIn(id, told).filter((code) => catalogues.en[code] === undefined);
       const empty = sentencesIn(told)
         .filter(({ code }) => catalogues.en[code] !== undefined)
-        .flatMap((said) => unfilled(catalogues.en, said).map((slot) => `${said.code} lacks ${slot}`));
+        .flatMap((said) => listUnfilledPlaceholders(catalogues.en, said).map((slot) => `${said.code} lacks ${slot}`));
       return [...silent, ...empty];
     });
     expect([...new Set(wrong)]).toEqual([]);

@@ -4,7 +4,7 @@ import { lookup } from "node:dns/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { bytesOf } from "../../../main/files/plain-file";
+import { readFileBytes } from "../../../main/files/plain-file";
 
 let directory: string;
 beforeEach(() => {
@@ -13,7 +13,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 const problemOf = (path: string): Promise<string> =>
-  bytesOf(path, 100).then(
+  readFileBytes(path, 100).then(
     (bytes) => `read ${bytes.length}`,
     (error: unknown) => (error as Error).message,
   );

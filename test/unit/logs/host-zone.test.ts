@@ -4,15 +4,15 @@ import { etcdLogs } from "../../../main/engine/etcd/logs";
 import { kafkaLogs } from "../../../main/engine/kafka/logs";
 import { postgresqlLogs } from "../../../main/engine/postgresql/logs";
 import { redisClusterLogs } from "../../../main/engine/redis-cluster/logs";
-import { momentOf, readZone, zoneAsk } from "../../../main/logs/host-zone";
+import { parseLogTimestamp, parseHostTimeZone, buildTimeZoneCommand } from "../../../main/logs/host-zone";
 
 /** As GNU date told it in November 2026, where the offset changed and on the last line. */
-const newYork = readZone(
+const newYork = parseHostTimeZone(
   "1758456000 -0400 EDT\n1762084800 -0500 EST\n1772971200 -0400 EDT\n1793512800 -0500 EST\n1793786400 -0500 EST\n",
 );
-const shanghai = readZone("1758456000 +0800 CST\n1793786400 +0800 CST\n");
+const shanghai = parseHostTimeZone("1758456000 +0800 CST\n1793786400 +0800 CST\n");
 const timeOf = (written: string | null, zone: typeof newYork): string | null => {
-  const at = momentOf(written ?? "", zone);
+  const at = parseLogTimestamp(written ?? "", zone);
   return at === null ? null : new Date(at).toISOString();
 };
 
@@ -55,11 +55,11 @@ describe("the time of a line", () => {
 it("a host is asked for its own zone, not for that of the command", () => {
   const { TZ: _, ...env } = process.env;
   const here = execFileSync("date", ["+%Y-%m-%dT%H:%M:%S"], { encoding: "utf8", env }).trim();
-  const { argv, stdin } = zoneAsk(Date.now());
+  const { argv, stdin } = buildTimeZoneCommand(Date.now());
   const told = execFileSync(argv[0], argv.slice(1), {
     input: stdin,
     encoding: "utf8",
     env: { ...env, TZ: "Asia/Tokyo" },
   });
-  expect(Math.abs((momentOf(here, readZone(told)) ?? 0) - Date.now())).toBeLessThan(60_000);
+  expect(Math.abs((parseLogTimestamp(here, parseHostTimeZone(told)) ?? 0) - Date.now())).toBeLessThan(60_000);
 });

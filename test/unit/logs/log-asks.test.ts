@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import type { LogSource } from "../../../main/engine/engine";
-import { asksFor } from "../../../main/logs/log-asks";
+import { buildLogQueries } from "../../../main/logs/log-asks";
 
 /** The commands as they are sent, run by the sh of this machine. */
 describe("a log file is followed", () => {
@@ -24,7 +24,7 @@ describe("a log file is followed", () => {
   afterAll(() => rmSync(directory, { recursive: true }));
 
   function read(lineCount = 100, source: LogSource = { kind: "file", path }): string {
-    const [ask] = asksFor(source, lineCount, position);
+    const [ask] = buildLogQueries(source, lineCount, position);
     const [program = "", ...argv] = ask?.command.argv ?? [];
     const answer = ask?.read(execFileSync(program, argv, { encoding: "utf8", maxBuffer: 4 << 20 }));
     position = answer?.position ?? null;
@@ -94,11 +94,11 @@ describe("a log file is followed", () => {
 
 it("a journal is followed by its own cursor", () => {
   const source = { kind: "journal", unit: "postgresql@15-main.service" } as const;
-  const [first] = asksFor(source, 10, null);
+  const [first] = buildLogQueries(source, 10, null);
   const cursor = "s=0639a2;i=4fc32;b=9be;m=1a2;t=6123;x=77f";
   const line = "1795517995.773221 e1 etcd[98]: the message\n";
   expect(first?.read(`${line}-- cursor: ${cursor}\n`)).toEqual({ text: line, position: cursor, isFull: false });
   expect(first?.read("")).toEqual({ text: "", position: null, isFull: false });
-  const [next] = asksFor(source, 10, cursor);
+  const [next] = buildLogQueries(source, 10, cursor);
   expect(next?.command.argv).toContain(`--after-cursor=${cursor}`);
 });

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Member } from "../../../contract/model/inventory";
 import type { LogCursor, Logs } from "../../../contract/model/logs";
-import { say } from "../../../contract/i18n/format-message";
+import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { zookeeper } from "../../../main/engine/zookeeper";
-import { momentOf, readZone, zoneAsk } from "../../../main/logs/host-zone";
+import { parseLogTimestamp, parseHostTimeZone, buildTimeZoneCommand } from "../../../main/logs/host-zone";
 import { readLogs } from "../../../main/logs/read-logs";
-import { siteOf } from "../../../main/monitor/gather";
-import type { Access, Ending, NodeAccess } from "../../../main/ssh/access";
+import { buildMemberConfig } from "../../../main/monitor/gather";
+import type { SshAccess, CommandEnding, NodeAccess } from "../../../main/ssh/access";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { fakeClock } from "../../support/fake-clock";
 
@@ -47,12 +47,12 @@ function fakeHost(nowMs: () => number) {
       }
       const isRefused = host.mayOnlyTail && program !== "tail" && stdin === "";
       const done = host.isHung || isRefused ? null : spawnSync(program, argv, { input: stdin, encoding: "utf8" });
-      const ending: Ending = host.isHung ? { kind: "timed-out" } : { kind: "exited", code: done?.status ?? 1 };
+      const ending: CommandEnding = host.isHung ? { kind: "timed-out" } : { kind: "exited", code: done?.status ?? 1 };
       const told = { stdout: done?.stdout ?? "", stderr: done?.stderr ?? "", droppedBytes: 0 };
       return Promise.resolve({ ...told, ending, takenAt: nowMs(), tookMs: 1 });
     },
   };
-  return { host, access: { node: () => node } as unknown as Access };
+  return { host, access: { node: () => node } as unknown as SshAccess };
 }
 
 describe("the logs of members", () => {
@@ -63,7 +63,7 @@ describe("the logs of members", () => {
     appendFileSync(path, Array.from({ length: until - from }, (_, at) => `line ${from + at}\n`).join(""));
   const members = ["z1", "z2"].map((member) => ({ member, node: member, settings: { logFile: path } }));
   let { host, access } = fakeHost(clock.nowMs);
-  const asking = () => ({ access, siteOf, clockOffsetMs: () => null, nowMs: clock.nowMs });
+  const asking = () => ({ access, siteOf: buildMemberConfig, clockOffsetMs: () => null, nowMs: clock.nowMs });
   const readOf = (of: readonly Member[], mostLines: number, after?: readonly LogCursor[]): Promise<Logs> =>
     readLogs(asking(), zookeeper, of, { mostLines, after: after && [...after] });
   const read = (mostLines: number, after?: readonly LogCursor[]): Promise<Logs> => readOf(members, mostLines, after);
@@ -131,7 +131,7 @@ describe("the logs of members", () => {
     host.isDown = true;
     const down = await read(10);
     expect(reasonsOf(down)).toEqual(["logs/not-read", "logs/not-read"]);
-    expect(say(catalogues.en, "en", down.sources[0]!.reason!)).toMatch(/^The log of z1 [^{]+ connection [^{]+reset/);
+    expect(formatMessage(catalogues.en, "en", down.sources[0]!.reason!)).toMatch(/^The log of z1 [^{]+ connection [^{]+reset/);
     clock.pass(60_000);
     expect((await read(10, cursorsOf(down))).sources).toEqual([]);
     Object.assign(host, { isDown: false, since: 2 });
@@ -142,10 +142,10 @@ describe("the logs of members", () => {
 
   describe("of a past moment", () => {
     // As `date` takes it there: without the zone that this process may have been given.
-    const { argv, stdin } = zoneAsk(clock.nowMs());
-    const zone = readZone(spawnSync("/bin/sh", argv.slice(1), { input: stdin, encoding: "utf8" }).stdout);
+    const { argv, stdin } = buildTimeZoneCommand(clock.nowMs());
+    const zone = parseHostTimeZone(spawnSync("/bin/sh", argv.slice(1), { input: stdin, encoding: "utf8" }).stdout);
     const wallOf = (second: number): string => new Date(Date.UTC(2026, 0, 5, 0, 0, second)).toISOString().slice(0, 19);
-    const timeOf = (second: number): number => momentOf(wallOf(second), zone) ?? Number.NaN;
+    const timeOf = (second: number): number => parseLogTimestamp(wallOf(second), zone) ?? Number.NaN;
     /** A line a second, in the host's own time as log4j writes it. */
     const timed = (from: number, until: number): string =>
       Array.from({ length: until - from }, (_, at) => `${wallOf(from + at)},000 - INFO  second ${from + at}\n`).join(

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { followLinks } from "../../../main/core/follow-links";
+import { createConnectionListener } from "../../../main/core/follow-links";
 
 it("a lost host has its own clusters read soon, and their doubts looked at once when it is back", () => {
   const told: string[] = [];
-  const changed = followLinks({
+  const changed = createConnectionListener({
     fleet: () => [
       { clusterId: "orders", nodes: ["a"] },
       { clusterId: "users", nodes: ["b"] },

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
 import type { SettingFields } from "../../../main/engine/engine";
-import { gather, type Gathered } from "../../../main/monitor/gather";
-import { sentence } from "../../../contract/i18n/message";
-import { NotThere, ParseError, type Probe } from "../../../main/probe/probe";
-import { createTakeReadings } from "../../../main/probe/run-probes";
-import type { Access } from "../../../main/ssh/access";
+import { gatherReadings, type GatheredReadings } from "../../../main/monitor/gather";
+import { createMessage } from "../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError, type Probe } from "../../../main/probe/probe";
+import { createProbeRunner } from "../../../main/probe/run-probes";
+import type { SshAccess } from "../../../main/ssh/access";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { fakeClock } from "../../support/fake-clock";
 
 const count: Probe<string> = { ask: { kind: "read", script: "count" }, everyMs: 30_000, parse: (text) => text };
 const probes = { count, pulse: { ...count, everyMs: 0 } };
-type Counts = Gathered<SettingFields, typeof probes>;
+type Counts = GatheredReadings<SettingFields, typeof probes>;
 
 describe("what a reading is compared with", () => {
   it("is the last before it that was an answer, also in the cycles that keep it", async () => {
@@ -22,15 +22,15 @@ describe("what a reading is compared with", () => {
         ? Promise.reject(new Error("no answer"))
         : Promise.resolve({ stdout: String((asked += 1)), stderr: "", tookMs: 1 });
     const node = { node: "n1", read, state: () => ({ state: "idle" }) };
-    const access = { node: () => node } as unknown as Access;
-    const take = createTakeReadings({ clock, wire: {} as never });
+    const access = { node: () => node } as unknown as SshAccess;
+    const take = createProbeRunner({ clock, wire: {} as never });
     const engine = { settings: {}, probes: () => probes };
     const seen: (readonly unknown[])[] = [];
     let before: Counts | null = null;
     for (const passMs of [0, 31_000, 10_000, 31_000, 31_000, 31_000]) {
       clock.pass(passMs);
       fails = seen.length === 4;
-      const now: Counts = await gather({ access, take }, engine, [{ member: "m", node: "n1", settings: {} }], before);
+      const now: Counts = await gatherReadings({ access, take }, engine, [{ member: "m", node: "n1", settings: {} }], before);
       const [member] = now.members;
       seen.push([valueOf(member?.readings.count), valueOf(member?.previous?.count)]);
       before = now;
@@ -54,13 +54,13 @@ describe("what a reading is compared with", () => {
       read: () => Promise.resolve({ stdout: `${name} ${round}`, stderr: "", tookMs: 1 }),
       state: () => ({ state: "idle" }),
     });
-    const access = { node } as unknown as Access;
-    const take = createTakeReadings({ clock, wire: {} as never });
+    const access = { node } as unknown as SshAccess;
+    const take = createProbeRunner({ clock, wire: {} as never });
     const engine = { settings: {}, probes: () => probes };
     const members = ["n1", "n2", "n3"].map((name) => ({ member: "host", node: name, settings: {} }));
-    const first: Counts = await gather({ access, take }, engine, members, null);
+    const first: Counts = await gatherReadings({ access, take }, engine, members, null);
     round += 1;
-    const second: Counts = await gather({ access, take }, engine, members, first);
+    const second: Counts = await gatherReadings({ access, take }, engine, members, first);
     expect(second.members.map(({ previous }) => valueOf(previous?.pulse))).toEqual(["n1 0", "n2 0", "n3 0"]);
   });
 
@@ -72,20 +72,20 @@ describe("what a reading is compared with", () => {
       read: () => Promise.resolve({ stdout: String((asked += 1)), stderr: "", tookMs: 1 }),
       state: () => ({ state: "idle" }),
     };
-    const access = { node: () => node } as unknown as Access;
-    const take = createTakeReadings({ clock, wire: {} as never });
+    const access = { node: () => node } as unknown as SshAccess;
+    const take = createProbeRunner({ clock, wire: {} as never });
     const engine = { settings: {}, probes: () => ({ count }) };
     const members = [{ member: "m", node: "n1", settings: {} }];
-    const before = await gather({ access, take }, engine, members, null);
+    const before = await gatherReadings({ access, take }, engine, members, null);
     clock.set(-7_200_000);
     clock.pass(2_000);
-    const after = await gather({ access, take }, engine, members, before);
+    const after = await gatherReadings({ access, take }, engine, members, before);
     expect([before, after].map((one) => valueOf(one.members[0]?.readings.count))).toEqual(["1", "2"]);
   });
 });
 
 describe("a reading that gave no value", () => {
-  type Counted = Gathered<SettingFields, { readonly count: Probe<string> }>;
+  type Counted = GatheredReadings<SettingFields, { readonly count: Probe<string> }>;
 
   /** One that is asked anew takes the next number. */
   async function asked(
@@ -103,10 +103,10 @@ describe("a reading that gave no value", () => {
       },
       state: () => ({ state: "idle" }),
     };
-    const access = { node: () => node } as unknown as Access;
-    const take = createTakeReadings({ clock, wire: {} as never });
+    const access = { node: () => node } as unknown as SshAccess;
+    const take = createProbeRunner({ clock, wire: {} as never });
     const parse = (text: string): string => {
-      if (text.startsWith("none")) throw new NotThere(sentence("probe/not-told"));
+      if (text.startsWith("none")) throw new ValueUnavailableError(createMessage("probe/not-told"));
       if (text.startsWith("odd")) throw new ParseError("the count", text);
       if (text.startsWith("fault")) throw new Error("a fault of the parser");
       return text;
@@ -116,7 +116,7 @@ describe("a reading that gave no value", () => {
     let before: Counted | null = null;
     for (const passMs of passes) {
       clock.pass(passMs);
-      const now: Counted = await gather({ access, take }, engine, [{ member: "m", node: "n1", settings: {} }], before);
+      const now: Counted = await gatherReadings({ access, take }, engine, [{ member: "m", node: "n1", settings: {} }], before);
       const reading = now.members[0]?.readings.count;
       seen.push([count, reading?.kind === "value" ? reading.value : reading?.reason.code]);
       before = now;

@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
 import type { RedisCall } from "../../../main/probe/probe";
-import { hearHangUps } from "../../../main/probe/wire/hang-ups";
+import { watchDisconnects } from "../../../main/probe/wire/hang-ups";
 import type { NodeAccess } from "../../../main/ssh/access";
 
 it("a service's idle timeout has its cluster read once, and an end at another time again", async () => {
@@ -10,7 +10,7 @@ it("a service's idle timeout has its cluster read once, and an end at another ti
   const fakeNode = { node: "a", dial: () => Promise.resolve(new PassThrough()) } as unknown as NodeAccess;
   let nowMs = 0;
   const told: number[] = [];
-  const heard = hearHangUps(
+  const heard = watchDisconnects(
     () => told.push(nowMs),
     () => nowMs,
   );

@@ -1,10 +1,10 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it, vi } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { saidOf } from "../../../contract/logic/findings";
+import { getFindingMessage } from "../../../contract/logic/findings";
 import { defineEngine, type AnyEngine } from "../../../main/engine/engine";
 import { createMonitor, type Monitor } from "../../../main/monitor/monitor";
-import type { Access } from "../../../main/ssh/access";
+import type { SshAccess } from "../../../main/ssh/access";
 import { fakeClock } from "../../support/fake-clock";
 import { fakeCluster, fakeEngine } from "../../support/fake-service";
 
@@ -29,7 +29,7 @@ function watching(options: {
   const node = { node: "n1", state: () => ({ state: "idle" }), transport: () => null };
   const monitor = createMonitor({
     clock,
-    access: { node: () => node } as unknown as Access,
+    access: { node: () => node } as unknown as SshAccess,
     take: () =>
       new Promise((resolve, reject) => {
         begun += 1;
@@ -98,7 +98,7 @@ describe("what turns critical", () => {
     expect(levels(announced)).toEqual(["ok", "unknown", "critical"]);
     const [first] = announced[1]?.findings ?? [];
     expect(first?.reason?.code).toBe("assess/seen-once.reason");
-    expect(first && saidOf(first, () => true)).toEqual({ code: "assess/seen-once", facts: { seenOnce: "fake/Lost" } });
+    expect(first && getFindingMessage(first, () => true)).toEqual({ code: "assess/seen-once", facts: { seenOnce: "fake/Lost" } });
     // Known by now: one look is enough to say that it is still so.
     await looks(1);
     expect(levels(announced)).toEqual(["ok", "unknown", "critical", "critical"]);

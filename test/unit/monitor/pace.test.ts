@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { keepPace, measureCost, pausesMs } from "../../../main/monitor/pace";
+import { createPollScheduler, createPollCostMeter, computePollPausesMs } from "../../../main/monitor/pace";
 
 describe("the pace of a cluster", () => {
   it("goes on after a turn that threw, tells of it, and rejects only for who asked", async () => {
@@ -7,7 +7,7 @@ describe("the pace of a cluster", () => {
     let turns = 0;
     let reached: () => void = () => undefined;
     const fourth = new Promise<void>((resolve) => (reached = resolve));
-    const pace = keepPace({
+    const pace = createPollScheduler({
       pauseMs: () => 1,
       failed: (error) => told.push(error),
       turn: () => {
@@ -25,9 +25,9 @@ describe("the pace of a cluster", () => {
 
 it("a thousand servers are read as often as a tenth of a processor allows, by what a reading costs here", () => {
   let usedMs = 0;
-  const cost = measureCost(() => usedMs);
+  const cost = createPollCostMeter(() => usedMs);
   const pauseSeconds = (members: number): number =>
-    Math.round(pausesMs(5_000, { close: 0, calm: members }, cost.costMs()).calm / 1_000);
+    Math.round(computePollPausesMs(5_000, { close: 0, calm: members }, cost.costMs()).calm / 1_000);
   expect([pauseSeconds(100), pauseSeconds(1_000)]).toEqual([5, 35]);
   for (let turn = 0; turn < 200; turn += 1) {
     usedMs += 6 * 100;
@@ -43,7 +43,7 @@ it("a thousand servers are read as often as a tenth of a processor allows, by wh
 it.each([0, 6, 60, 1_000, 1_900, 2_000])(
   "with %i of 2,000 servers followed closely, all readings together take less than a tenth",
   (close) => {
-    const pauses = pausesMs(5_000, { close, calm: 2_000 - close }, 5);
+    const pauses = computePollPausesMs(5_000, { close, calm: 2_000 - close }, 5);
     expect(5 * (close / pauses.close + (2_000 - close) / pauses.calm)).toBeCloseTo(0.085);
     expect(pauses.close).toBeLessThanOrEqual(close <= 6 ? 5_000 : pauses.calm);
   },
@@ -54,7 +54,7 @@ it("a pause that is going on is shortened, and never made longer", async ({ onTe
   onTestFinished(() => void vi.useRealTimers());
   let pauseMs = 120_000;
   const turn = vi.fn<() => Promise<void>>().mockResolvedValue();
-  const pace = keepPace({ pauseMs: () => pauseMs, turn, failed: () => undefined });
+  const pace = createPollScheduler({ pauseMs: () => pauseMs, turn, failed: () => undefined });
   await pace.now();
   await vi.advanceTimersByTimeAsync(3_000);
   for (pauseMs of [5_000, 120_000]) pace.shorten();

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { keepPastFigures } from "../../../main/monitor/past-figures";
-import { createHistory } from "../../../main/store/history";
+import { createMetricHistoryCache } from "../../../main/monitor/past-figures";
+import { createMetricHistoryStore } from "../../../main/store/history";
 import { fakeClock } from "../../support/fake-clock";
 import { assessmentAt, cpu, lag } from "../store/assessments";
 
@@ -13,7 +13,7 @@ it("tells from what was kept of a cluster what is usual now, and reads that once
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-past-"));
   const clock = fakeClock();
   const began = clock.nowMs();
-  const history = createHistory({
+  const history = createMetricHistoryStore({
     path: join(directory, "history.sqlite"),
     nowMs: () => clock.nowMs(),
     maxBytes: 2 ** 26,
@@ -25,7 +25,7 @@ it("tells from what was kept of a cluster what is usual now, and reads that once
     nodes: nodes.map((one) => ({ ...one, figures: one.figures.map((of) => ({ ...of, fillsUp: true as const })) })),
   };
   let reads = 0;
-  const pastFigures = keepPastFigures(clock, {
+  const pastFigures = createMetricHistoryCache(clock, {
     days: (...asked) => history.days(...asked),
     hours: (...asked) => {
       reads += 1;

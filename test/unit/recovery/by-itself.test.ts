@@ -1,20 +1,20 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Assessment, ClusterSummary } from "../../../contract/model/assessment";
-import type { Allowed, AutomaticRecord } from "../../../contract/model/automatic";
+import type { AutoRecoveryPolicy, AutoRecoveryRecord } from "../../../contract/model/automatic";
 import { engines } from "../../../main/engine/registry";
-import type { HowEnded } from "../../../main/engine/shared/how-ended";
-import { createByItself, type ByItself } from "../../../main/core/automatic/scheduler";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { summaryOf } from "../../../main/core/summary";
-import { whyHeld, wishOf } from "../../../main/recovery/automatic/policy";
-import { readyAfter, type Ready } from "../../../main/recovery/automatic/failover-readiness";
+import type { ExitReason } from "../../../main/engine/shared/how-ended";
+import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "../../../main/core/automatic/scheduler";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { buildClusterSummary } from "../../../main/core/summary";
+import { findAutoRecoveryBlocker, chooseAutoRecovery } from "../../../main/recovery/automatic/policy";
+import { updateFailoverReadiness, type FailoverReadiness } from "../../../main/recovery/automatic/failover-readiness";
 import { assessCase } from "../../../tools/record/judged";
 import type { Alter } from "../../../tools/record/case";
 import { fakeCluster } from "../../support/fake-service";
 import { withFinding } from "../store/assessments";
 import { world, type World } from "./world";
 
-const all: Allowed = { fence: "on", start: "on", rejoin: "on", "fail-over": "on" };
+const all: AutoRecoveryPolicy = { fence: "on", start: "on", rejoin: "on", "fail-over": "on" };
 
 function recorded(id: string, name: string, alter?: Alter): Assessment {
   const engine = engines.find((one) => one.id === id);
@@ -22,10 +22,10 @@ function recorded(id: string, name: string, alter?: Alter): Assessment {
   return engine.open((one) => assessCase(one, name, alter));
 }
 
-type Around = Parameters<typeof whyHeld>[1];
-const finding = { firstSeenAt: 0 } as Parameters<typeof whyHeld>[0]["finding"];
+type Around = Parameters<typeof findAutoRecoveryBlocker>[1];
+const finding = { firstSeenAt: 0 } as Parameters<typeof findAutoRecoveryBlocker>[0]["finding"];
 const heldOn = (assessment: Assessment, more: Partial<Around> = {}): string | undefined =>
-  whyHeld({ kind: "start", finding }, { assessment, fleet: [], runs: [], ready: null, nowMs: 0, ...more })?.code;
+  findAutoRecoveryBlocker({ kind: "start", finding }, { assessment, fleet: [], runs: [], ready: null, nowMs: 0, ...more })?.code;
 
 describe("what may start by itself", () => {
   it.each([
@@ -42,17 +42,17 @@ describe("what may start by itself", () => {
     ["postgresql", "standby-stopped", "postgresql/start-standby", "pg-3"],
   ])("is the start of a member of %s that was killed: %s", (engine, name, action, target) => {
     const assessment = recorded(engine, name);
-    expect(wishOf(assessment, all)).toMatchObject({ action, target });
-    expect(wishOf(assessment, {})).toBeNull();
+    expect(chooseAutoRecovery(assessment, all)).toMatchObject({ action, target });
+    expect(chooseAutoRecovery(assessment, {})).toBeNull();
     expect(heldOn(assessment)).toBeUndefined();
   });
 
   it("fences a leader only once another has its key", () => {
-    expect(wishOf(recorded("patroni", "split-view"), all)).toMatchObject({
+    expect(chooseAutoRecovery(recorded("patroni", "split-view"), all)).toMatchObject({
       action: "patroni/fence-old-leader",
       target: "t2",
     });
-    expect(wishOf(recorded("patroni", "leader-hung"), all)).toBeNull();
+    expect(chooseAutoRecovery(recorded("patroni", "leader-hung"), all)).toBeNull();
   });
 
   it.each<readonly [string, Alter]>([
@@ -65,11 +65,11 @@ describe("what may start by itself", () => {
   ])("fences nobody for a primary that %s", (_, alter) => {
     const seen = recorded("patroni", "split-view", alter);
     expect(seen.findings.map(({ code }) => code)).toContain("patroni/TwoPrimaries");
-    expect(wishOf(seen, all)).toBeNull();
+    expect(chooseAutoRecovery(seen, all)).toBeNull();
   });
 
   it("is nothing where all is well, in every engine", () => {
-    for (const { id } of engines) expect(wishOf(recorded(id, "healthy"), all)).toBeNull();
+    for (const { id } of engines) expect(chooseAutoRecovery(recorded(id, "healthy"), all)).toBeNull();
   });
 
   it.each([
@@ -91,7 +91,7 @@ describe("what may start by itself", () => {
     const unseen = { node: "z9", address: "", level: "unknown" as const, transport: null, figures: [], reachability };
     expect(heldOn({ ...assessment, nodes: [unseen] })).toBe("recovery/held.hosts-silent");
     const other = (takenAt: number): ClusterSummary =>
-      summaryOf({ ...fakeCluster, clusterId: "one" }, withFinding(takenAt, "critical"), null);
+      buildClusterSummary({ ...fakeCluster, clusterId: "one" }, withFinding(takenAt, "critical"), null);
     expect(heldOn(assessment, { fleet: [other(0)], nowMs: 1_000 })).toBe("recovery/held.others-down");
     // It is down still, hours later.
     const still = { ...other(3_600_000), worstFinding: other(0).worstFinding };
@@ -110,10 +110,10 @@ describe("a failover by itself", () => {
   const unfed = recorded("postgresql", "healthy", (raw) => raw.replace(/("receiver_status":)"streaming"/, "$1null"));
   /** Of a primary that is found dead after these looks. */
   const heldAfter = (...looks: readonly Assessment[]): string | undefined => {
-    const wish = wishOf(killed, { "fail-over": "on" });
+    const wish = chooseAutoRecovery(killed, { "fail-over": "on" });
     if (wish === null) throw new Error("no failover would help");
-    const ready = [...looks, killed].reduce<Ready | null>(readyAfter, null);
-    return whyHeld(wish, { assessment: killed, fleet: [], runs: [], ready, nowMs: 0 })?.code;
+    const ready = [...looks, killed].reduce<FailoverReadiness | null>(updateFailoverReadiness, null);
+    return findAutoRecoveryBlocker(wish, { assessment: killed, fleet: [], runs: [], ready, nowMs: 0 })?.code;
   };
 
   it("begins where a standby was close behind right before the fault", () => {
@@ -137,10 +137,10 @@ describe("a failover by itself", () => {
 
 describe("a recovery that a person allowed", () => {
   let here: World;
-  let desk: ByItself;
-  let records: AutomaticRecord[];
+  let desk: AutoRecoveryScheduler;
+  let records: AutoRecoveryRecord[];
   let calls: string[];
-  let ended: HowEnded;
+  let ended: ExitReason;
   let isOff: boolean;
   let mode: "on" | "dry-run" | null;
   let isFull: boolean;
@@ -190,9 +190,9 @@ describe("a recovery that a person allowed", () => {
     desk = open();
   });
 
-  const missing = { state: "missing", reason: sentence("probe/fault"), evidence: "" } as const;
-  const open = (): ByItself =>
-    createByItself({
+  const missing = { state: "missing", reason: createMessage("probe/fault"), evidence: "" } as const;
+  const open = (): AutoRecoveryScheduler =>
+    createAutoRecoveryScheduler({
       clock: here.clock,
       runner: here.runner,
       log: {
@@ -207,7 +207,7 @@ describe("a recovery that a person allowed", () => {
       isOff: () => isOff,
       isMaintained: () => isMaintained,
       howEnded: () => Promise.resolve(ended),
-      spoken: (error) => (error as { readonly sentence?: Sentence }).sentence ?? sentence("probe/fault"),
+      spoken: (error) => (error as { readonly sentence?: Message }).sentence ?? createMessage("probe/fault"),
       reasonOf: ({ finding }) => finding.code,
       upcoming: () => {},
       call: (_cluster, said) => calls.push(...said.map(({ code }) => code)),

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { faults, fakeCluster, isSet, type Fault, type FakeStep } from "../../support/fake-service";
 import { world, type World } from "./world";
 
@@ -108,7 +108,7 @@ describe("evidence that comes late", () => {
       monotonicMs: here.clock.monotonicMs(),
     });
     expect((await here.runner.resolve(runId)).state).toBe("in-doubt");
-    here.service.memories.set(`${runId}.0`, { kind: "not-sent", reason: sentence("fake/not-sent") });
+    here.service.memories.set(`${runId}.0`, { kind: "not-sent", reason: createMessage("fake/not-sent") });
     const run = await here.runner.resolve(runId);
     expect([run.state, run.verdict?.code]).toEqual(["stopped", "recovery/settled-never-ran"]);
   });
@@ -137,7 +137,7 @@ describe("what the node remembers of a step in doubt", () => {
 
   it("proves that it never ran: the run is stopped, and the step was not sent", async () => {
     const { here, runId } = await inDoubt();
-    here.service.memories.set(`${runId}.1`, { kind: "not-sent", reason: sentence("fake/not-sent") });
+    here.service.memories.set(`${runId}.1`, { kind: "not-sent", reason: createMessage("fake/not-sent") });
     const run = await here.runner.resolve(runId);
     expect([run.state, run.steps.map(({ state }) => state)]).toEqual(["stopped", ["kept", "skipped", "skipped"]]);
     expect(run.verdict?.code).toBe("recovery/settled-never-ran");
@@ -146,7 +146,7 @@ describe("what the node remembers of a step in doubt", () => {
 
   it("tells how it went wrong: the run has failed, with the node's own words, secrets taken out", async () => {
     const { here, runId } = await inDoubt();
-    const problem = sentence("fake/exit-1");
+    const problem = createMessage("fake/exit-1");
     here.service.memories.set(`${runId}.1`, { kind: "answered", output: "password=hunter2 no", problem });
     const run = await here.runner.resolve(runId);
     expect([run.state, run.verdict, run.steps[1]?.state]).toEqual(["failed", problem, "broken"]);
@@ -165,7 +165,7 @@ describe("what the node remembers of a step in doubt", () => {
 
   it("that never ran it keeps the run from taking for its own what others did", async () => {
     const { here, runId } = await inDoubt();
-    here.service.memories.set(`${runId}.1`, { kind: "not-sent", reason: sentence("fake/not-sent") });
+    here.service.memories.set(`${runId}.1`, { kind: "not-sent", reason: createMessage("fake/not-sent") });
     here.service.switches.b = true;
     const run = await here.runner.resolve(runId);
     // Somebody else turned it on: it is not this run's to take back.
@@ -178,7 +178,7 @@ describe("what the node remembers of a step in doubt", () => {
 
   it("is not asked through another login, whose memory is another one", async () => {
     const { here, runId } = await inDoubt();
-    here.service.memories.set(`${runId}.1`, { kind: "not-sent", reason: sentence("fake/not-sent") });
+    here.service.memories.set(`${runId}.1`, { kind: "not-sent", reason: createMessage("fake/not-sent") });
     here.options.reachedAs = "admin@n1:22";
     expect((await here.runner.resolve(runId)).state).toBe("in-doubt");
   });
@@ -193,7 +193,7 @@ describe("a way to a node that has changed since it was approved", () => {
     const run = await here.run();
     expect([run.state, run.steps.map(({ state }) => state)]).toEqual(["failed", ["kept", "skipped"]]);
     expect(run.steps[1]?.reason).toEqual(
-      sentence("recovery/way-changed", { node: "n1", before: "root@n1:22", after: "root@other:22" }),
+      createMessage("recovery/way-changed", { node: "n1", before: "root@n1:22", after: "root@other:22" }),
     );
     expect(here.service.sends).toHaveLength(1);
   });
@@ -206,7 +206,7 @@ describe("a way to a node that has changed since it was approved", () => {
     const run = await here.run();
     expect([run.state, run.steps.map(({ state }) => state)]).toEqual(["in-doubt", ["unknown", "skipped"]]);
     expect(run.steps[0]?.reason).toEqual(
-      sentence("recovery/judged-elsewhere", { node: "n1", before: "root@n1:22", after: "root@other:22" }),
+      createMessage("recovery/judged-elsewhere", { node: "n1", before: "root@n1:22", after: "root@other:22" }),
     );
   });
 

@@ -14,9 +14,9 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { systemClock } from "../../../main/clock";
 import { openJournal, readJournal } from "../../../main/recovery/journal/journal";
-import { closedParts, verifyJournal } from "../../../main/recovery/journal/journal-parts";
+import { listClosedSegments, verifyJournal } from "../../../main/recovery/journal/journal-parts";
 import { RecoveryError } from "../../../main/recovery/recovery-error";
-import { canMove } from "../../../main/recovery/journal/run-state";
+import { canTransition } from "../../../main/recovery/journal/run-state";
 import { planStepSchema, runStateSchema } from "../../../contract/model/recovery";
 
 function run(runId: string, state: RunRecord["state"]): RunRecord {
@@ -129,7 +129,7 @@ describe("the journal", () => {
       if (at % 50 === 0) heads.push(journal.head());
       expect([reader.head(), reader.problem()]).toEqual([journal.head(), null]);
     }
-    const parts = closedParts(path);
+    const parts = listClosedSegments(path);
     expect(parts.length).toBeGreaterThan(3);
     expect(parts.map((part) => part.slice(directory.length + 1))).toEqual(
       parts.map((_part, at) => `journal-000${at + 1}.log`),
@@ -194,8 +194,8 @@ describe("the states of a run", () => {
   it("never lead back to sending, and out of doubt only by evidence", () => {
     const states = runStateSchema.options;
     for (const state of states.filter((one) => one !== "approved"))
-      expect([state, canMove(state, "running")]).toEqual([state, false]);
-    expect(states.filter((to) => canMove("in-doubt", to))).toEqual(["done", "undone", "failed", "stopped"]);
-    expect(states.filter((to) => canMove("refused", to) || canMove("undone", to))).toEqual([]);
+      expect([state, canTransition(state, "running")]).toEqual([state, false]);
+    expect(states.filter((to) => canTransition("in-doubt", to))).toEqual(["done", "undone", "failed", "stopped"]);
+    expect(states.filter((to) => canTransition("refused", to) || canTransition("undone", to))).toEqual([]);
   });
 });

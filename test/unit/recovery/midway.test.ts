@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { sentence } from "../../../contract/i18n/message";
-import { checkBy, defineEngine, type AnyEngine, type SettingFields, type Step } from "../../../main/engine/engine";
+import { createMessage } from "../../../contract/i18n/message";
+import { createConditionEvaluator, defineEngine, type AnyEngine, type SettingFields, type Step } from "../../../main/engine/engine";
 import type { Probes } from "../../../main/probe/probe";
 import { RecoveryError } from "../../../main/recovery/recovery-error";
 import { clusterOf, desktopIn, journalInMemory, randomFrom, Timeline, type Race, type RacingHost } from "./racing";
@@ -16,35 +16,35 @@ const hosts = ["h1", "h2", "h3"];
 const cluster = clusterOf(hosts);
 /** Since when a host must be out of reach to count as lost. */
 const hostLostMs = 15_000;
-const linkLost = sentence("fake/link-lost");
+const linkLost = createMessage("fake/link-lost");
 
 type Server = "primary" | "standby" | "stopped";
 /** A host that this desktop has not reached for a while is not in it, and one that did not answer in this look is null. */
 type Seen = Readonly<Record<string, Server | null | undefined>>;
 
-const is = (host: string, state: Server) => sentence("fake/is", { host, state });
-const noPrimary = sentence("fake/no-primary");
-const noOther = sentence("fake/no-other");
-const noOtherInReach = sentence("fake/no-other-in-reach");
+const is = (host: string, state: Server) => createMessage("fake/is", { host, state });
+const noPrimary = createMessage("fake/no-primary");
+const noOther = createMessage("fake/no-other");
+const noOtherInReach = createMessage("fake/no-other-in-reach");
 const command = (what: string, node: string) => ({ kind: "run", command: { argv: [what, node] } }) as const;
 
 function promote(target: string, more: Partial<Step>): Step {
   return {
-    title: sentence("fake/turn-on"),
+    title: createMessage("fake/turn-on"),
     node: target,
     effect: command("promote", target),
     changes: true,
     deadlineMs: 5_000,
     preconditions: [is("h1", "stopped"), is(target, "standby"), noPrimary, noOther],
     postconditions: [is(target, "primary")],
-    undo: { kind: "none", reason: sentence("fake/undo-none") },
+    undo: { kind: "none", reason: createMessage("fake/undo-none") },
     ...more,
   };
 }
 
 /** As PostgreSQL's: the old primary is stopped, and a standby promoted that has received everything. */
 const switchover: Step = {
-  title: sentence("fake/turn-on"),
+  title: createMessage("fake/turn-on"),
   node: "h1",
   effect: command("stop", "h1"),
   changes: true,
@@ -54,12 +54,12 @@ const switchover: Step = {
   postconditions: [is("h1", "stopped")],
   undo: {
     kind: "by",
-    title: sentence("fake/turn-off"),
+    title: createMessage("fake/turn-off"),
     node: "h1",
     effect: command("start", "h1"),
     deadlineMs: 5_000,
     awaited: [is("h1", "stopped")],
-    endedBy: [sentence("fake/another")],
+    endedBy: [createMessage("fake/another")],
     preconditions: [is("h1", "stopped"), noOtherInReach],
     postconditions: [is("h1", "primary")],
   },
@@ -84,15 +84,15 @@ function recovery(action: string, stepsTo: (target: string) => readonly Step[]) 
 
 const engine: AnyEngine = defineEngine<SettingFields, Probes, Seen>({
   ...readsNothing,
-  judge: checkBy<Seen>({
-    "fake/is": (now, { host, state }) => (now[String(host)] === state ? null : sentence("fake/other")),
+  judge: createConditionEvaluator<Seen>({
+    "fake/is": (now, { host, state }) => (now[String(host)] === state ? null : createMessage("fake/other")),
     // As in PostgreSQL: a promotion has to see all servers, the way back only those that are there.
     "fake/no-other": (now) =>
-      hosts.every((host) => now[host] === "standby" || now[host] === "stopped") ? null : sentence("fake/other"),
+      hosts.every((host) => now[host] === "standby" || now[host] === "stopped") ? null : createMessage("fake/other"),
     "fake/no-other-in-reach": (now) =>
-      hosts.some((host) => now[host] === "primary" || now[host] === null) ? sentence("fake/other") : null,
-    "fake/another": (now) => (now["h2"] === "primary" || now["h3"] === "primary" ? null : sentence("fake/other")),
-    "fake/no-primary": (now) => (Object.values(now).includes("primary") ? sentence("fake/other") : null),
+      hosts.some((host) => now[host] === "primary" || now[host] === null) ? createMessage("fake/other") : null,
+    "fake/another": (now) => (now["h2"] === "primary" || now["h3"] === "primary" ? null : createMessage("fake/other")),
+    "fake/no-primary": (now) => (Object.values(now).includes("primary") ? createMessage("fake/other") : null),
   }),
   recoveries: [
     recovery("fake/switchover", (target) => [switchover, promote(target, { takesBack: true })]),
@@ -187,7 +187,7 @@ async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
       // On the node it goes on without the desktop, and keeps its host.
       host.isWorking = true;
       shared.memories.set(id, { kind: "unknown", reason: linkLost });
-      const answer = { kind: "answered", output: "", problem: isDone ? null : sentence("fake/exit-1") } as const;
+      const answer = { kind: "answered", output: "", problem: isDone ? null : createMessage("fake/exit-1") } as const;
       const work = timeline.wait(random() * 10_000).then(() => {
         host.isWorking = false;
         if (isDone) host.server = what === "stop" ? "stopped" : "primary";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { sentence } from "../../../contract/i18n/message";
-import type { Performed } from "../../../main/recovery/ports";
-import { canMove, wasSent } from "../../../main/recovery/journal/run-state";
+import { createMessage } from "../../../contract/i18n/message";
+import type { StepOutcome } from "../../../main/recovery/ports";
+import { canTransition, wasSent } from "../../../main/recovery/journal/run-state";
 import { Killed } from "../../support/fake-journal";
 import { type Fault, type FakeStep } from "../../support/fake-service";
 import { chooseLength } from "../../../tools/setup/property-runs";
@@ -41,7 +41,7 @@ function lay(steps: readonly FakeStep[]): Table {
   };
   const { perform } = service.performer;
   Object.assign(service.performer, {
-    perform: (...sent: Parameters<typeof perform>): Promise<Performed> =>
+    perform: (...sent: Parameters<typeof perform>): Promise<StepOutcome> =>
       new Promise((resolve, reject) => {
         table.pending = {
           line: sent[1].shown,
@@ -116,7 +116,7 @@ function breaches({ here, breaches: seen }: Table): readonly string[] {
   const sentOnce = new Map<string, number>();
   for (const run of here.journal.lines) {
     const last = before.get(run.runId);
-    if (last !== undefined && last.state !== run.state && !canMove(last.state, run.state))
+    if (last !== undefined && last.state !== run.state && !canTransition(last.state, run.state))
       found.push(`${last.state} -> ${run.state}`);
     for (const [at, step] of run.steps.entries()) {
       const was = last?.steps[at]?.state ?? "waiting";
@@ -308,7 +308,7 @@ describe("an undo that cannot be had", () => {
       { name: "b", undo: "none" },
     ]);
     const run = await here.run();
-    expect([run.state, run.undoObstacle]).toEqual(["done", sentence("fake/undo-none")]);
+    expect([run.state, run.undoObstacle]).toEqual(["done", createMessage("fake/undo-none")]);
     await expect(here.planUndo(run.runId)).rejects.toThrow("fake/undo-none");
   });
 
@@ -318,7 +318,7 @@ describe("an undo that cannot be had", () => {
     expect(undoObstacle).toBeNull();
     here.clock.pass(25 * 3_600_000);
     here.restart();
-    expect(here.last().undoObstacle).toEqual(sentence("recovery/undo-too-late"));
+    expect(here.last().undoObstacle).toEqual(createMessage("recovery/undo-too-late"));
     await expect(here.planUndo(runId)).rejects.toThrow("recovery/undo-too-late");
   });
 });

@@ -1,12 +1,12 @@
 import { setImmediate as turn } from "node:timers/promises";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { Clock } from "../../../main/clock";
-import type { AnyEngine, Effect } from "../../../main/engine/engine";
+import type { AnyEngine, StepEffect } from "../../../main/engine/engine";
 import type { Journal } from "../../../main/recovery/journal/journal";
-import { createLeases, leaseLivesMs, type LeaseAnswer } from "../../../main/recovery/lease/lease";
-import type { LeaseHolder, Leases, Performed } from "../../../main/recovery/ports";
+import { createLeases, leaseTtlMs, type LeaseResponse } from "../../../main/recovery/lease/lease";
+import type { LeaseHolder, LeaseManager, StepOutcome } from "../../../main/recovery/ports";
 import { createRunner, type Runner } from "../../../main/recovery/runner";
 import { fakeLeases } from "../../support/fake-leases";
 
@@ -63,14 +63,14 @@ function answerOf(
   id: string,
   holder: LeaseHolder,
   now: number,
-): LeaseAnswer {
+): LeaseResponse {
   const { lease } = host;
   if (lease !== null && lease.id !== id && isHeld(host, lease.id, now))
     return { kind: "other", id: lease.id, ageMs: now - lease.since, holder: lease.holder, stuck: null };
   const isMine = isHeld(host, id, now);
   if (!isMine && act !== "take") return { kind: "ended" };
   const since = isMine && lease !== null ? lease.since : now;
-  host.lease = { id, since, until: act === "end" ? 0 : now + leaseLivesMs, holder };
+  host.lease = { id, since, until: act === "end" ? 0 : now + leaseTtlMs, holder };
   return { kind: "held" };
 }
 
@@ -100,11 +100,11 @@ export interface Race {
   readonly carryOut: (
     id: string,
     node: string,
-    effect: Effect,
+    effect: StepEffect,
     hop: (ms?: number) => Promise<void>,
-  ) => Promise<Performed>;
+  ) => Promise<StepOutcome>;
   /** What the nodes remember of the commands they got. */
-  readonly memories: Map<string, Performed>;
+  readonly memories: Map<string, StepOutcome>;
   readonly nextId: () => number;
   readonly paused: () => void;
   /** How likely a desktop falls asleep where it waits for something. */
@@ -129,15 +129,15 @@ export function desktopIn(
   const hop = async (ms = 0): Promise<void> => {
     if (random() < race.sleepiness) {
       race.paused();
-      asleepUntil = Math.max(asleepUntil, timeline.now + random() * 3 * leaseLivesMs);
+      asleepUntil = Math.max(asleepUntil, timeline.now + random() * 3 * leaseTtlMs);
     }
     await timeline.wait(ms + random() * 50);
     while (timeline.now < asleepUntil) await timeline.wait(asleepUntil - timeline.now);
     // Nothing comes back to a process that has ended.
     if (timeline.now >= diesAt) await new Promise(() => undefined);
   };
-  const unseen = { kind: "unseen", reason: sentence("fake/link-lost") } as const;
-  const leases: Leases = createLeases({
+  const unseen = { kind: "unseen", reason: createMessage("fake/link-lost") } as const;
+  const leases: LeaseManager = createLeases({
     clock,
     ask: async (node, act, id, holder) => {
       await hop();
@@ -179,9 +179,9 @@ export function desktopIn(
         const until = timeline.now + withinMs;
         do await hop(500);
         while (race.memories.get(id)?.kind === "unknown" && timeline.now < until);
-        if (!reaches(name, node)) return { kind: "unknown", reason: sentence("fake/link-lost") };
+        if (!reaches(name, node)) return { kind: "unknown", reason: createMessage("fake/link-lost") };
         // One that it never heard of is withdrawn.
-        const told = race.memories.get(id) ?? { kind: "not-sent", reason: sentence("fake/not-sent") };
+        const told = race.memories.get(id) ?? { kind: "not-sent", reason: createMessage("fake/not-sent") };
         race.memories.set(id, told);
         return told;
       },
@@ -189,8 +189,8 @@ export function desktopIn(
         // On its way to the node for as long as it likes: only what the node itself knows can refuse it.
         await hop();
         if (race.isLeased && !isHeld(hostOf(node), leaseId, timeline.now))
-          return { kind: "not-sent", reason: sentence("fake/not-sent") };
-        if (race.memories.has(id)) return { kind: "not-sent", reason: sentence("fake/not-sent") };
+          return { kind: "not-sent", reason: createMessage("fake/not-sent") };
+        if (race.memories.has(id)) return { kind: "not-sent", reason: createMessage("fake/not-sent") };
         return race.carryOut(id, node, effect, hop);
       },
     },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { standardPreferences } from "../../../contract/model/preferences";
+import { defaultPreferences } from "../../../contract/model/preferences";
 import { fakeCluster, type FakeStep } from "../../support/fake-service";
 import { world } from "./world";
 
@@ -180,7 +180,7 @@ describe("an approval", () => {
   });
 
   it("is refused while Evenkeel is set to read only, and so are a plan and an undo", async () => {
-    expect(standardPreferences.readOnly).toBe(false);
+    expect(defaultPreferences.readOnly).toBe(false);
     const here = world(two);
     const plan = await here.plan();
     here.options.isReadOnly = true;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { turnsLeftBy } from "../../../contract/logic/turns";
+import { getRollingProgress } from "../../../contract/logic/turns";
 import type { FakeStep } from "../../support/fake-service";
 import { world, type World } from "./world";
 
@@ -42,9 +42,9 @@ describe("work from member to member", () => {
     made.restart();
     stopAt(made, "start-b");
     await goOn(made);
-    expect(turnsLeftBy(made.last())).toEqual({ done: ["a", "b"], left: ["c"] });
+    expect(getRollingProgress(made.last())).toEqual({ done: ["a", "b"], left: ["c"] });
     await goOn(made);
-    expect([made.last().state, turnsLeftBy(made.last())]).toEqual(["done", null]);
+    expect([made.last().state, getRollingProgress(made.last())]).toEqual(["done", null]);
     expect(made.service.sends).toEqual(steps.map(({ name }) => `turn on ${name}`));
   });
 
@@ -53,7 +53,7 @@ describe("work from member to member", () => {
     async (fault) => {
       const made = world(steps);
       made.service.faults.set("turn on start-b", fault);
-      expect(turnsLeftBy(await made.run())).toEqual({ done: ["a"], left: ["b", "c"] });
+      expect(getRollingProgress(await made.run())).toEqual({ done: ["a"], left: ["b", "c"] });
     },
   );
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { FakeStep } from "../../support/fake-service";
 import { world, type World } from "./world";
 
@@ -15,7 +15,7 @@ const steps: readonly FakeStep[] = [
 const replaceable: readonly FakeStep[] = steps.map((step) =>
   step.undo === "by" && step.name !== "followed" ? { ...step, takesBack: true, undoEndedBy: { replaced: true } } : step,
 );
-const notSent = { kind: "not-sent", reason: sentence("fake/not-sent") } as const;
+const notSent = { kind: "not-sent", reason: createMessage("fake/not-sent") } as const;
 
 /** The link fails unnoticed while the first step is sent. */
 function overDeadLink(given = steps): World {
@@ -377,7 +377,7 @@ describe("an app that dies in the middle of such a run, and is started anew", ()
     },
   );
 
-  it.each([sentence("fake/exit-1"), null])("starts what was slow to stop again, once it has: %j", async (problem) => {
+  it.each([createMessage("fake/exit-1"), null])("starts what was slow to stop again, once it has: %j", async (problem) => {
     const [stop, ...others] = replaceable;
     // While it stops it neither serves nor has ended.
     const slow: FakeStep = { ...(stop as FakeStep), undoAwaits: { ended: true }, undoShows: { serves: true } };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { sentence, type Sentence } from "../../../contract/i18n/message";
-import { checkBy, defineEngine, type AnyEngine, type SettingFields, type Step } from "../../../main/engine/engine";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { createConditionEvaluator, defineEngine, type AnyEngine, type SettingFields, type Step } from "../../../main/engine/engine";
 import type { Probes } from "../../../main/probe/probe";
 import { RecoveryError } from "../../../main/recovery/recovery-error";
 import { clusterOf, desktopIn, randomFrom, Timeline, type Race, type RacingHost } from "./racing";
@@ -20,9 +20,9 @@ type Primaries = Readonly<Record<string, boolean | undefined>>;
 /** Promotes one standby in two steps, as long as no primary is seen and every standby was read. */
 const engine: AnyEngine = defineEngine<SettingFields, Probes, Primaries>({
   ...readsNothing,
-  judge: checkBy<Primaries>({
-    "fake/none": (now) => (["h2", "h3"].every((host) => now[host] === false) ? null : sentence("fake/other")),
-    "fake/is-primary": (now, { host }) => (now[String(host)] === true ? null : sentence("fake/other")),
+  judge: createConditionEvaluator<Primaries>({
+    "fake/none": (now) => (["h2", "h3"].every((host) => now[host] === false) ? null : createMessage("fake/other")),
+    "fake/is-primary": (now, { host }) => (now[String(host)] === true ? null : createMessage("fake/other")),
   }),
   recoveries: [
     {
@@ -34,18 +34,18 @@ const engine: AnyEngine = defineEngine<SettingFields, Probes, Primaries>({
       targets: () => ["h2", "h3"].map((target) => ({ target, objections: [] })),
       plan: (_now, target) => ({
         steps: ["prepare", "promote"].map((what): Step => ({
-          title: sentence("fake/turn-on"),
+          title: createMessage("fake/turn-on"),
           node: target,
           effect: { kind: "run", command: { argv: [what, target] } },
           changes: what === "promote",
           deadlineMs: 5_000,
-          preconditions: [sentence("fake/none")],
-          postconditions: what === "promote" ? [sentence("fake/is-primary", { host: target })] : [],
-          undo: { kind: "none", reason: sentence("fake/undo-none") },
+          preconditions: [createMessage("fake/none")],
+          postconditions: what === "promote" ? [createMessage("fake/is-primary", { host: target })] : [],
+          undo: { kind: "none", reason: createMessage("fake/undo-none") },
         })),
         warnings: [],
-        assumptions: [sentence("fake/none")],
-        goal: [sentence("fake/is-primary", { host: target })],
+        assumptions: [createMessage("fake/none")],
+        goal: [createMessage("fake/is-primary", { host: target })],
       }),
     },
   ],
@@ -112,7 +112,7 @@ async function race(seed: number, isLeased: boolean): Promise<Round> {
     try {
       const answer = await runner.plan(cluster, failover, target);
       if (answer.state === "refused")
-        throw new RecoveryError("refused", answer.objections[0] ?? sentence("fake/other"));
+        throw new RecoveryError("refused", answer.objections[0] ?? createMessage("fake/other"));
       await runner.approve(answer.plan.planId, answer.plan.fingerprint, "", "race");
     } catch (error) {
       if (!(error instanceof RecoveryError)) throw error;
@@ -137,7 +137,7 @@ async function race(seed: number, isLeased: boolean): Promise<Round> {
   };
 }
 
-function wordsOf(reason: Sentence | null): string {
+function wordsOf(reason: Message | null): string {
   return reason === null ? "" : `${reason.code} ${String(reason.facts["operator"])}`;
 }
 

@@ -1,11 +1,11 @@
 import { setImmediate as turn } from "node:timers/promises";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { AnyEngine } from "../../../main/engine/engine";
 import type { Lease } from "../../../main/recovery/ports";
 import { createRunner, type Runner } from "../../../main/recovery/runner";
-import { createTrust, type TrustKeeper } from "../../../main/recovery/execute/trust";
+import { createFreshnessTracker, type FreshnessTracker } from "../../../main/recovery/execute/trust";
 import { fakeClock, type FakeClock } from "../../support/fake-clock";
 import { fakeJournal, type FakeJournal } from "../../support/fake-journal";
 import { fakeLease, fakeLeases } from "../../support/fake-leases";
@@ -47,7 +47,7 @@ export interface World {
     isStillHeld: boolean;
   };
   runner: Runner;
-  trust: TrustKeeper;
+  trust: FreshnessTracker;
   /** Plans and gives the plan; throws with the objections. */
   plan(): Promise<Plan>;
   approve(plan: Plan): Promise<RunRecord>;
@@ -84,14 +84,14 @@ export function world(steps: readonly FakeStep[], switches: Switches = {}, rests
     confirm: () => {
       const isLost = service.sends.length >= options.lostAfter;
       if (options.hasFlapped((confirmed += 1))) return Promise.resolve("again");
-      return Promise.resolve(isLost ? sentence("recovery/lease-lost", { alive: 0 }) : null);
+      return Promise.resolve(isLost ? createMessage("recovery/lease-lost", { alive: 0 }) : null);
     },
   };
   let ids = 0;
   let journal = fakeJournal();
 
-  function build(): { runner: Runner; trust: TrustKeeper } {
-    const trust = createTrust({ clock, tilted: () => runner.dropPlans() });
+  function build(): { runner: Runner; trust: FreshnessTracker } {
+    const trust = createFreshnessTracker({ clock, tilted: () => runner.dropPlans() });
     const runner: Runner = createRunner({
       journal,
       observer: service.observer,
@@ -109,7 +109,7 @@ export function world(steps: readonly FakeStep[], switches: Switches = {}, rests
         take: (_cluster, _needed, holder, isOver) =>
           options.heldFor === null || isOver(options.heldFor)
             ? Promise.resolve(lease)
-            : Promise.resolve({ refused: sentence("recovery/lease-held", { operator: holder.operator }) }),
+            : Promise.resolve({ refused: createMessage("recovery/lease-held", { operator: holder.operator }) }),
       },
       isReadOnly: () => options.isReadOnly,
       engineOf: () => engine,

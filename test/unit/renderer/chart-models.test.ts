@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
-import type { History } from "../../../contract/model/history";
+import type { MetricHistory } from "../../../contract/model/history";
 import { listMetrics } from "../../../contract/logic/metrics";
 import { formatCsv } from "../../../main/report/as-csv";
 import { chooseTicks } from "../../../renderer/charts/axis-model";
-import { buildRows, findGaps, indexUsualRange, listCsvRows, specifyChart } from "../../../renderer/charts/series-model";
+import { buildChartRows, findGaps, createBaselineLookup, listCsvRows, buildChartSpec } from "../../../renderer/charts/series-model";
 import { countBins, listBars } from "../../../renderer/views/balance/balance-model";
 import { findWorstPartition, layOutTopics } from "../../../renderer/views/consistency/partition-model";
 import { pickKeyMetrics, summarizeMetric } from "../../../renderer/views/metrics/key-metrics";
-import { allClusterIds, assessmentOfCase } from "../../../tools/gallery/recorded-fleet";
+import { listRecordedClusterIds, buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 
-const read = (clusterId: string) => assessmentOfCase(clusterId, 1_800_000_000_000);
+const read = (clusterId: string) => buildCaseAssessment(clusterId, 1_800_000_000_000);
 const point = (atMs: number, mean: number) => ({ atMs, low: mean, mean, high: mean });
-const history: History = {
+const history: MetricHistory = {
   stepMs: 10,
   gapMs: 25,
   untilMs: 110,
@@ -25,7 +25,7 @@ const window = { fromMs: 0, untilMs: 110 };
 
 describe("a time chart", () => {
   it("breaks a line where its server was not read and where the cluster was not polled", () => {
-    expect(buildRows(history, ["a"], window).map(({ values }) => values[0])).toEqual([1, null, 3, null, 4, 5]);
+    expect(buildChartRows(history, ["a"], window).map(({ values }) => values[0])).toEqual([1, null, 3, null, 4, 5]);
     expect(findGaps(history, window)).toEqual([{ fromMs: 20, untilMs: 100 }]);
   });
 
@@ -42,7 +42,7 @@ describe("a time chart", () => {
   it("has a usual range after three days, which one bad day does not widen", () => {
     const day = 86_400_000;
     const usualAfter = (means: number[]) =>
-      indexUsualRange(means.map((mean, at) => point(at * day, mean)))(means.length * day);
+      createBaselineLookup(means.map((mean, at) => point(at * day, mean)))(means.length * day);
     expect(usualAfter([10, 12])).toBeNull();
     expect(usualAfter([10, 12, 11])).toEqual([10, 12]);
     expect(usualAfter([10, 12, 900, 11, 9, 10])).toEqual([10, 12]);
@@ -50,7 +50,7 @@ describe("a time chart", () => {
 
   it("keeps a server's colour, and exports names as text and no row for a gap", () => {
     const [metric] = listMetrics(read("postgresql/healthy")).filter(({ id }) => id.endsWith("figure.connections"));
-    const spec = specifyChart(metric!, ["pg-3"], ["pg-1", "pg-2", "pg-3"]);
+    const spec = buildChartSpec(metric!, ["pg-3"], ["pg-1", "pg-2", "pg-3"]);
     expect(spec).toMatchObject({ limit: 60, lines: [{ subject: "pg-3", colour: 2 }] });
     const hostile = { ...spec, lines: [{ subject: "=cmd()", series: "a", colour: 0 }] };
     const lines = formatCsv(listCsvRows([hostile], history, window, () => "Connections"))
@@ -62,7 +62,7 @@ describe("a time chart", () => {
 });
 
 describe("key metrics", () => {
-  it.each(allClusterIds().filter((id) => id.endsWith("/healthy")))("of %s include the engine's own", (id) => {
+  it.each(listRecordedClusterIds().filter((id) => id.endsWith("/healthy")))("of %s include the engine's own", (id) => {
     const { engine } = read(id);
     const own = pickKeyMetrics(engine, listMetrics(read(id))).filter(({ group }) => group !== "hosts");
     expect(own.length).toBeGreaterThanOrEqual(2);

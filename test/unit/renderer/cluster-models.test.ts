@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Episode } from "../../../contract/model/past";
+import type { EventEpisode } from "../../../contract/model/past";
 import { engines } from "../../../main/engine/registry";
-import { briefAge, clockTime } from "../../../renderer/charts/time-model";
+import { formatBriefAge, formatLocalTime } from "../../../renderer/charts/time-model";
 import {
-  columnsOf,
-  limitBeside,
-  ordered,
-  serverRows,
-  standardColumns,
+  listColumns,
+  findMetricLimit,
+  sortServerRows,
+  buildServerRows,
+  getDefaultColumns,
 } from "../../../renderer/views/cluster/servers-model";
-import { stretches } from "../../../renderer/charts/history-model";
-import { loadOf, loadPoints } from "../../../renderer/views/cluster/timeline-model";
-import { outageAt } from "../../../renderer/views/recovery/outage-model";
+import { splitAtGaps } from "../../../renderer/charts/history-model";
+import { selectWorkloadMetric, computeWorkloadPoints } from "../../../renderer/views/cluster/timeline-model";
+import { findOutageAt } from "../../../renderer/views/recovery/outage-model";
 import { assessCase } from "../../../tools/record/judged";
 
 const recorded = (engine: string, name: string): Assessment =>
@@ -20,27 +20,27 @@ const recorded = (engine: string, name: string): Assessment =>
 
 describe("the table of servers", () => {
   it("says once why nothing was read of a member, and keeps the others' figures", () => {
-    const rows = serverRows(recorded("postgresql", "primary-killed"));
+    const rows = buildServerRows(recorded("postgresql", "primary-killed"));
     expect(rows.map(({ silent }) => silent?.code ?? null)).toEqual(["ssh/dial-refused", null, null]);
   });
 
   it("shows a limit beside what it limits, and not as a column", () => {
-    const rows = serverRows(recorded("postgresql", "connections-near-limit"));
-    expect(limitBeside("postgresql/figure.connections", rows[0]!)).toBe(60);
-    expect(columnsOf(rows)).not.toContain("postgresql/figure.connectionLimit");
+    const rows = buildServerRows(recorded("postgresql", "connections-near-limit"));
+    expect(findMetricLimit("postgresql/figure.connections", rows[0]!)).toBe(60);
+    expect(listColumns(rows)).not.toContain("postgresql/figure.connectionLimit");
   });
 
   it("has few columns for every engine until a person chooses others", () => {
     for (const { id } of engines) {
-      const chosen = standardColumns(columnsOf(serverRows(recorded(id, "healthy"))));
+      const chosen = getDefaultColumns(listColumns(buildServerRows(recorded(id, "healthy"))));
       expect([id, chosen.length > 0 && chosen.length <= 5]).toEqual([id, true]);
     }
   });
 
   it("is ordered by a column with what is not known last, whichever way", () => {
-    const rows = serverRows(recorded("postgresql", "primary-killed"));
+    const rows = buildServerRows(recorded("postgresql", "primary-killed"));
     const by = (isFalling: boolean): readonly string[] =>
-      ordered(rows, { column: "postgresql/figure.connections", isFalling }).map(({ member }) => member);
+      sortServerRows(rows, { column: "postgresql/figure.connections", isFalling }).map(({ member }) => member);
     expect(by(false)).toEqual(["pg-3", "pg-2", "pg-1"]);
     expect(by(true)).toEqual(["pg-2", "pg-3", "pg-1"]);
   });
@@ -62,26 +62,26 @@ describe("the course of the load", () => {
   };
 
   it("is the sum of the members at each step, and has no line over a gap", () => {
-    const points = loadPoints(history, load);
+    const points = computeWorkloadPoints(history, load);
     expect(points).toEqual([
       { atMs: 0, value: 11 },
       { atMs: 10, value: 2 },
       { atMs: 100, value: 3 },
     ]);
-    expect(stretches(points, history.gapMs).map(({ length }) => length)).toEqual([2, 1]);
+    expect(splitAtGaps(points, history.gapMs).map(({ length }) => length)).toEqual([2, 1]);
   });
 
   it("is told by every engine that charts a rate or a count of clients", () => {
-    expect(loadOf(recorded("postgresql", "healthy"))?.figure).toBe("postgresql/figure.connections");
-    expect(loadOf(recorded("redis-cluster", "healthy"))?.figure).toBe("redis-cluster/figure.commandRate");
-    expect(loadOf(recorded("zookeeper", "healthy"))?.figure).toBe("zookeeper/figure.connections");
-    expect(loadOf(recorded("kafka", "healthy"))?.figure).toBe("kafka/figure.messages");
-    expect(loadOf({ ...recorded("kafka", "healthy"), members: [] })).toBeNull();
+    expect(selectWorkloadMetric(recorded("postgresql", "healthy"))?.figure).toBe("postgresql/figure.connections");
+    expect(selectWorkloadMetric(recorded("redis-cluster", "healthy"))?.figure).toBe("redis-cluster/figure.commandRate");
+    expect(selectWorkloadMetric(recorded("zookeeper", "healthy"))?.figure).toBe("zookeeper/figure.connections");
+    expect(selectWorkloadMetric(recorded("kafka", "healthy"))?.figure).toBe("kafka/figure.messages");
+    expect(selectWorkloadMetric({ ...recorded("kafka", "healthy"), members: [] })).toBeNull();
   });
 });
 
 describe("how long an outage was", () => {
-  const was = (level: "ok" | "critical", fromMs: number, untilMs: number, end: Episode["end"] = "over"): Episode => ({
+  const was = (level: "ok" | "critical", fromMs: number, untilMs: number, end: EventEpisode["end"] = "over"): EventEpisode => ({
     fromMs,
     untilMs,
     end,
@@ -95,24 +95,24 @@ describe("how long an outage was", () => {
       was("critical", 70_000, 90_000),
       was("ok", 90_000, 200_000),
     ];
-    expect(outageAt({ episodes }, 80_000)).toMatchObject({ fromMs: 0, untilMs: 90_000, criticalMs: 80_000 });
+    expect(findOutageAt({ episodes }, 80_000)).toMatchObject({ fromMs: 0, untilMs: 90_000, criticalMs: 80_000 });
   });
 
   it("is told where it ended a moment after the approval, and where no reading has ended it yet", () => {
-    expect(outageAt({ episodes: [was("critical", 3_000, 12_400)] }, 12_000)?.criticalMs).toBe(9_400);
-    expect(outageAt({ episodes: [was("critical", 3_000, 11_000, "lasts")] }, 12_000)?.criticalMs).toBe(8_000);
+    expect(findOutageAt({ episodes: [was("critical", 3_000, 12_400)] }, 12_000)?.criticalMs).toBe(9_400);
+    expect(findOutageAt({ episodes: [was("critical", 3_000, 11_000, "lasts")] }, 12_000)?.criticalMs).toBe(8_000);
   });
 
   it("is not told where the cluster was not critical, as in a planned switchover, or nobody looked", () => {
-    expect(outageAt({ episodes: [was("ok", 0, 100_000)] }, 50_000)).toBeNull();
-    expect(outageAt({ episodes: [was("critical", 0, 10_000), was("ok", 10_000, 100_000)] }, 12_000)).toBeNull();
-    expect(outageAt({ episodes: [was("critical", 0, 10_000, "unwatched")] }, 12_000)).toBeNull();
+    expect(findOutageAt({ episodes: [was("ok", 0, 100_000)] }, 50_000)).toBeNull();
+    expect(findOutageAt({ episodes: [was("critical", 0, 10_000), was("ok", 10_000, 100_000)] }, 12_000)).toBeNull();
+    expect(findOutageAt({ episodes: [was("critical", 0, 10_000, "unwatched")] }, 12_000)).toBeNull();
   });
 });
 
 describe("times", () => {
   it("are told in their greatest unit", () => {
-    expect([briefAge(252_000, "en"), briefAge(7_300_000, "zh-CN"), briefAge(-5, "en")]).toEqual([
+    expect([formatBriefAge(252_000, "en"), formatBriefAge(7_300_000, "zh-CN"), formatBriefAge(-5, "en")]).toEqual([
       "4 min",
       "2小时",
       "0 sec",
@@ -121,7 +121,7 @@ describe("times", () => {
 
   it("have their day where that is not today", () => {
     const noon = new Date(2026, 4, 3, 12, 0).getTime();
-    expect(clockTime(noon, noon + 3_600_000, "en", false)).toBe("12:00");
-    expect(clockTime(noon, noon + 86_400_000, "en", false)).toContain("3");
+    expect(formatLocalTime(noon, noon + 3_600_000, "en", false)).toBe("12:00");
+    expect(formatLocalTime(noon, noon + 86_400_000, "en", false)).toContain("3");
   });
 });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import type { Level } from "../../../contract/model/health";
-import { levelNow } from "../../../contract/logic/level";
-import { lastKnownOf, withLastKnown } from "../../../renderer/state/last-known";
-import { sharedWith, withUnchanged } from "../../../renderer/state/unchanged";
-import { byEnvironment, matches, partsOf } from "../../../renderer/views/fleet/fleet-model";
-import { troublesSince } from "../../../renderer/views/fleet/troubles-model";
+import type { HealthLevel } from "../../../contract/model/health";
+import { getCurrentLevel } from "../../../contract/logic/level";
+import { serializeLastKnown, applyLastKnown } from "../../../renderer/state/last-known";
+import { reuseUnchangedParts, reuseUnchangedRows } from "../../../renderer/state/unchanged";
+import { groupByEnvironment, matchesSearch, groupFleetByStatus } from "../../../renderer/views/fleet/fleet-model";
+import { listProblemsSince } from "../../../renderer/views/fleet/troubles-model";
 
-const cluster = (name: string, level: Level, more: Partial<ClusterSummary> = {}): ClusterSummary => ({
+const cluster = (name: string, level: HealthLevel, more: Partial<ClusterSummary> = {}): ClusterSummary => ({
   clusterId: name,
   name,
   engine: "postgresql",
@@ -34,16 +34,16 @@ const names = (rows: readonly ClusterSummary[]): readonly string[] => rows.map((
 describe("the fleet", () => {
   it("begins with what was known last, of which nothing is well or offered until it is read", () => {
     const act = { action: "postgresql/failover", target: "b" };
-    const kept = lastKnownOf([
+    const kept = serializeLastKnown([
       cluster("well", "ok"),
       cluster("down", "critical", { act }),
       cluster("read", "critical"),
     ]);
     const unread = ["well", "down", "new"].map((name) => cluster(name, "unknown", { takenAt: null, staleAfterMs: 0 }));
-    const rows = withLastKnown([...unread, cluster("read", "ok")], kept);
-    const parts = partsOf(
+    const rows = applyLastKnown([...unread, cluster("read", "ok")], kept);
+    const parts = groupFleetByStatus(
       rows,
-      rows.map((one) => levelNow(one, 1_001)),
+      rows.map((one) => getCurrentLevel(one, 1_001)),
     );
     expect([parts.critical, parts.needLook, parts.unread, parts.well].map(names)).toEqual([
       ["down"],
@@ -53,22 +53,22 @@ describe("the fleet", () => {
     ]);
     expect(parts.critical[0]).toMatchObject({ takenAt: 1_000, act: null });
     for (const damaged of [null, "[{", '[{"clusterId":"well"}]'])
-      expect(withLastKnown(unread, damaged)).toEqual(unread);
+      expect(applyLastKnown(unread, damaged)).toEqual(unread);
   });
 
   const fleet = [cluster("b", "ok"), cluster("a", "watch"), cluster("d", "critical"), cluster("c", "unknown")];
 
   it("has what is critical apart, then what needs a look, the worst first, then what is well", () => {
-    const parts = partsOf(fleet, ["ok", "watch", "critical", "unknown"]);
+    const parts = groupFleetByStatus(fleet, ["ok", "watch", "critical", "unknown"]);
     expect([names(parts.critical), names(parts.needLook), names(parts.well)]).toEqual([["d"], ["c", "a"], ["b"]]);
   });
 
   it("takes the level of now: what was well and is no longer read needs a look", () => {
-    expect(names(partsOf(fleet, ["unknown", "watch", "critical", "unknown"]).well)).toEqual([]);
+    expect(names(groupFleetByStatus(fleet, ["unknown", "watch", "critical", "unknown"]).well)).toEqual([]);
   });
 
   it("stands in groups by what it is for, production first and what nobody said last", () => {
-    const groups = byEnvironment([
+    const groups = groupByEnvironment([
       cluster("x", "ok"),
       cluster("s", "ok", { environment: "staging" }),
       cluster("p", "ok", { environment: "production" }),
@@ -81,34 +81,34 @@ describe("the fleet", () => {
   });
 
   it("is filtered by every word that is typed, in any order", () => {
-    expect(matches("pg ord", ["orders-pg", "PostgreSQL"])).toBe(true);
-    expect(matches("pg redis", ["orders-pg", "PostgreSQL"])).toBe(false);
-    expect(matches("", ["orders-pg"])).toBe(true);
+    expect(matchesSearch("pg ord", ["orders-pg", "PostgreSQL"])).toBe(true);
+    expect(matchesSearch("pg redis", ["orders-pg", "PostgreSQL"])).toBe(false);
+    expect(matchesSearch("", ["orders-pg"])).toBe(true);
   });
 
   it("keeps the rows of clusters that were not read, so that nothing of theirs is drawn again", () => {
     const told = fleet.map((one) => ({ ...one, takenAt: one.name === "a" ? 6_000 : one.takenAt }));
-    const known = withUnchanged(null, fleet);
-    const next = withUnchanged(known, told);
+    const known = reuseUnchangedRows(null, fleet);
+    const next = reuseUnchangedRows(known, told);
     expect([...next.values()].map((one, at) => one === fleet[at])).toEqual([true, false, true, true]);
-    expect(withUnchanged(known, structuredClone(fleet))).toBe(known);
+    expect(reuseUnchangedRows(known, structuredClone(fleet))).toBe(known);
   });
 
   it("shares with what was said before every part that is the same, and nothing that is not", () => {
     const before = { members: [{ name: "a", lag: 1 }, { name: "b" }], level: "ok", gone: undefined };
     const now = { members: [{ name: "a", lag: 2 }, { name: "b" }], level: "ok" };
-    const next = sharedWith(before, now);
+    const next = reuseUnchangedParts(before, now);
     expect(next).toEqual(now);
     expect([next === now, next.members[0] === before.members[0], next.members[1] === before.members[1]]).toEqual([
       false,
       false,
       true,
     ]);
-    expect(sharedWith(before, structuredClone(before))).toBe(before);
-    expect(sharedWith([1, 2], [1])).toEqual([1]);
+    expect(reuseUnchangedParts(before, structuredClone(before))).toBe(before);
+    expect(reuseUnchangedParts([1, 2], [1])).toEqual([1]);
     const odd = { lag: Number.NaN };
-    expect(sharedWith(odd, { lag: Number.NaN })).toBe(odd);
-    expect(sharedWith({ 0: 1 }, [1])).toEqual([1]);
+    expect(reuseUnchangedParts(odd, { lag: Number.NaN })).toBe(odd);
+    expect(reuseUnchangedParts({ 0: 1 }, [1])).toEqual([1]);
   });
 
   it("tells what was worse than worth a look since a moment, the newest first, and whether it is over", () => {
@@ -122,7 +122,7 @@ describe("the fleet", () => {
       { level: "critical", fromMs: 80, untilMs: 90 },
     ] as const;
     const endsWith = (now: ClusterSummary): readonly string[] =>
-      troublesSince([now], { b: { whole: { fromMs: 0, untilMs: 90 }, spans } }, 20).map(({ end }) => end);
+      listProblemsSince([now], { b: { whole: { fromMs: 0, untilMs: 90 }, spans } }, 20).map(({ end }) => end);
     expect(endsWith(cluster("b", "critical"))).toEqual(["lasts", "changed", "unseen", "over"]);
     expect(endsWith(cluster("b", "unknown", { staleAfterMs: 0 }))[0]).toBe("unseen");
   });

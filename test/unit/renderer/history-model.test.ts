@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { levelPlaces } from "../../../contract/model/history";
+import { levelsByRank } from "../../../contract/model/history";
 import { listMetrics } from "../../../contract/logic/metrics";
-import { gapsOf, levelSpans, stretches } from "../../../renderer/charts/history-model";
+import { findTimeGaps, buildLevelSpans, splitAtGaps } from "../../../renderer/charts/history-model";
 import { assessmentAt } from "../store/assessments";
 
 const point = (atMs: number, value = 1) => ({ atMs, low: value, mean: value, high: value });
@@ -9,8 +9,8 @@ const point = (atMs: number, value = 1) => ({ atMs, low: value, mean: value, hig
 describe("the course of a figure", () => {
   it("breaks where nothing was read, before, between and after", () => {
     const points = [point(100), point(110), point(200)];
-    expect(stretches(points, 25).map((stretch) => stretch.map(({ atMs }) => atMs))).toEqual([[100, 110], [200]]);
-    expect(gapsOf(points, { fromMs: 0, untilMs: 300 }, 25)).toEqual([
+    expect(splitAtGaps(points, 25).map((stretch) => stretch.map(({ atMs }) => atMs))).toEqual([[100, 110], [200]]);
+    expect(findTimeGaps(points, { fromMs: 0, untilMs: 300 }, 25)).toEqual([
       { fromMs: 0, untilMs: 100 },
       { fromMs: 110, untilMs: 200 },
       { fromMs: 200, untilMs: 300 },
@@ -18,13 +18,13 @@ describe("the course of a figure", () => {
   });
 
   it("is one gap when nothing was read at all", () => {
-    expect(gapsOf([], { fromMs: 0, untilMs: 300 }, 25)).toEqual([{ fromMs: 0, untilMs: 300 }]);
+    expect(findTimeGaps([], { fromMs: 0, untilMs: 300 }, 25)).toEqual([{ fromMs: 0, untilMs: 300 }]);
   });
 
   it("joins stretches of one level and never over a gap", () => {
-    const at = (atMs: number, level: (typeof levelPlaces)[number]) => point(atMs, levelPlaces.indexOf(level));
+    const at = (atMs: number, level: (typeof levelsByRank)[number]) => point(atMs, levelsByRank.indexOf(level));
     expect(
-      levelSpans([at(0, "ok"), at(10, "ok"), at(20, "critical"), at(100, "critical"), at(110, "unknown")], 10, 25),
+      buildLevelSpans([at(0, "ok"), at(10, "ok"), at(20, "critical"), at(100, "critical"), at(110, "unknown")], 10, 25),
     ).toEqual([
       { level: "ok", fromMs: 0, untilMs: 20 },
       { level: "critical", fromMs: 20, untilMs: 30 },

@@ -1,14 +1,14 @@
 import { expect, it } from "vitest";
-import type { History } from "../../../contract/model/history";
+import type { MetricHistory } from "../../../contract/model/history";
 import { postgresql } from "../../../main/engine/postgresql";
-import { redisCluster } from "../../../main/engine/redis-cluster";
-import { lagFigures, lagLast, lagNow } from "../../../renderer/views/recovery/lag-model";
+import { redisClusterEngine } from "../../../main/engine/redis-cluster";
+import { selectLagMetrics, findLastKnownLag, getCurrentLag } from "../../../renderer/views/recovery/lag-model";
 import { assessCase } from "../../../tools/record/judged";
 
 it("tells a lag in time of PostgreSQL, and takes the silence of a Redis master for none", () => {
-  const times = [postgresql, redisCluster].map((engine) => {
+  const times = [postgresql, redisClusterEngine].map((engine) => {
     const { members } = engine.open((opened) => assessCase(opened, "healthy"));
-    return members.flatMap(({ figures }) => lagNow(lagFigures(figures)) ?? []).map(({ ms }) => ms);
+    return members.flatMap(({ figures }) => getCurrentLag(selectLagMetrics(figures)) ?? []).map(({ ms }) => ms);
   });
   expect(times).toEqual([
     [0, 0],
@@ -16,14 +16,14 @@ it("tells a lag in time of PostgreSQL, and takes the silence of a Redis master f
   ]);
 });
 
-const series = (...all: readonly (readonly number[])[]): History["series"] =>
+const series = (...all: readonly (readonly number[])[]): MetricHistory["series"] =>
   all.map((highs) => ({
     series: "",
     points: highs.map((high, atMs) => ({ atMs, low: high / 2, mean: high / 2, high })),
   }));
 
 it("tells the time of when the primary was last seen, not the 0 s of a standby that receives nothing", () => {
-  expect(lagLast(series([0, 900], [0, 2_000, 0]), 9)).toEqual({ bytes: 900, ms: 2_000, atMs: 1 });
-  expect(lagLast(series([900], [0]), 9)).toEqual({ bytes: 900, ms: null, atMs: 0 });
-  expect(lagLast(series([], [0]), 9)).toBeNull();
+  expect(findLastKnownLag(series([0, 900], [0, 2_000, 0]), 9)).toEqual({ bytes: 900, ms: 2_000, atMs: 1 });
+  expect(findLastKnownLag(series([900], [0]), 9)).toEqual({ bytes: 900, ms: null, atMs: 0 });
+  expect(findLastKnownLag(series([], [0]), 9)).toBeNull();
 });

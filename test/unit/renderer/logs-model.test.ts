@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { LogLine, Logs } from "../../../contract/model/logs";
-import { linesFor, newSince, notReadBackTo, withoutTime } from "../../../renderer/views/logs/logs-model";
+import { filterLogLines, countNewLines, listMembersStartingAfter, listUntimedMembers } from "../../../renderer/views/logs/logs-model";
 
 const line = (member: string, at: number | null, text = ""): LogLine => ({
   member,
@@ -22,20 +22,20 @@ describe("a past moment in the logs", () => {
   const logs: Logs = { takenAt: 50, lines, sources: ["untimed", "old", "young", "silent"].map(source) };
 
   it("names each member that was not read that far back", () => {
-    expect(notReadBackTo(20, logs)).toEqual(["young", "silent"]);
-    expect(notReadBackTo(5, logs)).toEqual(["old", "young", "silent"]);
+    expect(listMembersStartingAfter(20, logs)).toEqual(["young", "silent"]);
+    expect(listMembersStartingAfter(5, logs)).toEqual(["old", "young", "silent"]);
   });
 
   it("names apart whose lines tell no time", () => {
-    expect(withoutTime(lines)).toEqual(["untimed"]);
+    expect(listUntimedMembers(lines)).toEqual(["untimed"]);
   });
 });
 
 it("who holds a line is told how many came since, or that they were too many to count", () => {
   const [old, young] = [line("a", 1), line("a", 2)];
-  expect(newSince(undefined, [young, old])).toBe(0);
-  expect(newSince(old, [young, old])).toBe(1);
-  expect(newSince(old, [young])).toBeNull();
+  expect(countNewLines(undefined, [young, old])).toBe(0);
+  expect(countNewLines(old, [young, old])).toBe(1);
+  expect(countNewLines(old, [young])).toBeNull();
 });
 
 it("shows the frames of a Java stack trace only to who chose a member, or searches", () => {
@@ -45,7 +45,7 @@ it("shows the frames of a Java stack trace only to who chose a member, or search
     "\t... 10 more",
   ].map((text) => line("zkfc", 1, text));
   const all = { member: null, text: "", onlyExplained: false };
-  expect(linesFor(lines, all)).toEqual([lines[0]]);
-  expect(linesFor(lines, { ...all, member: "zkfc" })).toHaveLength(3);
-  expect(linesFor(lines, { ...all, text: "Client" })).toEqual([lines[1]]);
+  expect(filterLogLines(lines, all)).toEqual([lines[0]]);
+  expect(filterLogLines(lines, { ...all, member: "zkfc" })).toHaveLength(3);
+  expect(filterLogLines(lines, { ...all, text: "Client" })).toEqual([lines[1]]);
 });

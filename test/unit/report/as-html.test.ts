@@ -1,25 +1,25 @@
 import { parse } from "csv-parse/sync";
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
-import type { Episode } from "../../../contract/model/past";
+import type { EventEpisode } from "../../../contract/model/past";
 import type { PlanStep, RunRecord } from "../../../contract/model/recovery";
 import type { Report } from "../../../contract/model/report";
-import { say } from "../../../contract/i18n/format-message";
-import { sentence } from "../../../contract/i18n/message";
+import { formatMessage } from "../../../contract/i18n/format-message";
+import { createMessage } from "../../../contract/i18n/message";
 import { catalogues } from "../../../main/core/catalogue";
 import { postgresql } from "../../../main/engine/postgresql";
-import { redisCluster } from "../../../main/engine/redis-cluster";
-import { figuresAsCsv, reportAsCsv } from "../../../main/report/as-csv";
-import { reportAsHtml, summaryAsHtml } from "../../../main/report/as-html";
-import { reportAsJson } from "../../../main/report/as-json";
-import { reportAsMarkdown } from "../../../main/report/as-markdown";
-import { fleetAsHtml, fleetAsJson, fleetAsMarkdown } from "../../../main/report/fleet";
-import { buildReport, type ReportParts } from "../../../main/report/build-report";
-import { withNamesReplaced } from "../../../main/report/replace-names";
+import { redisClusterEngine } from "../../../main/engine/redis-cluster";
+import { formatMetricsCsv, formatEventsCsv } from "../../../main/report/as-csv";
+import { renderHtmlReport, renderHtmlSummary } from "../../../main/report/as-html";
+import { formatJsonReport } from "../../../main/report/as-json";
+import { formatMarkdownReport } from "../../../main/report/as-markdown";
+import { renderFleetHtml, formatFleetJson, formatFleetMarkdown } from "../../../main/report/fleet";
+import { buildReport, type ReportInput } from "../../../main/report/build-report";
+import { anonymiseReports } from "../../../main/report/replace-names";
 import { assessCase } from "../../../tools/record/judged";
 
-function reportOf(name: string, given: Partial<ReportParts> = {}): Report {
-  const assessment = redisCluster.open((opened) => assessCase(opened, name));
+function reportOf(name: string, given: Partial<ReportInput> = {}): Report {
+  const assessment = redisClusterEngine.open((opened) => assessCase(opened, name));
   return buildReport({
     cluster: { clusterId: "case", name, engine: "redis-cluster", nodes: [], members: [], addedAt: 0 },
     assessment: { ...assessment, staleAfterMs: 1_000 },
@@ -45,15 +45,15 @@ it.each([
 ])("of %s says %s, and as large beside it what cannot be told", (name, level, unknowns, verdicts) => {
   const report = reportOf(name);
   expect([report.assessment.level, report.assessment.unknowns]).toEqual([level, unknowns]);
-  const said = reportAsHtml(report, catalogues.en).matchAll(/<p class="verdict (\w+)"><span>(.)<\/span> (.*?)<\/p>/g);
+  const said = renderHtmlReport(report, catalogues.en).matchAll(/<p class="verdict (\w+)"><span>(.)<\/span> (.*?)<\/p>/g);
   expect([...said].map((found) => found.slice(1).join(" "))).toEqual(verdicts);
 });
 
 it("made on old readings does not say that the cluster is well", () => {
-  const html = reportAsHtml(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en);
+  const html = renderHtmlReport(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en);
   expect(html).toContain('<p class="verdict unknown"><span>?</span> Unknown</p>');
   expect(html).toContain("out of date when the report was made: 1 min 30 s old,");
-  expect(reportAsHtml(reportOf("healthy"), catalogues.en)).toContain("</span> Healthy</p>");
+  expect(renderHtmlReport(reportOf("healthy"), catalogues.en)).toContain("</span> Healthy</p>");
 });
 
 it.each([
@@ -63,9 +63,9 @@ it.each([
 ])(
   "for machines says of %s, made %i ms after it was read, that it is %s now",
   (name, generatedAt, levelNow, isStale) => {
-    const { report } = JSON.parse(reportAsJson(reportOf(name, { generatedAt }))) as { report: Report };
+    const { report } = JSON.parse(formatJsonReport(reportOf(name, { generatedAt }))) as { report: Report };
     expect(report).toMatchObject({ levelNow, isStale });
-    expect(reportAsHtml(report, catalogues.en)).toContain(`<p class="verdict ${levelNow}">`);
+    expect(renderHtmlReport(report, catalogues.en)).toContain(`<p class="verdict ${levelNow}">`);
   },
 );
 
@@ -75,13 +75,13 @@ it("names a finding under one that is itself under another", () => {
   const byCode = new Map(findings.map((one) => [one.code as string, one]));
   const deep = findings.filter(({ explainedBy }) => (byCode.get(explainedBy ?? "")?.explainedBy ?? null) !== null);
   expect(deep.length).toBeGreaterThan(0);
-  const html = reportAsHtml(report, catalogues.en);
-  for (const one of deep) expect(html).toContain(say(catalogues.en, "en", one).replaceAll("'", "&#39;"));
+  const html = renderHtmlReport(report, catalogues.en);
+  for (const one of deep) expect(html).toContain(formatMessage(catalogues.en, "en", one).replaceAll("'", "&#39;"));
 });
 
 it("says why runs may be missing where the journal does not tell them all, and does not say that there were none", () => {
   const journalProblem = { code: "recovery/journal-damaged", facts: { path: "journal.log", line: 3 } };
-  const html = reportAsHtml(reportOf("healthy", { journalProblem }), catalogues.en);
+  const html = renderHtmlReport(reportOf("healthy", { journalProblem }), catalogues.en);
   expect(html).toContain("journal.log is damaged at line 3");
   expect(html).not.toContain(catalogues.en["report/no-runs"]);
 });
@@ -92,12 +92,12 @@ it.each([
   [null, "ops@n1:22"],
 ])("says that no connection was open only where that is recorded (%s)", (isConnected, said) => {
   const step = { ...defragment, isConnected };
-  const html = reportAsHtml(reportOf("healthy", { runs: [runOf(step)] }), catalogues.en);
+  const html = renderHtmlReport(reportOf("healthy", { runs: [runOf(step)] }), catalogues.en);
   expect(html).toContain(`<p class="small">n1 · ${said} · root</p>`);
 });
 
 const defragment: PlanStep = {
-  title: sentence("etcd/defragment"),
+  title: createMessage("etcd/defragment"),
   node: "n1",
   reachedAs: "ops@n1:22",
   isConnected: true,
@@ -111,7 +111,7 @@ const defragment: PlanStep = {
   changes: true,
   takesBack: false,
   withinMs: null,
-  undo: { kind: "needless", reason: sentence("etcd/defragment") },
+  undo: { kind: "needless", reason: createMessage("etcd/defragment") },
 };
 
 function runOf(step: PlanStep | null): RunRecord {
@@ -197,7 +197,7 @@ function afterOutage(): Report {
 }
 
 it("says first what happened in its time, however well the cluster is now", () => {
-  const html = reportAsHtml(afterOutage(), catalogues.en);
+  const html = renderHtmlReport(afterOutage(), catalogues.en);
   const [answer] = /<p class="answer critical">.*?<\/p>/.exec(html) ?? [""];
   expect(answer).toContain("1 incident: critical for 4 min in all.");
   expect(html.indexOf(answer)).toBeLessThan(html.indexOf("</span> Healthy</p>"));
@@ -209,13 +209,13 @@ it("says first what happened in its time, however well the cluster is now", () =
 
 it("tells on the first page each run of its time once, also one outside of every incident", () => {
   const report = afterOutage();
-  const [first = ""] = reportAsHtml(report, catalogues.en).split("</header>");
-  for (const text of [first, reportAsMarkdown(report, catalogues.en), reportAsCsv([report], catalogues.en)])
+  const [first = ""] = renderHtmlReport(report, catalogues.en).split("</header>");
+  for (const text of [first, formatMarkdownReport(report, catalogues.en), formatEventsCsv([report], catalogues.en)])
     expect(text.match(/(?:INC|CHG)-\d+/g)).toEqual(["INC-4417", "CHG-7"]);
 });
 
 it("breaks a wide table, so that no column runs off the page", () => {
-  const html = reportAsHtml(reportOf("healthy"), catalogues.en);
+  const html = renderHtmlReport(reportOf("healthy"), catalogues.en);
   const widths = [...html.matchAll(/<thead>.*?<\/thead>/g)].map(([head]) => head.split("<th>").length - 2);
   const figures = reportOf("healthy").assessment.members[0]?.figures.length ?? 0;
   expect(figures).toBeGreaterThan(9);
@@ -223,16 +223,16 @@ it("breaks a wide table, so that no column runs off the page", () => {
 });
 
 it("never calls a time well in which nobody looked", () => {
-  const html = reportAsHtml(reportOf("healthy"), catalogues.en);
+  const html = renderHtmlReport(reportOf("healthy"), catalogues.en);
   expect(html).toContain('<p class="answer unknown"><span>?</span> Unknown: this desktop did not watch');
 });
 
 it("says the same in Markdown and as a table, where no host's word is markup or a formula", () => {
   const report = afterOutage();
-  const markdown = reportAsMarkdown(report, catalogues.en);
+  const markdown = formatMarkdownReport(report, catalogues.en);
   expect(markdown).toContain("**1 incident: critical for 4 min in all.** Now: Healthy.");
   expect(markdown).not.toContain("<b>");
-  const [mark, ...lines] = reportAsCsv([report], catalogues.en).split("\r\n");
+  const [mark, ...lines] = formatEventsCsv([report], catalogues.en).split("\r\n");
   expect(mark).toBe('\uFEFF"Cluster","Level","Since","How long","Seconds","What","Details"');
   expect(lines[0]).toMatch(/^"healthy","Critical","1970-01-01 00:10:00 UTC","for 4 min","240",/);
   expect(lines).toContain('"healthy","Unknown","1970-01-01 01:03:00 UTC","for 7 min","420","Not watched",""');
@@ -240,7 +240,7 @@ it("says the same in Markdown and as a table, where no host's word is markup or 
 
 it("lists every figure for a spreadsheet: a number as it was read, and no number where none was", () => {
   const report = reportOf("replica-killed");
-  const rows = parse<Record<string, string>>(figuresAsCsv([report], catalogues.en), { bom: true, columns: true });
+  const rows = parse<Record<string, string>>(formatMetricsCsv([report], catalogues.en), { bom: true, columns: true });
   const named = (figure: string): readonly Record<string, string>[] => rows.filter((row) => row["Figure"] === figure);
   expect(named("Role").map((row) => row["Server"])).toEqual(report.assessment.members.map(({ member }) => member));
   const memory = named(catalogues.en["redis-cluster/figure.usedMemory"] ?? "");
@@ -252,86 +252,86 @@ it("says how long it took to recover, what may come next, what is to be decided,
   const down = reportOf("slots-unowned", {
     mutes: [{ clusterId: "case", fromMs: 0, untilMs: 60_000, operator: "ops", reason: "INC-4402" }],
   });
-  const html = reportAsHtml(down, catalogues.en);
+  const html = renderHtmlReport(down, catalogues.en);
   const [first = ""] = html.split("</header>");
   expect(first).toContain("Muted from 1970-01-01 00:00:00 UTC to 1970-01-01 00:01:00 UTC by ops. Reason: INC-4402");
   expect(first).toMatch(/To be decided<\/h2><ul><li><b>.+?<\/b> .+?<\/li>/);
   expect(first).toMatch(/At risk next<\/h2><ul><li>.+?<\/li>/);
-  expect(reportAsHtml(afterOutage(), catalogues.en)).toContain("Time to recovery: 4 min.");
-  expect(reportAsHtml(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en)).not.toContain(
+  expect(renderHtmlReport(afterOutage(), catalogues.en)).toContain("Time to recovery: 4 min.");
+  expect(renderHtmlReport(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en)).not.toContain(
     catalogues.en["report/risk-none"],
   );
 });
 
 it("tells of several clusters in one answer, the worst first, each with a first page of its own", () => {
   const reports = [reportOf("healthy"), afterOutage()];
-  const html = fleetAsHtml(reports, catalogues.en, []);
+  const html = renderFleetHtml(reports, catalogues.en, []);
   expect(html).toContain("1 of 2 clusters had incidents: critical for 4 min in all. 1 was not watched");
   expect(html.match(/<h1>/g)).toHaveLength(3);
   expect(html.indexOf("1 incident: critical")).toBeLessThan(html.indexOf("this desktop did not watch"));
-  expect(fleetAsMarkdown(reports, catalogues.en, [])).toContain("# Report on all clusters");
-  expect((JSON.parse(fleetAsJson(reports, [])) as { reports: unknown[] }).reports).toHaveLength(2);
+  expect(formatFleetMarkdown(reports, catalogues.en, [])).toContain("# Report on all clusters");
+  expect((JSON.parse(formatFleetJson(reports, [])) as { reports: unknown[] }).reports).toHaveLength(2);
 });
 
 it("says what changed since the last report, and that nothing did", () => {
   const changes = { sinceMs: 0, joined: ["r7", "<r8>"], left: [], others: [] };
   const told = reportOf("healthy", { changes });
-  expect(reportAsHtml(told, catalogues.en)).toContain("<li>New: r7, &#60;r8&#62;.</li>");
-  expect(reportAsMarkdown(told, catalogues.en)).toMatch(
+  expect(renderHtmlReport(told, catalogues.en)).toContain("<li>New: r7, &#60;r8&#62;.</li>");
+  expect(formatMarkdownReport(told, catalogues.en)).toMatch(
     /^## Changed since the last report .*\n\n- New: r7, \\<r8\\>\.$/m,
   );
   const same = reportOf("healthy", { changes: { ...changes, joined: [] } });
-  expect(reportAsMarkdown(same, catalogues.en)).toContain("- Nothing: the same members");
-  expect(reportAsMarkdown(reportOf("healthy"), catalogues.en)).not.toContain("Changed since");
+  expect(formatMarkdownReport(same, catalogues.en)).toContain("- Nothing: the same members");
+  expect(formatMarkdownReport(reportOf("healthy"), catalogues.en)).not.toContain("Changed since");
 });
 
 it("does not rule out an outage while the primary's host was lost, and does not count that time as available", () => {
   const { level, findings } = postgresql.open((opened) => assessCase(opened, "primary-host-gone"));
   const lost = { fromMs: 45 * minuteMs, untilMs: 60 * minuteMs, end: "lasts" } as const;
   const whole = { fromMs: 0, untilMs: lost.untilMs };
-  const episodes: Episode[] = [
+  const episodes: EventEpisode[] = [
     { fromMs: 0, untilMs: lost.fromMs, end: "over", told: { kind: "level", level: "ok" } },
     { ...lost, told: { kind: "level", level } },
-    ...findings.map((finding): Episode => ({ ...lost, told: { kind: "finding", finding } })),
+    ...findings.map((finding): EventEpisode => ({ ...lost, told: { kind: "finding", finding } })),
   ];
   const report = reportOf("healthy", {
     past: { ...whole, watched: [whole], episodes, missingBeforeMs: null, problem: null },
   });
-  const markdown = reportAsMarkdown(report, catalogues.en);
+  const markdown = formatMarkdownReport(report, catalogues.en);
   expect(markdown).toContain("**For 15 min an outage cannot be ruled out. Degraded for 15 min.**");
   expect(markdown).toContain("free of outages for 75 % of");
-  expect(reportAsHtml(report, catalogues.en)).toMatch(/What happened.*Whether p1 accepts writes.*<h2>Now/s);
-  expect(fleetAsMarkdown([report], catalogues.en, [])).toContain("In 1 an outage cannot be ruled out.");
+  expect(renderHtmlReport(report, catalogues.en)).toMatch(/What happened.*Whether p1 accepts writes.*<h2>Now/s);
+  expect(formatFleetMarkdown([report], catalogues.en, [])).toContain("In 1 an outage cannot be ruled out.");
 });
 
 it("names the clusters that a report on all leaves out, in every format", () => {
   const reports = [afterOutage()];
-  for (const write of [fleetAsHtml, fleetAsMarkdown, reportAsCsv, figuresAsCsv])
+  for (const write of [renderFleetHtml, formatFleetMarkdown, formatEventsCsv, formatMetricsCsv])
     expect(write(reports, catalogues.en, ["billing"])).toContain("billing");
-  expect(JSON.parse(fleetAsJson(reports, ["billing"]))).toMatchObject({ unread: ["billing"] });
+  expect(JSON.parse(formatFleetJson(reports, ["billing"]))).toMatchObject({ unread: ["billing"] });
 });
 
 it("says in Markdown too that its readings are old", () => {
-  expect(reportAsMarkdown(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en)).toContain("out of date");
+  expect(formatMarkdownReport(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en)).toContain("out of date");
 });
 
 it("with names replaced has none that ssh_config gave to a run, of a host, a jump host or an account", () => {
   const step = { ...defragment, reachedAs: "wanda@gate.example.com:22 > deploy@db7.example.org:2222" };
-  const shared = withNamesReplaced([reportOf("healthy", { runs: [{ ...runOf(step), clusterName: "payroll" }] })]);
+  const shared = anonymiseReports([reportOf("healthy", { runs: [{ ...runOf(step), clusterName: "payroll" }] })]);
   expect(JSON.stringify(shared).match(/wanda|gate\b|deploy|db7|example|payroll/g)).toBeNull();
 });
 
 it("advises no recovery while one is running, nor on old readings", () => {
   const assessment = { ...postgresql.open((opened) => assessCase(opened, "primary-killed")), staleAfterMs: 1_000 };
   const running: RunRecord = { ...runOf(null), state: "running", endedAt: null };
-  const advises = (given: Partial<ReportParts>): boolean =>
-    reportAsMarkdown(reportOf("healthy", { assessment, ...given }), catalogues.en).includes("Possible now");
+  const advises = (given: Partial<ReportInput>): boolean =>
+    formatMarkdownReport(reportOf("healthy", { assessment, ...given }), catalogues.en).includes("Possible now");
   expect([{}, { runs: [running] }, { generatedAt: 90_000 }].map(advises)).toEqual([true, false, false]);
 });
 
 /** A healthy cluster that is critical for 14 s, beginning 2 s after a run was approved. */
 function afterRun(run: Partial<RunRecord>, before: "ok" | "degraded" = "ok"): Report {
-  const span = (level: "ok" | "degraded" | "critical", fromMs: number, untilMs: number): Episode => ({
+  const span = (level: "ok" | "degraded" | "critical", fromMs: number, untilMs: number): EventEpisode => ({
     ...{ fromMs, untilMs, end: "over" },
     told: { kind: "level", level },
   });
@@ -347,7 +347,7 @@ function afterRun(run: Partial<RunRecord>, before: "ok" | "degraded" = "ok"): Re
 it("reports the write pause of a switchover as planned, and not as an incident", () => {
   const report = afterRun({});
   expect([report.period.incidents.length, report.period.planned?.length]).toEqual([0, 1]);
-  const text = reportAsMarkdown(report, catalogues.en);
+  const text = formatMarkdownReport(report, catalogues.en);
   expect(text).toContain("No incident was seen. Planned work interrupted service for 14 s.");
   expect(text).toContain("for 14 s: Planned: Switch over to p2");
   expect(text).not.toMatch(/No recovery was run|Time to recovery/);
@@ -365,7 +365,7 @@ it.each<[string, Partial<RunRecord>, ("ok" | "degraded")?]>([
 });
 
 it("summarizes with a timeline, the topology and bars, and without commands or raw responses", () => {
-  const html = summaryAsHtml(afterRun({}), catalogues.en);
+  const html = renderHtmlSummary(afterRun({}), catalogues.en);
   expect(html.match(/<svg /g)).toHaveLength(3);
   for (const part of ["Topology", "replicates from r1", "Balanced.", "Consistent."]) expect(html).toContain(part);
   expect(html).not.toMatch(/<pre>|NaN/);
@@ -374,8 +374,8 @@ it("summarizes with a timeline, the topology and bars, and without commands or r
 it("states balance and consistency in every format, and neither is green on stale readings", () => {
   const uneven = reportOf("healthy-unbalanced");
   expect(uneven.status).toEqual({ health: "ok", balance: "degraded", consistency: "ok" });
-  expect(reportAsMarkdown(uneven, catalogues.en)).toMatch(/To be decided\n\n- .*out of balance.* Possible now/);
+  expect(formatMarkdownReport(uneven, catalogues.en)).toMatch(/To be decided\n\n- .*out of balance.* Possible now/);
   const stale = reportOf("healthy", { generatedAt: 60_000 });
   expect(stale.status).toEqual({ health: "unknown", balance: "unknown", consistency: "unknown" });
-  expect(summaryAsHtml(stale, catalogues.en)).not.toMatch(/Balanced|Consistent\./);
+  expect(renderHtmlSummary(stale, catalogues.en)).not.toMatch(/Balanced|Consistent\./);
 });

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { redactAll } from "../../../contract/logic/redact";
-import { sentence } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { catalogues } from "../../../main/core/catalogue";
 import { postgresql } from "../../../main/engine/postgresql";
-import { reportAsHtml } from "../../../main/report/as-html";
-import { reportAsJson } from "../../../main/report/as-json";
+import { renderHtmlReport } from "../../../main/report/as-html";
+import { formatJsonReport } from "../../../main/report/as-json";
 import { buildReport } from "../../../main/report/build-report";
 import { assessCase } from "../../../tools/record/judged";
 import { world } from "../recovery/world";
@@ -82,7 +82,7 @@ it("none stands in a report, in the journal or in what is printed", async () => 
   expect(run.state).toBe("done");
 
   const assessment = postgresql.open((opened) => assessCase(opened, "healthy"));
-  const problem = sentence("wire/statement-failed", { service: "PostgreSQL", node: "p1", problem: raw });
+  const problem = createMessage("wire/statement-failed", { service: "PostgreSQL", node: "p1", problem: raw });
   const report = buildReport({
     cluster: { clusterId: "c", name: "c", engine: "postgresql", nodes: [], members: [], addedAt: 0 },
     assessment: { ...assessment, nodes: assessment.nodes.map((one) => ({ ...one, problem })) },
@@ -108,8 +108,8 @@ it("none stands in a report, in the journal or in what is printed", async () => 
     appVersion: "0",
     language: "en",
   });
-  expect(shownIn(reportAsHtml(report, catalogues.en))).toEqual([]);
-  expect(shownIn(reportAsJson(report))).toEqual([]);
+  expect(shownIn(renderHtmlReport(report, catalogues.en))).toEqual([]);
+  expect(shownIn(formatJsonReport(report))).toEqual([]);
   expect(shownIn(JSON.stringify(here.journal.lines))).toEqual([]);
   expect(shownIn(printed)).toEqual([]);
 });

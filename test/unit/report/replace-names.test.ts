@@ -2,10 +2,10 @@ import { expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
 import { catalogues } from "../../../main/core/catalogue";
 import { engines } from "../../../main/engine/registry";
-import { reportAsHtml } from "../../../main/report/as-html";
-import { reportAsJson } from "../../../main/report/as-json";
+import { renderHtmlReport } from "../../../main/report/as-html";
+import { formatJsonReport } from "../../../main/report/as-json";
 import { buildReport } from "../../../main/report/build-report";
-import { withNamesReplaced } from "../../../main/report/replace-names";
+import { anonymiseReports } from "../../../main/report/replace-names";
 import { casesOf, readCase } from "../../../tools/record/case";
 import { assessCase } from "../../../tools/record/judged";
 
@@ -45,11 +45,11 @@ it.each(engines.map(({ id }) => id))(
   (engine) => {
     for (const name of casesOf(engine)) {
       const report = reportOf(engine, name);
-      const [shared] = withNamesReplaced([report]) as [typeof report];
+      const [shared] = anonymiseReports([report]) as [typeof report];
       const hidden = ["orders-pg", "wanda", "example", "gone-7", ...report.cluster.nodes.map(({ node }) => node)];
       for (const text of [
-        reportAsHtml(shared, catalogues.en).replaceAll(/<style>.*?<\/style>|<[^>]+>/gs, " "),
-        reportAsJson(shared),
+        renderHtmlReport(shared, catalogues.en).replaceAll(/<style>.*?<\/style>|<[^>]+>/gs, " "),
+        formatJsonReport(shared),
       ]) {
         const left = hidden.filter((one) => new RegExp(`(?<![\\w-])${one}(?![\\w-])`).test(text));
         expect([name, left, text.match(/\b198\.18\.\d+\.\d+\b/)?.[0]]).toEqual([name, [], undefined]);

@@ -1,15 +1,15 @@
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Reported } from "../../../contract/model/report";
-import { say } from "../../../contract/i18n/format-message";
-import { toldFrom } from "../../../main/core/handlers/export-report";
+import type { ReportBaseline } from "../../../contract/model/report";
+import { formatMessage } from "../../../contract/i18n/format-message";
+import { getReportStartMs } from "../../../main/core/handlers/export-report";
 import { catalogues } from "../../../main/core/catalogue";
 import { postgresql } from "../../../main/engine/postgresql";
-import { changesSince, lastReport, reportedOf, withReport } from "../../../main/report/since-last";
+import { compareReports, findPreviousReport, toReportRecord, addReportRecord } from "../../../main/report/since-last";
 import { assessCase } from "../../../tools/record/judged";
 
 const minuteMs = 60_000;
-const at = (minutes: number, clusterId = "orders"): Reported => ({
+const at = (minutes: number, clusterId = "orders"): ReportBaseline => ({
   clusterId,
   untilMs: minutes * minuteMs,
   members: [],
@@ -22,24 +22,24 @@ it.each([
   ["from where the last one ended", 100, 900, "last", 900],
   ["of everything where there was none", 100, null, "last", 100],
 ] as const)("a report tells %s", (_what, addedAt, untilMs, periodMs, fromMs) => {
-  expect(toldFrom({ addedAt }, untilMs === null ? null : { untilMs }, periodMs, 1_000)).toBe(fromMs);
+  expect(getReportStartMs({ addedAt }, untilMs === null ? null : { untilMs }, periodMs, 1_000)).toBe(fromMs);
 });
 
 it("takes a report that is saved in several formats for one, and one of another cluster for none", () => {
   let kept = [at(0), at(5, "payments")];
   for (const minutes of [100, 110, 122]) {
-    expect(lastReport(kept, "orders", minutes * minuteMs)).toEqual(at(0));
-    kept = withReport(kept, at(minutes));
+    expect(findPreviousReport(kept, "orders", minutes * minuteMs)).toEqual(at(0));
+    kept = addReportRecord(kept, at(minutes));
   }
   expect(kept).toEqual([at(5, "payments"), at(0), at(122)]);
-  expect(lastReport(kept, "orders", 200 * minuteMs)).toEqual(at(122));
+  expect(findPreviousReport(kept, "orders", 200 * minuteMs)).toEqual(at(122));
   // The clock was set back since: the time between is told again rather than left out.
-  expect(lastReport(kept, "orders", 60 * minuteMs)).toEqual(at(0));
+  expect(findPreviousReport(kept, "orders", 60 * minuteMs)).toEqual(at(0));
 });
 
 function said(before: Assessment, now: Assessment) {
-  const { joined, left, others } = changesSince(reportedOf(before, 0), reportedOf(now, 1));
-  return { joined, left, others: others.map((one) => say(catalogues.en, "en", one)) };
+  const { joined, left, others } = compareReports(toReportRecord(before, 0), toReportRecord(now, 1));
+  return { joined, left, others: others.map((one) => formatMessage(catalogues.en, "en", one)) };
 }
 
 it("says who joined and left, who has another role or version, and how many may fail now", () => {

@@ -1,15 +1,15 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Figure } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/figure";
 import type { Finding } from "../../../contract/model/health";
-import { seriesId } from "../../../contract/model/history";
-import { sentence } from "../../../contract/i18n/message";
+import { buildSeriesId } from "../../../contract/model/history";
+import { createMessage } from "../../../contract/i18n/message";
 
-export const lag = seriesId({ kind: "member", name: "db-2", figure: "postgresql/figure.lagBytes" });
-export const cpu = seriesId({ kind: "node", name: "db-2", figure: "linux/figure.cpu" });
+export const lag = buildSeriesId({ kind: "member", name: "db-2", figure: "postgresql/figure.lagBytes" });
+export const cpu = buildSeriesId({ kind: "node", name: "db-2", figure: "linux/figure.cpu" });
 
 /** An assessment with one member's lag, missing when null, and one node's processor figure that is always there. */
 export function assessmentAt(takenAt: number, lagBytes: number | null, clusterId = "one"): Assessment {
-  const known = (value: number, unit: "bytes" | "ratio"): Figure => ({ state: "known", value, unit, evidence: "e" });
+  const known = (value: number, unit: "bytes" | "ratio"): ObservedMetric => ({ state: "known", value, unit, evidence: "e" });
   return {
     clusterId,
     name: "db",
@@ -41,7 +41,7 @@ export function assessmentAt(takenAt: number, lagBytes: number | null, clusterId
             name: "postgresql/figure.lagBytes",
             figure:
               lagBytes === null
-                ? { state: "missing", reason: sentence("postgresql/no-receiver"), evidence: "e" }
+                ? { state: "missing", reason: createMessage("postgresql/no-receiver"), evidence: "e" }
                 : known(lagBytes, "bytes"),
           },
         ],

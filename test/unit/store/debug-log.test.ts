@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { createCore } from "../../../main/core/core";
-import { currentFormat } from "../../../main/files/format-version";
+import { currentFormatVersion } from "../../../main/files/format-version";
 import { createDebugLog } from "../../../main/store/debug-log";
 import { noKeyStorage } from "../../../main/store/secrets";
-import { standardPreferences } from "../../../contract/model/preferences";
+import { defaultPreferences } from "../../../contract/model/preferences";
 
 let directory: string;
 beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), "evenkeel-debug-"))));
@@ -23,7 +23,7 @@ it("writes nothing while it is off, keeps to its size, and holds no secret", () 
   expect(Math.max(statSync(path).size, statSync(`${path}.1`).size)).toBeLessThanOrEqual(2_000);
   const { lines, problem } = log.read();
   expect([JSON.parse(lines.at(-1) ?? ""), problem]).toEqual([
-    { at: "1970-01-01T00:00:00.000Z", event: "x", count: 199, said: "password=[removed]", format: currentFormat },
+    { at: "1970-01-01T00:00:00.000Z", event: "x", count: 199, said: "password=[removed]", format: currentFormatVersion },
     null,
   ]);
   expect(lines.join("\n")).not.toContain("hunter2");
@@ -56,7 +56,7 @@ it("is saved with the diagnostics of the core, without any password", async () =
     mayRecover: true,
   });
   try {
-    await core.handle("preferences:write", { ...standardPreferences, debugLog: true });
+    await core.handle("preferences:write", { ...defaultPreferences, debugLog: true });
     await core.handle("question:answer", {
       questionId: "gone",
       answer: { kind: "secret", secret: "hunter2", keep: false },

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { DatabaseSync } from "@photostructure/sqlite";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { levelPlaces, seriesId } from "../../../contract/model/history";
-import { createHistory, type HistoryStore } from "../../../main/store/history";
+import { levelsByRank, buildSeriesId } from "../../../contract/model/history";
+import { createMetricHistoryStore, type MetricHistoryStore } from "../../../main/store/history";
 import { assessmentAt, cpu, lag } from "./assessments";
 
 const hourMs = 3_600_000;
@@ -14,7 +14,7 @@ const start = 1_700_000_000_000 - (1_700_000_000_000 % 600_000);
 let directory: string;
 let path: string;
 let now = start;
-const openAt = (maxBytes = 2 ** 26): HistoryStore => createHistory({ path, nowMs: () => now, maxBytes });
+const openAt = (maxBytes = 2 ** 26): MetricHistoryStore => createMetricHistoryStore({ path, nowMs: () => now, maxBytes });
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "evenkeel-history-"));
@@ -94,9 +94,9 @@ describe("the history of figures", () => {
     const history = openAt();
     [5, null, null, 6].forEach((value, at) => history.note(assessmentAt(start + at * 10_000, value)));
     now = start + 40_000;
-    const read = await history.read("one", [lag, seriesId({ kind: "level" })], start, 10_000);
+    const read = await history.read("one", [lag, buildSeriesId({ kind: "level" })], start, 10_000);
     expect(read.series[0]?.points.map(({ atMs }) => atMs - start)).toEqual([0, 30_000]);
-    expect(read.series[1]?.points.map(({ high }) => levelPlaces[high])).toEqual(["ok", "unknown", "unknown", "ok"]);
+    expect(read.series[1]?.points.map(({ high }) => levelsByRank[high])).toEqual(["ok", "unknown", "unknown", "ok"]);
     await history.close();
   });
 
@@ -193,7 +193,7 @@ describe("the history of figures", () => {
       }
       await history.flush();
     }
-    const { series, problem } = await history.read("one", [seriesId({ kind: "level" }), lag], start, 5_000);
+    const { series, problem } = await history.read("one", [buildSeriesId({ kind: "level" }), lag], start, 5_000);
     expect(problem).toBeNull();
     expect(series[0]?.points).toHaveLength(steps);
     expect(series[1]?.points.at(-1)?.high).toBe(steps - 1);
@@ -335,7 +335,7 @@ describe("the history of figures", () => {
   it.runIf(process.getuid?.() === 0)("says so on a full disk and keeps again once there is room", async () => {
     const disk = join(directory, "disk");
     mkdirSync(disk);
-    let history: HistoryStore | null = null;
+    let history: MetricHistoryStore | null = null;
     execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", disk]);
     try {
       path = join(disk, "history.sqlite");

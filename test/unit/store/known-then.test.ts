@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { createKnownThen, type KnownThen } from "../../../main/store/known-then";
+import { createAssessmentHistoryStore, type AssessmentHistoryStore } from "../../../main/store/known-then";
 import { assessmentAt } from "./assessments";
 
 const minuteMs = 60_000;
 let directory: string;
-const openAt = (maxBytes = 2 ** 26): KnownThen =>
-  createKnownThen({ path: join(directory, "known.sqlite"), nowMs: () => 0, maxBytes });
+const openAt = (maxBytes = 2 ** 26): AssessmentHistoryStore =>
+  createAssessmentHistoryStore({ path: join(directory, "known.sqlite"), nowMs: () => 0, maxBytes });
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "evenkeel-then-"));
@@ -51,7 +51,7 @@ it("stays within its bounds, and the newest stay", async () => {
 
 it("says why a moment cannot be told where its file is no file", async () => {
   writeFileSync(join(directory, "in-the-way"), "");
-  const then = createKnownThen({
+  const then = createAssessmentHistoryStore({
     path: join(directory, "in-the-way", "known.sqlite"),
     nowMs: () => 0,
     maxBytes: 2 ** 20,

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { z } from "zod";
 import { openDocument } from "../../../main/store/durable-file";
-import { takeLock } from "../../../main/store/lock";
+import { tryAcquireLock } from "../../../main/store/lock";
 
 let directory: string;
 let path: string;
@@ -36,11 +36,11 @@ function startOf(pid: number): string {
 
 describe("a lock", () => {
   it("is had once, says who has it, and is free after its release", () => {
-    const first = takeLock(path, "one");
-    expect(takeLock(path, "two")).toMatchObject({ kind: "busy", by: { pid: process.pid, token: "one" } });
+    const first = tryAcquireLock(path, "one");
+    expect(tryAcquireLock(path, "two")).toMatchObject({ kind: "busy", by: { pid: process.pid, token: "one" } });
     if (first.kind === "held") first.release();
     expect(existsSync(path)).toBe(false);
-    expect(takeLock(path, "two").kind).toBe("held");
+    expect(tryAcquireLock(path, "two").kind).toBe("held");
   });
 
   it.skipIf(process.platform !== "linux")(
@@ -49,10 +49,10 @@ describe("a lock", () => {
       const child = await another();
       const pid = child.pid ?? 0;
       writeFileSync(path, holder(pid, startOf(pid)));
-      expect(takeLock(path, "one")).toMatchObject({ kind: "busy", by: { pid } });
+      expect(tryAcquireLock(path, "one")).toMatchObject({ kind: "busy", by: { pid } });
       child.kill("SIGKILL");
       await once(child, "exit");
-      expect(takeLock(path, "one").kind).toBe("held");
+      expect(tryAcquireLock(path, "one").kind).toBe("held");
     },
   );
 
@@ -61,16 +61,16 @@ describe("a lock", () => {
     async () => {
       const child = await another();
       writeFileSync(path, holder(child.pid ?? 0, "1"));
-      expect(takeLock(path, "one").kind).toBe("held");
+      expect(tryAcquireLock(path, "one").kind).toBe("held");
       child.kill();
     },
   );
 
   it("of another host, or one that cannot be read, is respected", () => {
     writeFileSync(path, JSON.stringify({ host: "elsewhere", pid: 1, startedAt: null, token: "x" }));
-    expect(takeLock(path, "one")).toMatchObject({ kind: "busy", by: { host: "elsewhere" } });
+    expect(tryAcquireLock(path, "one")).toMatchObject({ kind: "busy", by: { host: "elsewhere" } });
     writeFileSync(path, '{"held":"as a later version says it"}');
-    expect(takeLock(path, "one")).toEqual({ kind: "busy", by: null });
+    expect(tryAcquireLock(path, "one")).toEqual({ kind: "busy", by: null });
   });
 });
 
@@ -86,10 +86,10 @@ describe.skipIf(!/^[0-9a-f]{32}$/.test(machine))("a lock of a machine that has a
       const { pid = 0 } = child;
       const left = { host: "as-dhcp-named-it", machine, boot, pid, startedAt: startOf(pid), token: "x" };
       writeFileSync(path, JSON.stringify(left));
-      expect(takeLock(path, "one")).toMatchObject({ kind: "busy", by: { host: "as-dhcp-named-it" } });
+      expect(tryAcquireLock(path, "one")).toMatchObject({ kind: "busy", by: { host: "as-dhcp-named-it" } });
       child.kill("SIGKILL");
       await once(child, "exit");
-      expect(takeLock(path, "one").kind).toBe("held");
+      expect(tryAcquireLock(path, "one").kind).toBe("held");
       expect(JSON.parse(readFileSync(path, "utf8"))).toMatchObject({ machine, boot, host: hostname() });
     },
   );
@@ -99,14 +99,14 @@ describe.skipIf(!/^[0-9a-f]{32}$/.test(machine))("a lock of a machine that has a
     (other) => {
       const left = { host: "its-clone", machine, boot: other, pid: 2 ** 22 + 1, startedAt: null, token: "x" };
       writeFileSync(path, JSON.stringify(left));
-      expect(takeLock(path, "one")).toMatchObject({ kind: "busy", by: { host: "its-clone" } });
+      expect(tryAcquireLock(path, "one")).toMatchObject({ kind: "busy", by: { host: "its-clone" } });
     },
   );
 
   it("is respected when it is another machine's, though that has the same name", () => {
     const left = { host: hostname(), machine: "0".repeat(32), pid: 2 ** 22 + 1, startedAt: null, token: "x" };
     writeFileSync(path, JSON.stringify(left));
-    expect(takeLock(path, "one").kind).toBe("busy");
+    expect(tryAcquireLock(path, "one").kind).toBe("busy");
   });
 });
 
@@ -116,7 +116,7 @@ it.each([
   ["cut short", '{"host":"db-desk","pid":'],
 ])("a lock that a power cut left %s is nobody's, and is taken", (_how, text) => {
   writeFileSync(path, text);
-  const lock = takeLock(path, "one");
+  const lock = tryAcquireLock(path, "one");
   expect(lock.kind).toBe("held");
   if (lock.kind === "held") lock.release();
   expect(readdirSync(directory)).toEqual([]);
@@ -145,7 +145,7 @@ describe("a document that two processes write", () => {
   it("is left as it is, and says who has it, while the other does not let go; everything else goes on", async () => {
     const app = open();
     await app.update(() => ["a"]);
-    takeLock(join(directory, "inventory.json.lock"), "other");
+    tryAcquireLock(join(directory, "inventory.json.lock"), "other");
     let turns = 0;
     const beat = setInterval(() => (turns += 1), 1);
     await expect(app.update(() => ["b"])).rejects.toThrow("in-use");

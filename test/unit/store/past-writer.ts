@@ -1,9 +1,9 @@
-import { createPast } from "../../../main/store/past";
+import { createEventHistoryStore } from "../../../main/store/past";
 import { withFinding } from "./assessments";
 
 /** Notes a finding that comes and goes, and says each time when that is on disk, until it is killed. */
 const [path = ""] = process.argv.slice(2);
-const past = createPast({ path, nowMs: Date.now, maxBytes: 2 ** 26 });
+const past = createEventHistoryStore({ path, nowMs: Date.now, maxBytes: 2 ** 26 });
 for (let step = 0; ; step += 1) {
   past.note(withFinding(step * 10_000, step % 2 === 0 ? "watch" : null));
   await past.flush();

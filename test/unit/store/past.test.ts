@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Past } from "../../../contract/model/past";
-import { sentence } from "../../../contract/i18n/message";
-import { createPast, type PastStore } from "../../../main/store/past";
+import type { EventHistory } from "../../../contract/model/past";
+import { createMessage } from "../../../contract/i18n/message";
+import { createEventHistoryStore, type EventHistoryStore } from "../../../main/store/past";
 import { assessmentAt, withFinding } from "./assessments";
 
 const dayMs = 86_400_000;
@@ -15,7 +15,7 @@ const start = 1_700_000_000_000;
 let directory: string;
 let path: string;
 let now = start;
-const openAt = (maxBytes = 2 ** 26): PastStore => createPast({ path, nowMs: () => now, maxBytes });
+const openAt = (maxBytes = 2 ** 26): EventHistoryStore => createEventHistoryStore({ path, nowMs: () => now, maxBytes });
 const everMs = 10 * start;
 
 beforeEach(() => {
@@ -26,7 +26,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Findings and levels in a line each, in seconds after the start. */
-function told({ episodes }: Past): readonly string[] {
+function told({ episodes }: EventHistory): readonly string[] {
   const after = (ms: number): number => (ms - start) / 1_000;
   return episodes.flatMap(({ told: one, fromMs, untilMs, end }) => {
     const what =
@@ -146,7 +146,7 @@ describe("the past", () => {
       const seen = withFinding(atMs, "unknown");
       return {
         ...seen,
-        findings: seen.findings.map((one) => ({ ...one, reason: sentence("assess/seen-once.reason") })),
+        findings: seen.findings.map((one) => ({ ...one, reason: createMessage("assess/seen-once.reason") })),
       };
     };
     past.note(withFinding(start, null));
@@ -289,7 +289,7 @@ describe("the past", () => {
     async () => {
       const disk = join(directory, "disk");
       mkdirSync(disk);
-      let past: PastStore | null = null;
+      let past: EventHistoryStore | null = null;
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", disk]);
       try {
         path = join(disk, "past.sqlite");

@@ -2,28 +2,28 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
 import {
-  brokenPromises,
-  depthOf,
-  depthPage,
-  parseTitle,
-  promisesOf,
-  type ShownTest,
+  findCoverageRegressions,
+  computeEngineCoverage,
+  renderCoveragePage,
+  parseEngineTestTitle,
+  parseClaimedCoverage,
+  type EngineTestResult,
 } from "../../../tools/setup/depth/depth-table";
-import { recordingsOf } from "../../../tools/setup/depth/recordings";
+import { readRecordedCoverage } from "../../../tools/setup/depth/recordings";
 import { writeRecordings } from "../../../tools/setup/depth/recordings-file";
 
 const recordings = [{ engine: "etcd", recoveries: ["move-leader"], recorded: new Set(["B", "leader-killed"]) }];
-const test = (title: string, state: ShownTest["state"]): ShownTest => parseTitle(title, state)!;
+const test = (title: string, state: EngineTestResult["state"]): EngineTestResult => parseEngineTestTitle(title, state)!;
 
-function depthsOf(tests: readonly ShownTest[]): ReadonlyMap<string, string> {
-  return promisesOf(depthPage(depthOf(recordings, tests)));
+function depthsOf(tests: readonly EngineTestResult[]): ReadonlyMap<string, string> {
+  return parseClaimedCoverage(renderCoveragePage(computeEngineCoverage(recordings, tests)));
 }
 
 describe("the engine coverage table", () => {
   it("parses the engine and row from a test title", () => {
-    expect(parseTitle("live: etcd / A: finds it", "passed")).toMatchObject({ kind: "live", engine: "etcd", row: "A" });
-    expect(parseTitle("says something else", "passed")).toBeNull();
-    expect(() => parseTitle("live: etcd: finds it", "passed")).toThrow("must read");
+    expect(parseEngineTestTitle("live: etcd / A: finds it", "passed")).toMatchObject({ kind: "live", engine: "etcd", row: "A" });
+    expect(parseEngineTestTitle("says something else", "passed")).toBeNull();
+    expect(() => parseEngineTestTitle("live: etcd: finds it", "passed")).toThrow("must read");
   });
 
   it("marks a row as live only if its tests passed on real servers", () => {
@@ -45,13 +45,13 @@ describe("the engine coverage table", () => {
 
   it("detects a page that claims more coverage than the run showed", () => {
     const shown = [test("live: etcd / A: finds it", "passed"), test("live: etcd / leader-hung: hangs", "passed")];
-    const page = depthPage(depthOf(recordings, shown));
-    expect(brokenPromises(page, depthOf(recordings, shown), shown)).toEqual([]);
+    const page = renderCoveragePage(computeEngineCoverage(recordings, shown));
+    expect(findCoverageRegressions(page, computeEngineCoverage(recordings, shown), shown)).toEqual([]);
     const less = [test("live: etcd / A: finds it", "passed"), test("live: etcd / leader-hung: hangs", "failed")];
-    expect(brokenPromises(page, depthOf(recordings, less), less)).toHaveLength(1);
+    expect(findCoverageRegressions(page, computeEngineCoverage(recordings, less), less)).toHaveLength(1);
     const gone = [test("live: etcd / A: finds it", "skipped")];
     // Without a lab, the claim for row A holds because its test still exists. The other row no longer has a test.
-    expect(brokenPromises(page, depthOf(recordings, gone), gone)).toEqual([
+    expect(findCoverageRegressions(page, computeEngineCoverage(recordings, gone), gone)).toEqual([
       'etcd / leader-hung: the page says "shown live", the run showed "not yet"',
     ]);
   });
@@ -59,18 +59,18 @@ describe("the engine coverage table", () => {
   it("accepts a partial run and a scenario that the page lacks, but not a failure or a deleted scenario", () => {
     const found = test("live: etcd / A: finds it", "passed");
     const hangs = "live: etcd / leader-hung: hangs";
-    const page = depthPage(depthOf(recordings, [found, test(hangs, "passed")]));
-    const check = (...tests: ShownTest[]) => brokenPromises(page, depthOf(recordings, tests), tests);
+    const page = renderCoveragePage(computeEngineCoverage(recordings, [found, test(hangs, "passed")]));
+    const check = (...tests: EngineTestResult[]) => findCoverageRegressions(page, computeEngineCoverage(recordings, tests), tests);
     expect(check(found, test(hangs, "skipped"), test("live: etcd / new-row: is new", "passed"))).toEqual([]);
     expect(check(found, test(hangs, "skipped"), test(hangs, "failed"))).toHaveLength(1);
     expect(check(found)).toHaveLength(1);
   });
 
   it("is committed with an entry for every engine and recovery", () => {
-    const all = engines.map((engine) => recordingsOf(engine.id, engine.recoveries));
+    const all = engines.map((engine) => readRecordedCoverage(engine.id, engine.recoveries));
     writeRecordings(all);
-    const promises = promisesOf(readFileSync("docs/engines.md", "utf8"));
-    const rows = depthOf(all, []).flatMap(({ engine, rows: own }) => own.map(({ row }) => `${engine} / ${row}`));
+    const promises = parseClaimedCoverage(readFileSync("docs/engines.md", "utf8"));
+    const rows = computeEngineCoverage(all, []).flatMap(({ engine, rows: own }) => own.map(({ row }) => `${engine} / ${row}`));
     expect(rows.filter((row) => !promises.has(row))).toEqual([]);
     const past = [...promises].filter(([row, depth]) => depth !== "shown live" && !rows.includes(row));
     expect(past).toEqual([]);

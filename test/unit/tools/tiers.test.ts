@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { findLabFiles, findLabSpecs } from "../../../tools/setup/test-files";
-import { findStaleCoreRows, isCore } from "../../../tools/setup/tiers/core-scenarios";
+import { findStaleCoreRows, isCoreScenario } from "../../../tools/setup/tiers/core-scenarios";
 import { addOutcomes, evaluateStage, failSkipped } from "../../../tools/setup/tiers/outcome";
-import { concernsEngine, type Scenario } from "../../../tools/setup/tiers/scenario";
+import { isScenarioForEngine, type LabScenario } from "../../../tools/setup/tiers/scenario";
 import { selectForCi } from "../../../tools/setup/tiers/selection";
-import { chooseShare, divideIntoShares } from "../../../tools/setup/tiers/shares";
-import { defineLab, unit } from "../../../tools/setup/tiers/stages";
+import { chooseShard, divideIntoShards } from "../../../tools/setup/tiers/shares";
+import { defineLabStages, unitStage } from "../../../tools/setup/tiers/stages";
 
 const engines = ["etcd", "hdfs"];
-const scenario = (file: string, title: string, tags: string[] = []): Scenario => ({
+const scenario = (file: string, title: string, tags: string[] = []): LabScenario => ({
   file: `test/live/${file}.test.ts`,
   title,
   fullName: `suite ${title}`,
@@ -27,7 +27,7 @@ const rotating = [
   scenario("installations/etcd-plain", "live: etcd / A: finds it without systemd"),
 ];
 const all = [...core, ...rotating];
-const shareCount = divideIntoShares(rotating).length;
+const shareCount = divideIntoShards(rotating).length;
 
 describe("the scenarios of a CI run", () => {
   const runs = Array.from({ length: shareCount }, (_, index) =>
@@ -35,11 +35,11 @@ describe("the scenarios of a CI run", () => {
   );
 
   it("are core by row in an engine's main file, and by tag elsewhere", () => {
-    expect(all.filter((one) => isCore(one, engines))).toEqual(core);
+    expect(all.filter((one) => isCoreScenario(one, engines))).toEqual(core);
   });
 
   it("always include the core, and each other scenario and the long runs in exactly one share", () => {
-    const countRuns = (one: Scenario) => runs.filter(({ scenarios }) => scenarios.includes(one)).length;
+    const countRuns = (one: LabScenario) => runs.filter(({ scenarios }) => scenarios.includes(one)).length;
     expect(shareCount).toBeGreaterThan(1);
     expect(new Set(core.map(countRuns))).toEqual(new Set([shareCount]));
     expect(new Set(rotating.map(countRuns))).toEqual(new Set([1]));
@@ -47,13 +47,13 @@ describe("the scenarios of a CI run", () => {
   });
 
   it("depend on the commit, and not on its abbreviation or the order of the files", () => {
-    expect(chooseShare("394e75c1aa00ff", 7)).toBe(chooseShare("394e75c", 7));
-    expect(divideIntoShares(rotating.toReversed())).toEqual(divideIntoShares(rotating));
-    expect(() => chooseShare("main", 7)).toThrow("not a commit hash");
+    expect(chooseShard("394e75c1aa00ff", 7)).toBe(chooseShard("394e75c", 7));
+    expect(divideIntoShards(rotating.toReversed())).toEqual(divideIntoShards(rotating));
+    expect(() => chooseShard("main", 7)).toThrow("not a commit hash");
   });
 
   it("are spread over more shares when engines are added", () => {
-    expect(divideIntoShares([...rotating, ...fillFile("mysql", 45)])).toHaveLength(shareCount + 1);
+    expect(divideIntoShards([...rotating, ...fillFile("mysql", 45)])).toHaveLength(shareCount + 1);
   });
 
   it("list the omitted tests, with the share that runs each", () => {
@@ -69,7 +69,7 @@ describe("the scenarios of a CI run", () => {
   });
 
   it("are passed to Vitest as a pattern that matches no others", () => {
-    const [stage] = defineLab("heavy-lab", core, all);
+    const [stage] = defineLabStages("heavy-lab", core, all);
     const pattern = new RegExp(stage!.command.at(-1)!);
     expect(all.filter(({ fullName }) => pattern.test(fullName))).toEqual([core[1]]);
   });
@@ -91,7 +91,7 @@ it.each([
   ["redis-sentinel", scenario("redis-cluster", "live: redis-cluster / A: x"), false],
   ["yarn", scenario("installations/hadoop-tarball", "is found"), true],
 ])("test:lab %s decides whether to run %o", (engine, one, expected) => {
-  expect(concernsEngine(one, engine)).toBe(expected);
+  expect(isScenarioForEngine(one, engine)).toBe(expected);
 });
 
 it("finds the files that start a lab, including through a helper", () => {
@@ -106,17 +106,17 @@ it("finds the files that start a lab, including through a helper", () => {
 describe("a stage", () => {
   it("takes its counts from the last summary line and repeats its failures", () => {
     const output = "9 passed, 0 failed, 0 skipped\nfailed: a test\n  its error\nother\n3 passed, 1 failed, 2 skipped";
-    const outcome = evaluateStage(unit, 1, output);
+    const outcome = evaluateStage(unitStage, 1, output);
     expect(outcome).toMatchObject({ passed: 3, failed: 1, skipped: 2, notes: ["failed: a test\n  its error"] });
     expect(failSkipped(addOutcomes([outcome, outcome]))).toMatchObject({ passed: 6, failed: 6, skipped: 0 });
   });
 
   it.each([
-    ["exits with an error after its tests passed", unit, 1, "3 passed, 0 failed, 0 skipped"],
-    ["is killed", unit, null, ""],
-    ["prints no closing line", unit, 0, ""],
-    ["runs no test", unit, 0, "0 passed, 0 failed, 0 skipped"],
-    ["runs fewer tests than were selected", { ...unit, expectedTests: 4 }, 0, "3 passed, 0 failed, 0 skipped"],
+    ["exits with an error after its tests passed", unitStage, 1, "3 passed, 0 failed, 0 skipped"],
+    ["is killed", unitStage, null, ""],
+    ["prints no closing line", unitStage, 0, ""],
+    ["runs no test", unitStage, 0, "0 passed, 0 failed, 0 skipped"],
+    ["runs fewer tests than were selected", { ...unitStage, expectedTests: 4 }, 0, "3 passed, 0 failed, 0 skipped"],
   ])("fails if it %s", (_, stage, exitCode, output) => {
     expect(evaluateStage(stage, exitCode, output).failed).toBe(1);
   });

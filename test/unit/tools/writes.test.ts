@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { seenOf } from "../../../tools/drill/writes";
+import { analyzeWrites } from "../../../tools/drill/writes";
 
 /** Analyzes a series of writes, one per second. Each letter names the host that accepted the write. */
 const seen = (hosts: string, ...lost: readonly number[]) => {
   const writes = hosts
     .split("")
     .flatMap((host, id) => (host === " " ? [] : [{ id, host, sentAt: id * 1000, acknowledgedAt: id * 1000 + 5 }]));
-  return seenOf(writes, new Set(writes.map(({ id }) => id).filter((id) => !lost.includes(id))));
+  return analyzeWrites(writes, new Set(writes.map(({ id }) => id).filter((id) => !lost.includes(id))));
 };
 
 it("distinguishes a failover from two concurrent leaders", () => {

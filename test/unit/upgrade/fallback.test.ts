@@ -1,12 +1,12 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
-import { createByItself } from "../../../main/core/automatic/scheduler";
+import { createAutoRecoveryScheduler } from "../../../main/core/automatic/scheduler";
 import { openFixture } from "./fixture";
 
 // Only to see the switch that the core gives its scheduler; test/unit/recovery/by-itself.test.ts shows that the scheduler obeys it.
 vi.mock("../../../main/core/automatic/scheduler", { spy: true });
-const isAutomaticOff = () => vi.mocked(createByItself).mock.lastCall![0].isOff();
+const isAutomaticOff = () => vi.mocked(createAutoRecoveryScheduler).mock.lastCall![0].isOff();
 
 describe("after a fallback to older data", () => {
   it.each([
@@ -47,7 +47,7 @@ describe("after a fallback to older data", () => {
     const fixture = openFixture(2);
     fixture.openCore();
     expect(isAutomaticOff()).toBe(false);
-    const { isOff } = vi.mocked(createByItself).mock.lastCall![0];
+    const { isOff } = vi.mocked(createAutoRecoveryScheduler).mock.lastCall![0];
     fixture.write("maintenance.json", "[");
     expect(isOff()).toBe(true);
     await fixture.evenkeel("list", "--damage-seen");

@@ -6,7 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { onTestFinished, vi } from "vitest";
 import { runCommand } from "../../../main/cli/command";
 import { createCore } from "../../../main/core/core";
-import { chainedLine, chainStart } from "../../../main/files/chained-lines";
+import { buildChainedLine, initialChainDigest } from "../../../main/files/chained-lines";
 import { noKeyStorage } from "../../../main/store/secrets";
 
 export const releasedFormats = [1, 2];
@@ -69,8 +69,8 @@ export function openFixture(format: number) {
     /** Appends a line with a correct digest, as another version would. */
     appendLine(name: string, content: object) {
       const text = readdirSync(data).includes(name) ? read(name) : "";
-      const head = text.trimEnd().split("\n").at(-1)?.slice(0, 64) || chainStart;
-      write(name, text + chainedLine(head, content).line.toString());
+      const head = text.trimEnd().split("\n").at(-1)?.slice(0, 64) || initialChainDigest;
+      write(name, text + buildChainedLine(head, content).line.toString());
     },
     /** The digest of every file by its path. */
     digests: () =>

@@ -2,12 +2,12 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "@photostructure/sqlite";
 import { describe, expect, it } from "vitest";
-import { commands } from "../../../main/cli/commands";
-import { currentFormat } from "../../../main/files/format-version";
-import { findNewerData, readDatabaseFormat } from "../../../main/store/newer-data";
+import { commandNames } from "../../../main/cli/commands";
+import { currentFormatVersion } from "../../../main/files/format-version";
+import { findNewerFormatFile, readDatabaseFormat } from "../../../main/store/newer-data";
 import { openFixture } from "./fixture";
 
-const format = currentFormat + 1;
+const format = currentFormatVersion + 1;
 const namedAsNewer = /^EVENKEEL UNKNOWN - .* was written by a newer version of Evenkeel/;
 
 function setUserVersion(path: string) {
@@ -65,7 +65,7 @@ describe("data of a newer version", () => {
       recover: ["orders", "restart-server", "keel-3", "--yes"],
       runs: ["acknowledge", "1"],
     };
-    for (const command of commands.filter((one) => one !== "help" && one !== "completion")) {
+    for (const command of commandNames.filter((one) => one !== "help" && one !== "completion")) {
       const { code, out } = await fixture.evenkeel(command, ...(argumentsOf[command] ?? ["orders"]));
       expect([command, code, out]).toEqual([command, 3, expect.stringMatching(namedAsNewer)]);
     }
@@ -80,7 +80,7 @@ describe("data of a newer version", () => {
     for (const part of ["", "-wal"]) copyFileSync(live + part, join(fixture.data, `past.sqlite${part}`));
     database.close();
     expect(readFileSync(join(fixture.data, "past.sqlite")).readInt32BE(60)).toBe(0);
-    expect(findNewerData(fixture.data)?.facts).toMatchObject({ format: String(format) });
+    expect(findNewerFormatFile(fixture.data)?.facts).toMatchObject({ format: String(format) });
   });
 
   it("that appears while the app runs is reported, is not overwritten, and bars recoveries", async () => {
@@ -137,6 +137,6 @@ describe("what this version writes", () => {
         ["history", "past", "known"].map((name) => [name, readDatabaseFormat(join(fixture.data, `${name}.sqlite`))]),
       ),
     };
-    expect(Object.entries(formats).filter(([, number]) => number !== currentFormat)).toEqual([]);
+    expect(Object.entries(formats).filter(([, number]) => number !== currentFormatVersion)).toEqual([]);
   });
 });

@@ -8,9 +8,9 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
-import type { Gives, Reply, RequestName, Takes } from "../../../contract/ipc/channels";
+import type { RequestOutput, RequestReply, RequestName, RequestInput } from "../../../contract/ipc/channels";
 import type { RunRecord } from "../../../contract/model/recovery";
-import type { ToShell } from "../../../main/core/ipc/link";
+import type { MessageToElectron } from "../../../main/core/ipc/link";
 import { startEmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
 import { listKeys } from "./json-keys";
 
@@ -27,7 +27,7 @@ const sshConfigPath = join(work, "ssh_config");
 function startCore(watch: boolean) {
   const child = fork(join(build, "core-process.cjs"), { execArgv: preload });
   const events = new EventEmitter();
-  child.on("message", (message: ToShell) => {
+  child.on("message", (message: MessageToElectron) => {
     if (message.kind === "reply") events.emit(`reply ${message.id}`, message.reply);
     if (message.kind === "event") events.emit(message.name, message.payload);
     if (message.kind === "failed") throw new Error(message.problem);
@@ -35,14 +35,14 @@ function startCore(watch: boolean) {
   const parts = { userDataDirectory: data, version: "0.1.0", electron: "none", sshConfigPath };
   child.send({ kind: "start", parts: { ...parts, interactive: false, watch, mayRecover: true } });
   let lastId = 0;
-  async function ask<N extends RequestName>(name: N, argument: Takes<N>): Promise<Gives<N>> {
+  async function ask<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> {
     lastId += 1;
     child.send({ kind: "request", id: lastId, name, argument });
-    const [reply] = (await once(events, `reply ${lastId}`)) as [Reply<N>];
+    const [reply] = (await once(events, `reply ${lastId}`)) as [RequestReply<N>];
     if (!reply.ok) throw new Error(`${name}: ${JSON.stringify(reply.sentence)}`);
     return reply.value;
   }
-  async function recover(wish: Takes<"recovery:plan">, reason: string, until: (run: RunRecord) => boolean) {
+  async function recover(wish: RequestInput<"recovery:plan">, reason: string, until: (run: RunRecord) => boolean) {
     const answer = await ask("recovery:plan", wish);
     if (answer.state === "refused") throw new Error(JSON.stringify(answer.objections));
     const { planId, fingerprint, confirmation } = answer.plan;

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { DatabaseSync } from "@photostructure/sqlite";
 import { describe, expect, it } from "vitest";
-import { unfilled } from "../../../contract/i18n/format-message";
+import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
-import { currentFormat } from "../../../main/files/format-version";
+import { currentFormatVersion } from "../../../main/files/format-version";
 import { openFixture, readReleased, readReleasedCodes, releasedFormats } from "./fixture";
 import { listKeys } from "./json-keys";
 
@@ -48,7 +48,7 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
     expect(runs.map((run) => ({ ...run, steps: run.steps.map(({ state }) => state) }))).toMatchObject(released.runs);
     expect(await ask("fleet:read")).toMatchObject([{ name: "orders", memberCount: 3, openRunId: runs[1].runId }]);
     const incomplete = listMessages(runs).filter(
-      (one) => !(one.code in catalogues.en) || unfilled(catalogues.en, one).length > 0,
+      (one) => !(one.code in catalogues.en) || listUnfilledPlaceholders(catalogues.en, one).length > 0,
     );
     expect(incomplete).toEqual([]);
 
@@ -70,7 +70,7 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
     const [{ openRunId: runId }] = await ask("fleet:read");
     expect(await ask("recovery:acknowledge", { runId, note: "seen" })).toMatchObject({ state: "in-doubt" });
     expect(fixture.read("journal.log").startsWith(before)).toBe(true);
-    expect(fixture.readLog("journal.log").at(-1).format).toBe(currentFormat);
+    expect(fixture.readLog("journal.log").at(-1).format).toBe(currentFormatVersion);
     const verified = await fixture.evenkeel(
       "verify-audit",
       join(fixture.data, "journal.log"),
@@ -175,7 +175,7 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
     const journalled = readReleasedCodes(format).filter(([code]) => /\/(?:step|holds|no-undo)\./.test(code));
     const lacking = journalled.flatMap(([code, parameters]) => {
       const facts = Object.fromEntries(parameters.map((name) => [name, 1]));
-      return unfilled(catalogues.en, { code, facts }).map((name) => `${code} needs {{${name}}}`);
+      return listUnfilledPlaceholders(catalogues.en, { code, facts }).map((name) => `${code} needs {{${name}}}`);
     });
     // A message that needs a new parameter needs a new code.
     expect(lacking).toEqual([]);

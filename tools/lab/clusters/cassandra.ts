@@ -1,12 +1,12 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { askCassandra } from "../cassandra-client";
-import type { ClusterRecipe, PlacedHost } from "./cluster-recipe";
+import { queryCassandra } from "../cassandra-client";
+import type { ClusterRecipe, HostWithAddress } from "./cluster-recipe";
 
 /** Cassandra 5 on hosts cs1 to cs3, in three racks of one data center. Clients connect on port 9042. */
-export const cassandra = cassandraCluster("cassandra", "5.0.9", "cs", 130);
+export const cassandra = defineCassandraCluster("cassandra", "5.0.9", "cs", 130);
 
 /** Cassandra 4.1 on hosts cf1 to cf3. */
-export const cassandra4 = cassandraCluster("cassandra-4", "4.1.10", "cf", 140);
+export const cassandra4 = defineCassandraCluster("cassandra-4", "4.1.10", "cf", 140);
 
 /** A single Cassandra 5 node on host cn1. */
 export const cassandraSingle: ClusterRecipe = {
@@ -16,9 +16,9 @@ export const cassandraSingle: ClusterRecipe = {
 };
 
 /** The token count is low because a repair starts nodetool once per token. */
-const tokensEach = 2;
+const tokensPerNode = 2;
 
-function cassandraCluster(name: string, version: string, prefix: string, firstNumber: number): ClusterRecipe {
+function defineCassandraCluster(name: string, version: string, prefix: string, firstNumber: number): ClusterRecipe {
   return {
     name,
     layers: [{ name: "cassandra", version }],
@@ -29,22 +29,22 @@ function cassandraCluster(name: string, version: string, prefix: string, firstNu
       disks: ["/var/lib/cassandra"],
     })),
     prepare: (host, all) => prepare(version, host, all),
-    bringUp: async (_runOn, all) => void (await Promise.all(all.map((host) => untilJoined(host, all.length)))),
+    bringUp: async (_runOn, all) => void (await Promise.all(all.map((host) => waitUntilJoined(host, all.length)))),
   };
 }
 
 /** The timeout is long because a JVM can take minutes to start on a busy machine. */
-const servesWithinMs = 600_000;
+const startupTimeoutMs = 600_000;
 
 /**
  * Waits until the node knows all its peers and all report the same schema version. In Cassandra 5.0, a schema change
  * made earlier may never reach a node that is still joining.
  */
-async function untilJoined({ name, address }: PlacedHost, nodes: number): Promise<void> {
+async function waitUntilJoined({ name, address }: HostWithAddress, nodes: number): Promise<void> {
   let last: unknown = "";
-  for (const end = Date.now() + servesWithinMs; Date.now() < end; await pause(250)) {
+  for (const end = Date.now() + startupTimeoutMs; Date.now() < end; await pause(250)) {
     try {
-      const versions = await askCassandra(
+      const versions = await queryCassandra(
         address,
         "SELECT JSON schema_version FROM system.local",
         "SELECT JSON schema_version FROM system.peers_v2",
@@ -55,21 +55,21 @@ async function untilJoined({ name, address }: PlacedHost, nodes: number): Promis
       last = error;
     }
   }
-  throw new Error(`${name} has not joined the others after ${servesWithinMs / 60_000} minutes: ${String(last)}`);
+  throw new Error(`${name} has not joined the others after ${startupTimeoutMs / 60_000} minutes: ${String(last)}`);
 }
 
 /**
  * Assigns tokens round-robin. The ring is balanced and identical on every run, and no node has to wait for another to
  * allocate its tokens.
  */
-function tokensOf(index: number, nodes: number): string {
-  const step = 2n ** 64n / BigInt(tokensEach * nodes);
-  return Array.from({ length: tokensEach }, (_, turn) =>
+function computeTokens(index: number, nodes: number): string {
+  const step = 2n ** 64n / BigInt(tokensPerNode * nodes);
+  return Array.from({ length: tokensPerNode }, (_, turn) =>
     String(-(2n ** 63n) + step / 2n + step * BigInt(turn * nodes + index)),
   ).join(",");
 }
 
-function prepare(version: string, host: PlacedHost, all: readonly PlacedHost[]): string {
+function prepare(version: string, host: HostWithAddress, all: readonly HostWithAddress[]): string {
   const home = `/opt/cassandra-${version}`;
   const index = all.indexOf(host);
   return `
@@ -78,8 +78,8 @@ ln -s ${home} /opt/cassandra
 ln -s ${home}/bin/nodetool /usr/local/bin/nodetool
 cat > ${home}/conf/cassandra.yaml <<END
 cluster_name: lab
-num_tokens: ${tokensEach}
-initial_token: ${tokensOf(index, all.length)}
+num_tokens: ${tokensPerNode}
+initial_token: ${computeTokens(index, all.length)}
 auto_bootstrap: false
 partitioner: org.apache.cassandra.dht.Murmur3Partitioner
 endpoint_snitch: GossipingPropertyFileSnitch
@@ -122,7 +122,7 @@ After=network.target
 [Service]
 User=cassandra
 ExecStart=/usr/bin/java @${home}/conf/jvm17.options -Xms64m -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xss512k \\
-  -XX:MaxDirectMemorySize=128m -javaagent:${jamm(home, version)} -Djava.io.tmpdir=/var/lib/cassandra \\
+  -XX:MaxDirectMemorySize=128m -javaagent:${getJammJarPath(home, version)} -Djava.io.tmpdir=/var/lib/cassandra \\
   -Dcassandra.config=file://${home}/conf/cassandra.yaml -Dcassandra.storagedir=/var/lib/cassandra \\
   -Dcassandra.logdir=/var/log/cassandra -Dlogback.configurationFile=${home}/conf/logback.xml \\
   -Dcassandra.jmx.local.port=7199 -Dcassandra-foreground=yes \\
@@ -138,6 +138,6 @@ ln -sf /etc/systemd/system/cassandra.service /etc/systemd/system/multi-user.targ
 `;
 }
 
-function jamm(home: string, version: string): string {
+function getJammJarPath(home: string, version: string): string {
   return `${home}/lib/jamm-${version.startsWith("4.") ? "0.3.2" : "0.4.0"}.jar`;
 }

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 
 /** The specification of one host in a cluster recipe. */
-export interface HostWish {
+export interface HostSpec {
   readonly name: string;
   /** The last octet of the host's IP address. Must be unique among clusters that run in the same lab. */
   readonly lastNumber: number;
@@ -11,46 +11,46 @@ export interface HostWish {
 }
 
 /** A file system layer on top of the hosts' root file system, built by `layers/NAME/make.sh` for the given version. */
-export interface LayerWish {
+export interface LayerSpec {
   readonly name: string;
   readonly version: string;
 }
 
-export interface PlacedHost extends HostWish {
+export interface HostWithAddress extends HostSpec {
   readonly address: string;
 }
 
 /** Runs a shell script as root on a host. Resolves to its output, or rejects if the script fails. */
-export type RunOn = (host: string, script: string) => Promise<string>;
+export type HostScriptRunner = (host: string, script: string) => Promise<string>;
 
 /** Describes how the lab sets up and starts a cluster. */
 export interface ClusterRecipe {
   readonly name: string;
-  readonly hosts: readonly HostWish[];
+  readonly hosts: readonly HostSpec[];
   /** True if the cluster can also run with a different number of hosts. */
   readonly isScalable?: true;
   /** Layers with software that the hosts need and Debian does not package. */
-  readonly layers?: readonly LayerWish[];
+  readonly layers?: readonly LayerSpec[];
   /**
    * Returns a shell script that configures one host. The script runs as root in the host's file system before the first
    * boot.
    */
-  prepare(host: PlacedHost, all: readonly PlacedHost[]): string;
+  prepare(host: HostWithAddress, all: readonly HostWithAddress[]): string;
   /** Joins the booted servers into a cluster and resolves when the engine's own tools report it healthy. */
-  bringUp(runOn: RunOn, all: readonly PlacedHost[]): Promise<void>;
+  bringUp(runOn: HostScriptRunner, all: readonly HostWithAddress[]): Promise<void>;
 }
 
 /** Each cluster has a block of ten IP addresses. */
-const mostHosts = 9;
+const maxHosts = 9;
 
 /**
  * Returns the recipe resized to `hostCount` hosts, limited to between two and nine. A recipe that is not scalable is
  * returned unchanged.
  */
-export function scaled(recipe: ClusterRecipe, hostCount: number | undefined): ClusterRecipe {
+export function scaleRecipe(recipe: ClusterRecipe, hostCount: number | undefined): ClusterRecipe {
   const [first] = recipe.hosts;
   if (recipe.isScalable !== true || hostCount === undefined || first === undefined) return recipe;
-  const hosts = Array.from({ length: Math.min(mostHosts, Math.max(2, hostCount)) }, (_, at) => ({
+  const hosts = Array.from({ length: Math.min(maxHosts, Math.max(2, hostCount)) }, (_, at) => ({
     ...first,
     name: first.name.replace(/1$/, String(at + 1)),
     lastNumber: first.lastNumber + at,
@@ -59,30 +59,30 @@ export function scaled(recipe: ClusterRecipe, hostCount: number | undefined): Cl
 }
 
 /** Returns shell commands that enable the named systemd units from /lib/systemd/system. */
-export function enable(...units: readonly string[]): string {
+export function buildEnableUnitsScript(...units: readonly string[]): string {
   const wants = "/etc/systemd/system/multi-user.target.wants/";
   return units.map((unit) => `ln -sf /lib/systemd/system/${unit} ${wants}`).join("\n");
 }
 
 /** Runs a script on a host repeatedly until its output matches `words`. The default timeout is two minutes. */
-export async function untilSays(
-  runOn: RunOn,
+export async function waitForOutput(
+  runOn: HostScriptRunner,
   host: string,
   script: string,
-  words: RegExp | string,
+  expected: RegExp | string,
   withinMs = 120_000,
 ): Promise<void> {
   let last = "";
   for (const end = Date.now() + withinMs; Date.now() < end; await pause(50)) {
     last = await runOn(host, script).catch((error: unknown) => String(error));
-    if (typeof words === "string" ? last.includes(words) : words.test(last)) return;
+    if (typeof expected === "string" ? last.includes(expected) : expected.test(last)) return;
   }
   throw new Error(
-    `${host} did not say ${words} to \`${script}\` within ${withinMs / 1000} s; last:\n${last.slice(-2000)}`,
+    `${host} did not say ${expected} to \`${script}\` within ${withinMs / 1000} s; last:\n${last.slice(-2000)}`,
   );
 }
 
 /** Returns the host's lab network in CIDR notation, for use in access rules. */
-export function networkOf(host: PlacedHost): string {
+export function getNetworkCidr(host: HostWithAddress): string {
   return host.address.replace(/\d+$/, "0/24");
 }

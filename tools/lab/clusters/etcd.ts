@@ -1,7 +1,7 @@
-import { enable, untilSays, type ClusterRecipe, type PlacedHost } from "./cluster-recipe";
+import { buildEnableUnitsScript, waitForOutput, type ClusterRecipe, type HostWithAddress } from "./cluster-recipe";
 
 /** Returns a script that writes one etcd member's settings to the file that Debian's systemd unit reads. */
-export function etcdSettings(host: PlacedHost, all: readonly PlacedHost[], token: string): string {
+export function buildEtcdSetupScript(host: HostWithAddress, all: readonly HostWithAddress[], token: string): string {
   const peers = all.map(({ name, address }) => `${name}=http://${address}:2380`).join(",");
   return `
 cat > /etc/default/etcd <<END
@@ -16,7 +16,7 @@ ETCD_INITIAL_CLUSTER_TOKEN=${token}
 END
 # For people's own commands and for those of a console: Debian's client still speaks version 2 unless told.
 echo ETCDCTL_API=3 >> /etc/environment
-${enable("etcd.service")}
+${buildEnableUnitsScript("etcd.service")}
 `;
 }
 
@@ -30,10 +30,10 @@ export const etcd: ClusterRecipe = {
     memoryMb: 512,
     disks: ["/var/lib/etcd"],
   })),
-  prepare: (host, all) => etcdSettings(host, all, "lab-etcd"),
+  prepare: (host, all) => buildEtcdSetupScript(host, all, "lab-etcd"),
   bringUp: async (runOn, all) => {
-    const ask = "ETCDCTL_API=3 etcdctl endpoint health --cluster";
-    const everyone = new RegExp(all.map(() => "is healthy[^]*").join(""));
-    await Promise.all(all.map((host) => untilSays(runOn, host.name, `${ask} 2>&1`, everyone)));
+    const healthCommand = "ETCDCTL_API=3 etcdctl endpoint health --cluster";
+    const allHealthy = new RegExp(all.map(() => "is healthy[^]*").join(""));
+    await Promise.all(all.map((host) => waitForOutput(runOn, host.name, `${healthCommand} 2>&1`, allHealthy)));
   },
 };

@@ -1,6 +1,6 @@
 import type { ClusterRecipe } from "./cluster-recipe";
-import { home, version } from "./hadoop-host";
-import { hdfs, prepareHdfs } from "./hdfs";
+import { hadoopHome, version } from "./hadoop-host";
+import { hdfs, buildHdfsSetupScript } from "./hdfs";
 import { yarn } from "./yarn";
 
 /**
@@ -14,12 +14,12 @@ export const hadoop: ClusterRecipe = {
   hosts: hdfs.hosts.map((host, at) => ({ ...host, name: `n${at + 1}`, lastNumber: 141 + at, memoryMb: 2048 })),
   // The HDFS core-site.xml overwrites YARN's, and both accounts write their logs to the same directory.
   prepare: (host, all) =>
-    `${yarn.prepare(host, all)}\n${prepareHdfs(host, all, { "dfs.replication": 2 })}\nchmod 1777 /var/log/hadoop`,
+    `${yarn.prepare(host, all)}\n${buildHdfsSetupScript(host, all, { "dfs.replication": 2 })}\nchmod 1777 /var/log/hadoop`,
   bringUp: async (runOn, all) => {
     await Promise.all([hdfs.bringUp(runOn, all), yarn.bringUp(runOn, all)]);
     await runOn(
       "n3",
-      `runuser -u hdfs -- hdfs dfs -put ${home}/lib/hadoop-hdfs-${version}.jar /a-file-of-seven-blocks`,
+      `runuser -u hdfs -- hdfs dfs -put ${hadoopHome}/lib/hadoop-hdfs-${version}.jar /a-file-of-seven-blocks`,
     );
   },
 };

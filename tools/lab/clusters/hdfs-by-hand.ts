@@ -1,5 +1,5 @@
-import { untilSays, type ClusterRecipe } from "./cluster-recipe";
-import { home, layOut, version } from "./hadoop-host";
+import { waitForOutput, type ClusterRecipe } from "./cluster-recipe";
+import { hadoopHome, buildHadoopSetupScript, version } from "./hadoop-host";
 
 /**
  * A substitute for Hadoop's launcher scripts, which are not in any Maven artifact. Like the originals, it accepts
@@ -8,12 +8,12 @@ import { home, layOut, version } from "./hadoop-host";
  */
 const daemonScript = String.raw`#!/bin/bash
 [ "$1" != --config ] || { export HADOOP_CONF_DIR=$2; shift 2; }
-[ "$1" = --daemon ] || exec ${home}/bin/hdfs-foreground "$@"
+[ "$1" = --daemon ] || exec ${hadoopHome}/bin/hdfs-foreground "$@"
 [ "$HADOOP_ENV_PROCESSED" ] || { export HADOOP_ENV_PROCESSED=true; . "$HADOOP_CONF_DIR/hadoop-env.sh"; }
-export CLASSPATH="${home}/lib/*:$HADOOP_CONF_DIR:${home}/pages"
+export CLASSPATH="${hadoopHome}/lib/*:$HADOOP_CONF_DIR:${hadoopHome}/pages"
 case $3 in namenode) class=namenode.NameNode;; secondarynamenode) class=namenode.SecondaryNameNode;; datanode) class=datanode.DataNode;; esac
-nohup java -Dproc_$3 -Xmx96m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:SharedArchiveFile=${home}/classes.jsa $HADOOP_OPTS \
- -Dhadoop.home.dir=${home} -Dhadoop.log.dir=/var/log/hadoop -Dhadoop.log.file=hadoop-hdfs-$3-$HOSTNAME.log -Dhadoop.root.logger=INFO,RFA \
+nohup java -Dproc_$3 -Xmx96m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:SharedArchiveFile=${hadoopHome}/classes.jsa $HADOOP_OPTS \
+ -Dhadoop.home.dir=${hadoopHome} -Dhadoop.log.dir=/var/log/hadoop -Dhadoop.log.file=hadoop-hdfs-$3-$HOSTNAME.log -Dhadoop.root.logger=INFO,RFA \
  org.apache.hadoop.hdfs.server.$class >/var/log/hadoop/hadoop-hdfs-$3-$HOSTNAME.out 2>&1 </dev/null &
 echo $! >/tmp/hadoop-hdfs-$3.pid`;
 
@@ -33,15 +33,15 @@ export const hdfsByHand: ClusterRecipe = {
   name: "hdfs-by-hand",
   layers: [{ name: "hadoop", version }],
   hosts: [{ name: "hs1", lastNumber: 76, memoryMb: 1280, disks: ["/var/lib/hadoop", "/data/1"] }],
-  prepare: () => `${layOut("hdfs", files)}
-mv ${home}/bin/hdfs ${home}/bin/hdfs-foreground
-cat > ${home}/bin/hdfs <<'END'
+  prepare: () => `${buildHadoopSetupScript("hdfs", files)}
+mv ${hadoopHome}/bin/hdfs ${hadoopHome}/bin/hdfs-foreground
+cat > ${hadoopHome}/bin/hdfs <<'END'
 ${daemonScript}
 END
-chmod 755 ${home}/bin/hdfs
+chmod 755 ${hadoopHome}/bin/hdfs
 echo 'export HADOOP_OPTS="$HADOOP_OPTS -Dfrom.env.file=yes"' > /etc/hadoop/conf/hadoop-env.sh
-mkdir -p /data/1/hdfs ${home}/pages/webapps/secondary
-cp -r ${home}/name /var/lib/hadoop/
+mkdir -p /data/1/hdfs ${hadoopHome}/pages/webapps/secondary
+cp -r ${hadoopHome}/name /var/lib/hadoop/
 chown -R hdfs: /var/lib/hadoop /data/1/hdfs /var/log/hadoop`,
   bringUp: async (runOn) => {
     const start =
@@ -49,6 +49,6 @@ chown -R hdfs: /var/lib/hadoop /data/1/hdfs /var/log/hadoop`,
     await runOn("hs1", `systemd-run -q --scope runuser -l hdfs -c '${start}'`);
     const ask =
       "curl -s -m 3 'hs1:9870/jmx?qry=Hadoop:*' 'hs1:9868/jmx?qry=Hadoop:*' 'hs1:9864/jmx?qry=Hadoop:*' | grep -E 'LiveDataNodes|name=(Secondary|DataNodeInfo)'";
-    await untilSays(runOn, "hs1", ask, /NumLiveDataNodes" : 1[^]*SecondaryNameNodeInfo[^]*DataNodeInfo/, 300_000);
+    await waitForOutput(runOn, "hs1", ask, /NumLiveDataNodes" : 1[^]*SecondaryNameNodeInfo[^]*DataNodeInfo/, 300_000);
   },
 };

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { untilSays, type ClusterRecipe, type PlacedHost } from "./cluster-recipe";
-import { everywhere, home, layOut, unit, version, type Settings } from "./hadoop-host";
+import { waitForOutput, type ClusterRecipe, type HostWithAddress } from "./cluster-recipe";
+import { joinHostPorts, hadoopHome, buildHadoopSetupScript, buildHadoopUnitScript, version, type HadoopProperties } from "./hadoop-host";
 import { zookeeper } from "./zookeeper";
 
 /**
@@ -17,11 +17,11 @@ export const hdfs: ClusterRecipe = {
     memoryMb: 1280,
     disks: ["/var/lib/hadoop", "/data/1", "/data/2", "/var/lib/zookeeper"],
   })),
-  prepare: prepareHdfs,
+  prepare: buildHdfsSetupScript,
   bringUp: async (runOn, all) => {
     const masters = all.slice(0, 2);
     const [first = "", second = ""] = masters.map(({ name }) => name);
-    const start = async (hosts: readonly PlacedHost[], daemon: string): Promise<void> =>
+    const start = async (hosts: readonly HostWithAddress[], daemon: string): Promise<void> =>
       void (await Promise.all(
         hosts.map(({ name }) => runOn(name, `systemctl enable --now hadoop-hdfs-${daemon} 2>&1`)),
       ));
@@ -32,26 +32,26 @@ export const hdfs: ClusterRecipe = {
     await runOn(first, "runuser -u hdfs -- hdfs zkfc -formatZK -nonInteractive 2>&1");
     // The first failover controller to start makes its NameNode active.
     await start(masters.slice(0, 1), "zkfc");
-    await untilWhole(masters, all.length);
+    await waitUntilHealthy(masters, all.length);
     await start(masters.slice(1), "zkfc");
-    await untilSays(runOn, second, `nc -z ${second} 8019 && echo listens`, "listens");
+    await waitForOutput(runOn, second, `nc -z ${second} 8019 && echo listens`, "listens");
   },
 };
 
-const healthyWithinMs = 300_000;
+const startupTimeoutMs = 300_000;
 
 /** Waits until one NameNode is active, the other is standby, and both report every DataNode as live. */
-async function untilWhole(masters: readonly PlacedHost[], dataNodes: number): Promise<void> {
-  const wanted = `active with ${dataNodes} DataNodes, standby with ${dataNodes} DataNodes`;
-  let told = "";
-  for (const end = Date.now() + healthyWithinMs; Date.now() < end; await pause(100)) {
-    told = (await Promise.all(masters.map(tellsOf))).sort().join(", ");
-    if (told === wanted) return;
+async function waitUntilHealthy(masters: readonly HostWithAddress[], dataNodes: number): Promise<void> {
+  const expected = `active with ${dataNodes} DataNodes, standby with ${dataNodes} DataNodes`;
+  let actual = "";
+  for (const end = Date.now() + startupTimeoutMs; Date.now() < end; await pause(100)) {
+    actual = (await Promise.all(masters.map(describeNameNode))).sort().join(", ");
+    if (actual === expected) return;
   }
-  throw new Error(`HDFS is not whole after ${healthyWithinMs / 1000} s: ${told}`);
+  throw new Error(`HDFS is not whole after ${startupTimeoutMs / 1000} s: ${actual}`);
 }
 
-async function tellsOf({ address }: PlacedHost): Promise<string> {
+async function describeNameNode({ address }: HostWithAddress): Promise<string> {
   try {
     const query = "qry=Hadoop:service=NameNode,name=FSNamesystem";
     const answer = await fetch(`http://${address}:9870/jmx?${query}`, { signal: AbortSignal.timeout(3000) });
@@ -62,18 +62,18 @@ async function tellsOf({ address }: PlacedHost): Promise<string> {
   }
 }
 
-export function prepareHdfs(host: PlacedHost, all: readonly PlacedHost[], more: Settings = {}): string {
+export function buildHdfsSetupScript(host: HostWithAddress, all: readonly HostWithAddress[], more: HadoopProperties = {}): string {
   const isMaster = all.indexOf(host) < 2;
   return `${zookeeper.prepare(host, all)}
-${layOut("hdfs", { "core-site": coreSettings(all), "hdfs-site": { ...hdfsSettings(all), ...more } })}
+${buildHadoopSetupScript("hdfs", { "core-site": buildCoreSite(all), "hdfs-site": { ...buildHdfsSite(all), ...more } })}
 mkdir -p /data/1/hdfs /data/2/hdfs
 touch /etc/hadoop/conf/dfs.exclude
 printf '%s %s\\n' ${all.map(({ address }, at) => `${address} /rack-${at === 0 ? 1 : 2}`).join(" ")} > /etc/hadoop/conf/racks
 # All of a cluster start from copies of the empty namespace that was formatted when Hadoop was laid down.
-cp -r ${home}/journal /var/lib/hadoop/
-${isMaster ? `cp -r ${home}/name /var/lib/hadoop/` : ""}
-${letInToFence}
-${["journalnode", "datanode", ...(isMaster ? ["namenode", "zkfc"] : [])].map((daemon) => unit("hdfs", daemon)).join("\n")}
+cp -r ${hadoopHome}/journal /var/lib/hadoop/
+${isMaster ? `cp -r ${hadoopHome}/name /var/lib/hadoop/` : ""}
+${sshFencingScript}
+${["journalnode", "datanode", ...(isMaster ? ["namenode", "zkfc"] : [])].map((daemon) => buildHadoopUnitScript("hdfs", daemon)).join("\n")}
 chown -R hdfs: /var/lib/hadoop /data/1/hdfs /data/2/hdfs /var/log/hadoop /home/hdfs
 ln -sf /etc/systemd/system/hadoop-hdfs-journalnode.service /etc/systemd/system/multi-user.target.wants/
 `;
@@ -83,19 +83,19 @@ ln -sf /etc/systemd/system/hadoop-hdfs-journalnode.service /etc/systemd/system/m
  * Sets up sshfence: a failover controller logs in to the other host to kill its NameNode. Hadoop's SSH client does not
  * support ed25519 host keys.
  */
-const letInToFence = `
+const sshFencingScript = `
 ssh-keygen -q -t ecdsa -N "" -f /etc/ssh/ssh_host_ecdsa_key
 echo HostKey /etc/ssh/ssh_host_ecdsa_key > /etc/ssh/sshd_config.d/fencing.conf
 install -d -m 700 /home/hdfs/.ssh
-install -m 600 ${home}/fencing /home/hdfs/.ssh/id_ecdsa
-install -m 644 ${home}/fencing.pub /home/hdfs/.ssh/id_ecdsa.pub
-install -m 600 ${home}/fencing.pub /home/hdfs/.ssh/authorized_keys`;
+install -m 600 ${hadoopHome}/fencing /home/hdfs/.ssh/id_ecdsa
+install -m 644 ${hadoopHome}/fencing.pub /home/hdfs/.ssh/id_ecdsa.pub
+install -m 600 ${hadoopHome}/fencing.pub /home/hdfs/.ssh/authorized_keys`;
 
-/** The timeouts here and in `hdfsSettings` are shortened so that failures are detected within seconds. */
-function coreSettings(all: readonly PlacedHost[]): Settings {
+/** The timeouts here and in `buildHdfsSite` are shortened so that failures are detected within seconds. */
+function buildCoreSite(all: readonly HostWithAddress[]): HadoopProperties {
   return {
     "fs.defaultFS": "hdfs://lab",
-    "ha.zookeeper.quorum": everywhere(all, 2181, ","),
+    "ha.zookeeper.quorum": joinHostPorts(all, 2181, ","),
     "net.topology.node.switch.mapping.impl": "org.apache.hadoop.net.TableMapping",
     "net.topology.table.file.name": "/etc/hadoop/conf/racks",
     // Longer than Evenkeel's own timeout, as Hadoop's default of 45 s also is.
@@ -104,7 +104,7 @@ function coreSettings(all: readonly PlacedHost[]): Settings {
   };
 }
 
-function hdfsSettings(all: readonly PlacedHost[]): Settings {
+function buildHdfsSite(all: readonly HostWithAddress[]): HadoopProperties {
   const [first, second] = all.map(({ name }) => name);
   return {
     "dfs.nameservices": "lab",
@@ -115,7 +115,7 @@ function hdfsSettings(all: readonly PlacedHost[]): Settings {
     "dfs.namenode.http-address.lab.nn2": `${second}:9870`,
     "dfs.client.failover.proxy.provider.lab":
       "org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider",
-    "dfs.namenode.shared.edits.dir": `qjournal://${everywhere(all, 8485, ";")}/lab`,
+    "dfs.namenode.shared.edits.dir": `qjournal://${joinHostPorts(all, 8485, ";")}/lab`,
     "dfs.namenode.name.dir": "file:///var/lib/hadoop/name",
     "dfs.journalnode.edits.dir": "/var/lib/hadoop/journal",
     "dfs.datanode.data.dir": "file:///data/1/hdfs,file:///data/2/hdfs",

@@ -1,8 +1,8 @@
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import type { Fields } from "../../../main/probe/wire/kafka/codec";
-import { openSession, type KafkaSession } from "../../../main/probe/wire/kafka/session";
-import type { ClusterRecipe, PlacedHost } from "./cluster-recipe";
+import type { KafkaFields } from "../../../main/probe/wire/kafka/codec";
+import { openKafkaSession, type KafkaSession } from "../../../main/probe/wire/kafka/session";
+import type { ClusterRecipe, HostWithAddress } from "./cluster-recipe";
 
 interface KafkaHost {
   readonly name: string;
@@ -16,7 +16,7 @@ interface KafkaHost {
 const clusterId = Buffer.from("evenkeel-kafka-1").toString("base64url");
 
 /** Kafka 4 with brokers k1 to k3 in three racks, and controllers q1 to q3 in a dynamic quorum. */
-export const kafka = kafkaCluster("kafka", "4.4.0", [
+export const kafka = defineKafkaCluster("kafka", "4.4.0", [
   ...[1, 2, 3].map((id) => ({ name: `k${id}`, lastNumber: 100 + id, id, roles: "broker" as const })),
   ...[1, 2, 3].map((id) => ({ name: `q${id}`, lastNumber: 110 + id, id: 100 + id, roles: "controller" as const })),
 ]);
@@ -25,7 +25,7 @@ export const kafka = kafkaCluster("kafka", "4.4.0", [
  * Kafka 3.9 on hosts m1 to m3 in two racks. Each process is both broker and controller, and the quorum is configured
  * statically.
  */
-export const kafkaCombined = kafkaCluster(
+export const kafkaCombined = defineKafkaCluster(
   "kafka-combined",
   "3.9.2",
   [1, 2, 3].map((id) => ({
@@ -38,13 +38,13 @@ export const kafkaCombined = kafkaCluster(
 );
 
 /** Kafka 3.9 in ZooKeeper mode, with brokers w1 to w3 and Kafka's bundled ZooKeeper on w1. */
-export const kafkaZooKeeper = kafkaCluster(
+export const kafkaZooKeeper = defineKafkaCluster(
   "kafka-zookeeper",
   "3.9.2",
   [1, 2, 3].map((id) => ({ name: `w${id}`, lastNumber: 125 + id, id, roles: "broker" as const })),
 );
 
-function kafkaCluster(name: string, version: string, hosts: readonly KafkaHost[]): ClusterRecipe {
+function defineKafkaCluster(name: string, version: string, hosts: readonly KafkaHost[]): ClusterRecipe {
   const isDynamic = !version.startsWith("3.");
   const controllers = hosts.filter((host) => host.roles.includes("controller"));
   const brokers = hosts.filter((host) => host.roles.includes("broker"));
@@ -61,7 +61,7 @@ function kafkaCluster(name: string, version: string, hosts: readonly KafkaHost[]
       prepare(version, hosts.find((host) => host.name === placed.name) as KafkaHost, controllers, isDynamic),
     bringUp: async (_runOn, all) => {
       const placed = all.filter((host) => brokers.some((broker) => broker.name === host.name));
-      await untilWhole(placed, controllers.length);
+      await waitUntilHealthy(placed, controllers.length);
     },
   };
 }
@@ -73,7 +73,7 @@ function prepare(version: string, host: KafkaHost, controllers: readonly KafkaHo
   const listeners = [
     isBroker ? `PLAINTEXT://${host.name}:9092,CLIENTS://${host.name}:9094` : "",
     isController ? `CONTROLLER://${host.name}:9093` : "",
-    isGuarded(host) ? `OPERATORS://${host.name}:9095` : "",
+    hasTlsListener(host) ? `OPERATORS://${host.name}:9095` : "",
   ];
   const log = version.startsWith("3.")
     ? `-Dlog4j.configuration=file:${home}/config/reload4j.properties`
@@ -82,7 +82,7 @@ function prepare(version: string, host: KafkaHost, controllers: readonly KafkaHo
 useradd --system --home-dir ${home} --shell /usr/sbin/nologin kafka
 ln -s ${home} /opt/kafka
 cat > /opt/kafka/config/server.properties <<END
-${placeInCluster(host, controllers, isDynamic)}
+${buildMembershipSettings(host, controllers, isDynamic)}
 listeners=${listeners.filter(Boolean).join(",")}
 listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:SASL_PLAINTEXT,OPERATORS:SASL_SSL
 # On a busy machine two seconds, the default, would have the quorum vote again and again.
@@ -92,11 +92,11 @@ controller.quorum.election.timeout.ms=3000
 min.insync.replicas=2
 # Or leaders would move by themselves every five minutes, between a plan and its approval.
 auto.leader.rebalance.enable=false
-${isBroker ? brokerSettings(host) : "log.dirs=/var/lib/kafka/metadata"}
-${isGuarded(host) ? guardedSettings : ""}
+${isBroker ? buildBrokerSettings(host) : "log.dirs=/var/lib/kafka/metadata"}
+${hasTlsListener(host) ? tlsListenerSettings : ""}
 END
-${isGuarded(host) ? makeCertificate : ""}
-${controllers.length === 0 ? zooKeeperOn(host, home) : isController && isDynamic ? formatQuorum(controllers) : formatByHand(host, isBroker ? ["a", "b"] : ["metadata"])}
+${hasTlsListener(host) ? certificateScript : ""}
+${controllers.length === 0 ? buildZooKeeperScript(host, home) : isController && isDynamic ? buildStorageFormatScript(controllers) : buildMetaPropertiesScript(host, isBroker ? ["a", "b"] : ["metadata"])}
 cat > /etc/systemd/system/kafka.service <<END
 [Unit]
 Description=Apache Kafka ${version}
@@ -115,7 +115,7 @@ ln -sf /etc/systemd/system/kafka.service /etc/systemd/system/multi-user.target.w
 `;
 }
 
-function placeInCluster(host: KafkaHost, controllers: readonly KafkaHost[], isDynamic: boolean): string {
+function buildMembershipSettings(host: KafkaHost, controllers: readonly KafkaHost[], isDynamic: boolean): string {
   if (controllers.length === 0)
     return `broker.id=${host.id}\nzookeeper.connect=w1:2181\nzookeeper.session.timeout.ms=10000\nzookeeper.connection.timeout.ms=120000`;
   const quorum = isDynamic
@@ -124,10 +124,10 @@ function placeInCluster(host: KafkaHost, controllers: readonly KafkaHost[], isDy
   return `process.roles=${host.roles}
 node.id=${host.id}
 ${quorum}
-controller.listener.names=CONTROLLER${isGuarded(host) ? ",OPERATORS" : ""}`;
+controller.listener.names=CONTROLLER${hasTlsListener(host) ? ",OPERATORS" : ""}`;
 }
 
-function zooKeeperOn({ name }: KafkaHost, home: string): string {
+function buildZooKeeperScript({ name }: KafkaHost, home: string): string {
   if (name !== "w1") return "";
   return `cat > /etc/systemd/system/kafka-zookeeper.service <<END
 [Service]
@@ -141,19 +141,19 @@ ln -sf /etc/systemd/system/kafka-zookeeper.service /etc/systemd/system/multi-use
 export const kafkaPassword = "tell-me-k";
 
 /** Returns true for the controller that has a second listener, which requires TLS and a login as the user `reader`. */
-const isGuarded = ({ name }: KafkaHost): boolean => name === "q1";
+const hasTlsListener = ({ name }: KafkaHost): boolean => name === "q1";
 
 const certificate = "/etc/kafka-operators.pem";
-const guardedSettings = `listener.name.operators.sasl.enabled.mechanisms=PLAIN
+const tlsListenerSettings = `listener.name.operators.sasl.enabled.mechanisms=PLAIN
 listener.name.operators.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_reader="${kafkaPassword}";
 listener.name.operators.ssl.keystore.type=PEM
 listener.name.operators.ssl.keystore.location=${certificate}`;
-const makeCertificate = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 400 -subj /CN=q1 -keyout /tmp/key -out /tmp/crt 2>/dev/null
+const certificateScript = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 400 -subj /CN=q1 -keyout /tmp/key -out /tmp/crt 2>/dev/null
 cat /tmp/key /tmp/crt > ${certificate}
 chown kafka: ${certificate}`;
 
 /** Returns broker settings that detect failures within seconds and keep resource usage low. */
-function brokerSettings({ id, rack = id }: KafkaHost): string {
+function buildBrokerSettings({ id, rack = id }: KafkaHost): string {
   // Broker k1 uses SCRAM and the others use PLAIN. All accept the user `reader`, but k1 only after the SCRAM password
   // has been set.
   const clients = id === 1 ? "scram-sha-512" : "plain";
@@ -178,19 +178,19 @@ log.cleaner.dedupe.buffer.size=2097152
 log.index.size.max.bytes=1048576`;
 }
 
-const directoryId = (host: KafkaHost, place: string): string =>
-  Buffer.from(`${host.name}-${place}`.padEnd(16, "-").slice(0, 16)).toString("base64url");
+const computeDirectoryId = (host: KafkaHost, directory: string): string =>
+  Buffer.from(`${host.name}-${directory}`.padEnd(16, "-").slice(0, 16)).toString("base64url");
 
 /** Returns a script that writes the same meta.properties files as Kafka's storage tool, without starting a JVM. */
-function formatByHand(host: KafkaHost, places: readonly string[]): string {
-  return places
+function buildMetaPropertiesScript(host: KafkaHost, directories: readonly string[]): string {
+  return directories
     .map(
-      (place) => `mkdir -p /var/lib/kafka/${place}
-cat > /var/lib/kafka/${place}/meta.properties <<END
+      (directory) => `mkdir -p /var/lib/kafka/${directory}
+cat > /var/lib/kafka/${directory}/meta.properties <<END
 version=1
 cluster.id=${clusterId}
 node.id=${host.id}
-directory.id=${directoryId(host, place)}
+directory.id=${computeDirectoryId(host, directory)}
 END`,
     )
     .join("\n");
@@ -200,62 +200,62 @@ END`,
  * Formats a controller with the storage tool, because only that tool can write the initial snapshot that lists the
  * voters of a dynamic quorum.
  */
-function formatQuorum(controllers: readonly KafkaHost[]): string {
-  const voters = controllers.map((one) => `${one.id}@${one.name}:9093:${directoryId(one, "metadata")}`).join(",");
+function buildStorageFormatScript(controllers: readonly KafkaHost[]): string {
+  const voters = controllers.map((one) => `${one.id}@${one.name}:9093:${computeDirectoryId(one, "metadata")}`).join(",");
   return `/opt/kafka/bin/kafka-storage.sh format -c /opt/kafka/config/server.properties -t ${clusterId} --initial-controllers ${voters}`;
 }
 
-const healthyWithinMs = 180_000;
+const startupTimeoutMs = 180_000;
 
 /**
  * Waits until the quorum has all its voters, every broker is registered, and the initial topics are in sync on all
  * brokers.
  */
-async function untilWhole(brokers: readonly PlacedHost[], voters: number): Promise<void> {
+async function waitUntilHealthy(brokers: readonly HostWithAddress[], voters: number): Promise<void> {
   let missing = "";
   let turn = 0;
-  for (const end = Date.now() + healthyWithinMs; Date.now() < end; await pause(100)) {
+  for (const end = Date.now() + startupTimeoutMs; Date.now() < end; await pause(100)) {
     try {
       // Try each broker in turn, because in ZooKeeper mode only the controller broker can create topics.
-      missing = await missingOf(brokers[(turn += 1) % brokers.length] as PlacedHost, brokers.length, voters);
+      missing = await findHealthProblem(brokers[(turn += 1) % brokers.length] as HostWithAddress, brokers.length, voters);
       if (missing === "") return;
     } catch (error) {
       missing = String(error);
     }
   }
-  throw new Error(`Kafka is not whole after ${healthyWithinMs / 1000} s: ${missing}`);
+  throw new Error(`Kafka is not whole after ${startupTimeoutMs / 1000} s: ${missing}`);
 }
 
-const listOf = (fields: Fields | undefined, name: string): readonly Fields[] =>
-  (fields?.[name] ?? []) as readonly Fields[];
+const getListField = (fields: KafkaFields | undefined, name: string): readonly KafkaFields[] =>
+  (fields?.[name] ?? []) as readonly KafkaFields[];
 
 /**
  * Describes why the cluster is not yet healthy according to this broker, or returns an empty string if it is healthy.
  * Creates the initial topics if there are none.
  */
-async function missingOf(host: PlacedHost, brokers: number, voters: number): Promise<string> {
-  const kafka = await speakTo(host);
+async function findHealthProblem(host: HostWithAddress, brokers: number, voters: number): Promise<string> {
+  const kafka = await connectToBroker(host);
   try {
     const metadata = await kafka.ask("Metadata", { topics: null, allowAutoTopicCreation: false });
-    const inService = listOf(metadata, "brokers").length;
+    const inService = getListField(metadata, "brokers").length;
     if (inService < brokers) return `${inService} brokers are in service`;
-    const topics = listOf(metadata, "topics");
-    if (topics.length === 0) return JSON.stringify(await kafka.ask("CreateTopics", firstTopics));
-    const partitions = topics.flatMap((topic) => listOf(topic, "partitions"));
+    const topics = getListField(metadata, "topics");
+    if (topics.length === 0) return JSON.stringify(await kafka.ask("CreateTopics", initialTopics));
+    const partitions = topics.flatMap((topic) => getListField(topic, "partitions"));
     const short = partitions.filter((one) => (one["isrNodes"] as readonly unknown[]).length < brokers);
     if (short.length > 0) return `${short.length} partitions are not in sync`;
     if (voters === 0) return "";
     const quorum = await kafka.ask("DescribeQuorum", {
       topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],
     });
-    const told = listOf(listOf(listOf(quorum, "topics")[0], "partitions")[0], "currentVoters").length;
-    return told === voters ? "" : `the quorum has ${told} voters`;
+    const voterCount = getListField(getListField(getListField(quorum, "topics")[0], "partitions")[0], "currentVoters").length;
+    return voterCount === voters ? "" : `the quorum has ${voterCount} voters`;
   } finally {
     kafka.drop();
   }
 }
 
-const firstTopics = {
+const initialTopics = {
   topics: [
     { name: "orders", numPartitions: 6, replicationFactor: 3, assignments: [], configs: [] },
     { name: "payments", numPartitions: 3, replicationFactor: 3, assignments: [], configs: [] },
@@ -263,8 +263,8 @@ const firstTopics = {
   timeoutMs: 10_000,
 };
 
-function speakTo({ address, name }: PlacedHost): Promise<KafkaSession> {
+function connectToBroker({ address, name }: HostWithAddress): Promise<KafkaSession> {
   const socket = connect({ host: address, port: 9092 });
   socket.setTimeout(3000, () => socket.destroy(new Error("silent")));
-  return openSession(socket, { service: "Kafka", node: name });
+  return openKafkaSession(socket, { service: "Kafka", node: name });
 }

@@ -1,5 +1,5 @@
-import { enable, networkOf, untilSays, type ClusterRecipe, type PlacedHost } from "./cluster-recipe";
-import { etcdSettings } from "./etcd";
+import { buildEnableUnitsScript, getNetworkCidr, waitForOutput, type ClusterRecipe, type HostWithAddress } from "./cluster-recipe";
+import { buildEtcdSetupScript } from "./etcd";
 
 /** Patroni 3.0 managing PostgreSQL 15 on hosts t1 to t3, with an etcd member on each host. */
 export const patroni: ClusterRecipe = {
@@ -12,11 +12,11 @@ export const patroni: ClusterRecipe = {
     disks: ["/var/lib/postgresql", "/var/lib/etcd"],
   })),
   prepare: (host, all) => `
-${etcdSettings(host, all, "lab-patroni")}
+${buildEtcdSetupScript(host, all, "lab-patroni")}
 # Debian's own database cluster makes way for Patroni's.
 rm -rf /var/lib/postgresql/15/main /etc/postgresql/15/main
 cat > /etc/patroni/config.yml <<END
-${patroniSettings(host, all)}
+${buildPatroniConfig(host, all)}
 END
 chown -R postgres: /etc/patroni
 chmod 600 /etc/patroni/config.yml
@@ -29,14 +29,14 @@ After=etcd.service
 RestartSec=1
 ExecStartPre=+/usr/bin/install -d -o postgres -g postgres -m 2775 /run/postgresql
 END
-${enable("patroni.service")}
+${buildEnableUnitsScript("patroni.service")}
 `,
   bringUp: async (runOn, all) => {
-    const ask = "curl -s -m 2 http://127.0.0.1:8008/cluster";
-    const wholeAndOnOneTimeline = new RegExp(
+    const statusCommand = "curl -s -m 2 http://127.0.0.1:8008/cluster";
+    const healthyPattern = new RegExp(
       String.raw`^(?=[^]*"role": "leader")(?:[^]*"state": "(?:running|streaming)"[^}]*"timeline": 1\b){${all.length}}`,
     );
-    await Promise.all(all.map((host) => untilSays(runOn, host.name, ask, wholeAndOnOneTimeline)));
+    await Promise.all(all.map((host) => waitForOutput(runOn, host.name, statusCommand, healthyPattern)));
   },
 };
 
@@ -53,8 +53,8 @@ sed -i 's/^  dcs:$/&\\n    synchronous_mode: true\\n    synchronous_mode_strict:
 `,
   bringUp: async (runOn, all) => {
     await patroni.bringUp(runOn, all);
-    const ask = "curl -s -m 2 http://127.0.0.1:8008/patroni http://127.0.0.1:8008/cluster";
-    await Promise.all(all.map((host) => untilSays(runOn, host.name, ask, /"version": "4\.[^]*"role": "sync_standby"/)));
+    const statusCommand = "curl -s -m 2 http://127.0.0.1:8008/patroni http://127.0.0.1:8008/cluster";
+    await Promise.all(all.map((host) => waitForOutput(runOn, host.name, statusCommand, /"version": "4\.[^]*"role": "sync_standby"/)));
   },
 };
 
@@ -62,8 +62,8 @@ sed -i 's/^  dcs:$/&\\n    synchronous_mode: true\\n    synchronous_mode_strict:
  * Returns the Patroni configuration for one host. JIT is disabled because the hosts lack LLVM, which would make
  * pg_rewind's query on the source server fail.
  */
-function patroniSettings(host: PlacedHost, all: readonly PlacedHost[]): string {
-  const network = networkOf(host);
+function buildPatroniConfig(host: HostWithAddress, all: readonly HostWithAddress[]): string {
+  const network = getNetworkCidr(host);
   return `scope: lab
 namespace: /service/
 name: ${host.name}

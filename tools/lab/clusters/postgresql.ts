@@ -1,4 +1,4 @@
-import { enable, networkOf, untilSays, type ClusterRecipe, type PlacedHost, type RunOn } from "./cluster-recipe";
+import { buildEnableUnitsScript, getNetworkCidr, waitForOutput, type ClusterRecipe, type HostWithAddress, type HostScriptRunner } from "./cluster-recipe";
 
 const dataDirectory = "/var/lib/postgresql/15/main";
 const asPostgres = "cd / && runuser -u postgres --";
@@ -36,18 +36,18 @@ jit = off
 ${host.name === all.at(-1)?.name ? "logging_collector = on" : ""}
 END
 cat >> /etc/postgresql/15/main/pg_hba.conf <<END
-host replication replicator ${networkOf(host)} scram-sha-256
-host all all ${networkOf(host)} scram-sha-256
+host replication replicator ${getNetworkCidr(host)} scram-sha-256
+host all all ${getNetworkCidr(host)} scram-sha-256
 END
 echo '*:*:*:replicator:replicator' > /var/lib/postgresql/.pgpass
 chown postgres: /var/lib/postgresql/.pgpass
 chmod 600 /var/lib/postgresql/.pgpass
-${host.name === all[0]?.name ? enable("postgresql.service") : `rm -rf ${dataDirectory}`}
+${host.name === all[0]?.name ? buildEnableUnitsScript("postgresql.service") : `rm -rf ${dataDirectory}`}
 `,
   bringUp: async (runOn, all) => {
     const [primary, ...standbys] = all;
     if (primary === undefined) return;
-    await untilSays(runOn, primary.name, "pg_isready", "accepting");
+    await waitForOutput(runOn, primary.name, "pg_isready", "accepting");
     await runOn(
       primary.name,
       `${asPostgres} psql -qX -v ON_ERROR_STOP=1 -c "create role replicator login replication password 'replicator'"`,
@@ -55,12 +55,12 @@ ${host.name === all[0]?.name ? enable("postgresql.service") : `rm -rf ${dataDire
     // Add standbys two at a time. Each base backup switches to a new WAL file, so a slot that waited through many
     // backups would be invalidated.
     for (let at = 0; at < standbys.length; at += 2) await addStandbys(runOn, primary, standbys.slice(at, at + 2));
-    const ask = `${asPostgres} psql -qAtX -c "select count(*) from pg_stat_replication where state = 'streaming'"`;
-    await untilSays(runOn, primary.name, ask, String(standbys.length));
+    const countCommand = `${asPostgres} psql -qAtX -c "select count(*) from pg_stat_replication where state = 'streaming'"`;
+    await waitForOutput(runOn, primary.name, countCommand, String(standbys.length));
   },
 };
 
-async function addStandbys(runOn: RunOn, primary: PlacedHost, standbys: readonly PlacedHost[]): Promise<void> {
+async function addStandbys(runOn: HostScriptRunner, primary: HostWithAddress, standbys: readonly HostWithAddress[]): Promise<void> {
   const slots = standbys.map(({ name }) => `select pg_create_physical_replication_slot('slot_${name}', true);`);
   await runOn(primary.name, `${asPostgres} psql -qX -v ON_ERROR_STOP=1 -c "${slots.join(" ")}"`);
   await Promise.all(
@@ -69,7 +69,7 @@ async function addStandbys(runOn: RunOn, primary: PlacedHost, standbys: readonly
       return runOn(
         name,
         `${asPostgres} pg_basebackup -d '${from}' -D ${dataDirectory} -X stream -c fast -R -S slot_${name} &&
-          ${enable("postgresql.service")} && systemctl start postgresql`,
+          ${buildEnableUnitsScript("postgresql.service")} && systemctl start postgresql`,
       );
     }),
   );

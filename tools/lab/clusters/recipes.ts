@@ -46,7 +46,7 @@ export const clusterRecipes: readonly ClusterRecipe[] = [
 ];
 
 /** Returns the recipe with this name, or throws an error that lists the valid names. */
-export function recipeOf(name: string): ClusterRecipe {
+export function getClusterRecipe(name: string): ClusterRecipe {
   const recipe = clusterRecipes.find((one) => one.name === name);
   if (recipe !== undefined) return recipe;
   throw new Error(`there is no cluster "${name}"; there are: ${clusterRecipes.map((one) => one.name).join(", ")}`);

@@ -1,4 +1,4 @@
-import { enable, untilSays, type ClusterRecipe } from "./cluster-recipe";
+import { buildEnableUnitsScript, waitForOutput, type ClusterRecipe } from "./cluster-recipe";
 
 const numbers = [1, 2, 3, 4, 5, 6];
 
@@ -22,16 +22,16 @@ cluster-announce-ip ${host.address}
 appendonly yes
 repl-diskless-sync-delay 0
 END
-${enable("redis-server.service")}
+${buildEnableUnitsScript("redis-server.service")}
 `,
   bringUp: async (runOn, all) => {
-    await Promise.all(all.map((host) => untilSays(runOn, host.name, "redis-cli ping", "PONG")));
+    await Promise.all(all.map((host) => waitForOutput(runOn, host.name, "redis-cli ping", "PONG")));
     const members = all.map((host) => `${host.address}:6379`).join(" ");
     await runOn("r1", `redis-cli --cluster create ${members} --cluster-replicas 1 --cluster-yes`);
-    await Promise.all(all.map((host) => untilSays(runOn, host.name, "redis-cli cluster info", "cluster_state:ok")));
+    await Promise.all(all.map((host) => waitForOutput(runOn, host.name, "redis-cli cluster info", "cluster_state:ok")));
     const replicas = all.slice(3);
     await Promise.all(
-      replicas.map((host) => untilSays(runOn, host.name, "redis-cli info replication", "master_link_status:up")),
+      replicas.map((host) => waitForOutput(runOn, host.name, "redis-cli info replication", "master_link_status:up")),
     );
   },
 };

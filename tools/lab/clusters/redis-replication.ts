@@ -1,5 +1,5 @@
-import { enable, untilSays, type ClusterRecipe } from "./cluster-recipe";
-import { redisReplication as configureReplication } from "./redis-sentinel";
+import { buildEnableUnitsScript, waitForOutput, type ClusterRecipe } from "./cluster-recipe";
+import { buildReplicationScript as configureReplication } from "./redis-sentinel";
 
 /** Debian's Redis without Sentinel: the master g1 and the replicas g2 and g3. */
 export const redisReplication: ClusterRecipe = {
@@ -13,11 +13,11 @@ export const redisReplication: ClusterRecipe = {
   })),
   prepare: (host, all) => `
 ${configureReplication(host, all[0] ?? host)}
-${enable("redis-server.service")}
+${buildEnableUnitsScript("redis-server.service")}
 `,
   bringUp: async (runOn, all) => {
     await Promise.all(
-      all.slice(1).map(({ name }) => untilSays(runOn, name, "redis-cli info replication", "master_link_status:up")),
+      all.slice(1).map(({ name }) => waitForOutput(runOn, name, "redis-cli info replication", "master_link_status:up")),
     );
   },
 };

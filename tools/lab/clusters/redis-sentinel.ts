@@ -1,10 +1,10 @@
-import { enable, untilSays, type ClusterRecipe, type PlacedHost } from "./cluster-recipe";
+import { buildEnableUnitsScript, waitForOutput, type ClusterRecipe, type HostWithAddress } from "./cluster-recipe";
 
 /**
  * Returns a script that configures Redis on `host` as a replica of `master`, or as the master if both are the same
  * host.
  */
-export function redisReplication(host: PlacedHost, master: PlacedHost): string {
+export function buildReplicationScript(host: HostWithAddress, master: HostWithAddress): string {
   return `
 cat >> /etc/redis/redis.conf <<END
 bind 0.0.0.0
@@ -17,7 +17,7 @@ END
 }
 
 /** Returns a script that configures a sentinel to monitor the master as mymaster, with a quorum of two. */
-export function sentinel(host: PlacedHost, master: PlacedHost): string {
+export function buildSentinelScript(host: HostWithAddress, master: HostWithAddress): string {
   return `
 cat > /etc/redis/sentinel.conf <<END
 port 26379
@@ -40,7 +40,7 @@ END
  * Returns a pattern that matches `INFO sentinel` once a sentinel has discovered all replicas and all other sentinels.
  * Discovery is slow because a sentinel queries the master only every ten seconds.
  */
-export const fullView = (hostCount: number): RegExp =>
+export const buildSentinelReadyPattern = (hostCount: number): RegExp =>
   new RegExp(`status=ok,address=[^]*slaves=${hostCount - 1},sentinels=${hostCount}`);
 
 /** Redis with Sentinel: master s1 and replicas s2 and s3, with a sentinel on each host. */
@@ -54,15 +54,15 @@ export const redisSentinel: ClusterRecipe = {
     disks: ["/var/lib/redis"],
   })),
   prepare: (host, all) => `
-${redisReplication(host, all[0] ?? host)}
-${sentinel(host, all[0] ?? host)}
-${enable("redis-server.service", "redis-sentinel.service")}
+${buildReplicationScript(host, all[0] ?? host)}
+${buildSentinelScript(host, all[0] ?? host)}
+${buildEnableUnitsScript("redis-server.service", "redis-sentinel.service")}
 `,
   bringUp: async (runOn, all) => {
     const replicas = all.slice(1);
     await Promise.all([
-      ...replicas.map((host) => untilSays(runOn, host.name, "redis-cli info replication", "master_link_status:up")),
-      ...all.map((host) => untilSays(runOn, host.name, "redis-cli -p 26379 info sentinel", fullView(all.length))),
+      ...replicas.map((host) => waitForOutput(runOn, host.name, "redis-cli info replication", "master_link_status:up")),
+      ...all.map((host) => waitForOutput(runOn, host.name, "redis-cli -p 26379 info sentinel", buildSentinelReadyPattern(all.length))),
     ]);
   },
 };

@@ -1,5 +1,5 @@
-import { untilSays, type ClusterRecipe } from "./cluster-recipe";
-import { redisReplication } from "./redis-sentinel";
+import { waitForOutput, type ClusterRecipe } from "./cluster-recipe";
+import { buildReplicationScript } from "./redis-sentinel";
 
 /**
  * Scripts that run Supervisor or runit as a systemd service, as Debian does. Both run Redis under the redis account.
@@ -32,14 +32,14 @@ END
 ln -sf /etc/systemd/system/runit.service /etc/systemd/system/multi-user.target.wants/
 `;
 /** A script that starts Redis once without a service manager, as an old init script would. */
-const plain = `
+const unmanagedScript = `
 cat > /usr/local/sbin/redis-by-hand <<END
 #!/bin/sh
 exec setsid runuser -u redis -- /usr/bin/redis-server /etc/redis/redis.conf --daemonize yes
 END
 chmod 755 /usr/local/sbin/redis-by-hand
 `;
-const keptBy: Readonly<Record<string, string>> = { x1: supervisor, x2: runit, x3: plain };
+const serviceScriptByHost: Readonly<Record<string, string>> = { x1: supervisor, x2: runit, x3: unmanagedScript };
 
 /**
  * Redis replication run by Supervisor (master x1), by runit (x2) and without a service manager (x3). Used to test how
@@ -53,11 +53,11 @@ export const redisSupervised: ClusterRecipe = {
     memoryMb: 256,
     disks: ["/var/lib/redis"],
   })),
-  prepare: (host, all) => `${redisReplication(host, all[0] ?? host)}\n${keptBy[host.name] ?? ""}`,
+  prepare: (host, all) => `${buildReplicationScript(host, all[0] ?? host)}\n${serviceScriptByHost[host.name] ?? ""}`,
   bringUp: async (runOn, all) => {
     await runOn("x3", "redis-by-hand");
     await Promise.all(
-      all.slice(1).map((host) => untilSays(runOn, host.name, "redis-cli info replication", "master_link_status:up")),
+      all.slice(1).map((host) => waitForOutput(runOn, host.name, "redis-cli info replication", "master_link_status:up")),
     );
   },
 };

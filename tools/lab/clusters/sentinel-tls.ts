@@ -1,6 +1,6 @@
-import { enable, untilSays, type ClusterRecipe } from "./cluster-recipe";
-import { fullView } from "./redis-sentinel";
-import { asConsole, certificatesFor, onlyOverTls, redisTlsLogin } from "./redis-tls";
+import { buildEnableUnitsScript, waitForOutput, type ClusterRecipe } from "./cluster-recipe";
+import { buildSentinelReadyPattern } from "./redis-sentinel";
+import { redisTlsCliCommand, buildCertificateScript, buildTlsOnlySettings, redisTlsLogin } from "./redis-tls";
 
 const { user, password } = redisTlsLogin;
 
@@ -16,9 +16,9 @@ export const sentinelTls: ClusterRecipe = {
   prepare: (host, all) => {
     const master = all[0] ?? host;
     return `
-${certificatesFor(all)}
+${buildCertificateScript(all)}
 cat >> /etc/redis/redis.conf <<END
-${onlyOverTls(6379)}
+${buildTlsOnlySettings(6379)}
 replica-announce-ip ${host.address}
 repl-diskless-sync-delay 0
 masteruser ${user}
@@ -26,7 +26,7 @@ masterauth "${password}"
 ${host.name === master.name ? "" : `replicaof ${master.address} 6379`}
 END
 cat > /etc/redis/sentinel.conf <<END
-${onlyOverTls(26_379)}
+${buildTlsOnlySettings(26_379)}
 daemonize no
 pidfile /run/sentinel/redis-sentinel.pid
 logfile /var/log/redis/redis-sentinel.log
@@ -39,11 +39,11 @@ sentinel sentinel-pass "${password}"
 sentinel down-after-milliseconds mymaster 3000
 sentinel announce-ip ${host.address}
 END
-${enable("redis-server.service", "redis-sentinel.service")}
+${buildEnableUnitsScript("redis-server.service", "redis-sentinel.service")}
 `;
   },
   bringUp: async (runOn, all) => {
-    const view = fullView(all.length);
-    await Promise.all(all.map((host) => untilSays(runOn, host.name, `${asConsole} -p 26379 info sentinel`, view)));
+    const view = buildSentinelReadyPattern(all.length);
+    await Promise.all(all.map((host) => waitForOutput(runOn, host.name, `${redisTlsCliCommand} -p 26379 info sentinel`, view)));
   },
 };

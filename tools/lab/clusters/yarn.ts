@@ -1,5 +1,5 @@
-import { untilSays, type ClusterRecipe, type PlacedHost } from "./cluster-recipe";
-import { everywhere, layOut, unit, version, type Settings } from "./hadoop-host";
+import { waitForOutput, type ClusterRecipe, type HostWithAddress } from "./cluster-recipe";
+import { joinHostPorts, buildHadoopSetupScript, buildHadoopUnitScript, version, type HadoopProperties } from "./hadoop-host";
 import { zookeeper } from "./zookeeper";
 
 /**
@@ -18,39 +18,39 @@ export const yarn: ClusterRecipe = {
   prepare: (host, all) => `${zookeeper.prepare(host, all)}\n${prepare(host, all)}`,
   bringUp: async (runOn, all) => {
     const masters = all.slice(0, 2);
-    const start = async (hosts: readonly PlacedHost[], daemon: string): Promise<void> =>
+    const start = async (hosts: readonly HostWithAddress[], daemon: string): Promise<void> =>
       void (await Promise.all(
         hosts.map(({ name }) => runOn(name, `systemctl enable --now hadoop-yarn-${daemon} 2>&1`)),
       ));
     // Start ZooKeeper first, because a ResourceManager exits if it cannot reach ZooKeeper.
     await zookeeper.bringUp(runOn, all);
     await Promise.all([start(masters, "resourcemanager"), start(all, "nodemanager")]);
-    const ask = masters.map(({ name }) => `curl -s -m 3 http://${name}:8088/ws/v1/cluster`);
-    const states = ask.map((one) => `${one}/info`).join("; ");
-    const metrics = ask.map((one) => `${one}/metrics`).join("; ");
-    const isWhole = /STANDBY[^]*"activeNodes":3|ACTIVE[^]*STANDBY[^]*"activeNodes":3/;
-    await untilSays(runOn, masters[0]?.name ?? "", `${states}; ${metrics}; true`, isWhole, healthyWithinMs);
+    const curlCommands = masters.map(({ name }) => `curl -s -m 3 http://${name}:8088/ws/v1/cluster`);
+    const states = curlCommands.map((one) => `${one}/info`).join("; ");
+    const metrics = curlCommands.map((one) => `${one}/metrics`).join("; ");
+    const healthyPattern = /STANDBY[^]*"activeNodes":3|ACTIVE[^]*STANDBY[^]*"activeNodes":3/;
+    await waitForOutput(runOn, masters[0]?.name ?? "", `${states}; ${metrics}; true`, healthyPattern, startupTimeoutMs);
   },
 };
 
 /** The timeout is long because eight JVMs may have to start on two busy CPUs. */
-const healthyWithinMs = 300_000;
+const startupTimeoutMs = 300_000;
 
-function prepare(host: PlacedHost, all: readonly PlacedHost[]): string {
+function prepare(host: HostWithAddress, all: readonly HostWithAddress[]): string {
   const isMaster = all.indexOf(host) < 2;
   return `
-${layOut("yarn", { "core-site": coreSettings, "yarn-site": yarnSettings(all), "capacity-scheduler": queues })}
+${buildHadoopSetupScript("yarn", { "core-site": coreSettings, "yarn-site": buildYarnSite(all), "capacity-scheduler": queues })}
 touch /etc/hadoop/conf/yarn.exclude
 mkdir -p /data/1/yarn
-${["nodemanager", ...(isMaster ? ["resourcemanager"] : [])].map((daemon) => unit("yarn", daemon)).join("\n")}
+${["nodemanager", ...(isMaster ? ["resourcemanager"] : [])].map((daemon) => buildHadoopUnitScript("yarn", daemon)).join("\n")}
 chown -R yarn: /data/1/yarn /var/log/hadoop
 `;
 }
 
-const coreSettings: Settings = { "fs.defaultFS": "file:///" };
+const coreSettings: HadoopProperties = { "fs.defaultFS": "file:///" };
 
 /** Returns the yarn-site settings, with timeouts shortened so that failures are detected within seconds. */
-function yarnSettings(all: readonly PlacedHost[]): Settings {
+function buildYarnSite(all: readonly HostWithAddress[]): HadoopProperties {
   const [first = "", second = ""] = all.map(({ name }) => name);
   return {
     "yarn.resourcemanager.ha.enabled": true,
@@ -60,7 +60,7 @@ function yarnSettings(all: readonly PlacedHost[]): Settings {
     "yarn.resourcemanager.hostname.rm2": second,
     "yarn.resourcemanager.recovery.enabled": true,
     "yarn.resourcemanager.store.class": "org.apache.hadoop.yarn.server.resourcemanager.recovery.ZKRMStateStore",
-    "hadoop.zk.address": everywhere(all, 2181, ","),
+    "hadoop.zk.address": joinHostPorts(all, 2181, ","),
     "yarn.resourcemanager.nodes.exclude-path": "/etc/hadoop/conf/yarn.exclude",
     // A NodeManager is declared lost after 10 s without a heartbeat, instead of the default ten minutes.
     "yarn.nm.liveness-monitor.expiry-interval-ms": 10_000,
@@ -78,7 +78,7 @@ function yarnSettings(all: readonly PlacedHost[]): Settings {
   };
 }
 
-const queues: Settings = {
+const queues: HadoopProperties = {
   "yarn.scheduler.capacity.root.queues": "default,reports",
   "yarn.scheduler.capacity.root.default.capacity": 50,
   "yarn.scheduler.capacity.root.reports.capacity": 50,

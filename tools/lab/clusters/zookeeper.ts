@@ -1,4 +1,4 @@
-import { untilSays, type ClusterRecipe } from "./cluster-recipe";
+import { waitForOutput, type ClusterRecipe } from "./cluster-recipe";
 
 /** Debian's ZooKeeper jar omits the servlet API from its class path. Without it the admin server does not respond. */
 const classPath = ["zookeeper", "slf4j-log4j12", "log4j-1.2", "servlet-api"]
@@ -51,8 +51,8 @@ chown -R zookeeper:zookeeper /var/lib/zookeeper /etc/zookeeper/conf/
 ln -sf /etc/systemd/system/zookeeper.service /etc/systemd/system/multi-user.target.wants/
 `,
   bringUp: async (runOn, all) => {
-    const ask = "echo mntr | nc -N 127.0.0.1 2181; curl -sf -m 2 http://127.0.0.1:8080/commands/ruok";
+    const statusCommand = "echo mntr | nc -N 127.0.0.1 2181; curl -sf -m 2 http://127.0.0.1:8080/commands/ruok";
     const serving = /zk_server_state\s+(leader|follower)[^]*"error" : null/;
-    await Promise.all(all.map((host) => untilSays(runOn, host.name, ask, serving)));
+    await Promise.all(all.map((host) => waitForOutput(runOn, host.name, statusCommand, serving)));
   },
 };

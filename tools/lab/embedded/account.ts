@@ -4,7 +4,7 @@ import { userInfo } from "node:os";
 import { join } from "node:path";
 
 /** The OS account that owns a node's servers and files and is used for SSH logins. */
-export interface Account {
+export interface NodeAccount {
   readonly name: string;
   readonly uid: number;
   readonly gid: number;
@@ -17,31 +17,31 @@ export interface Account {
 }
 
 /** How nodes are isolated. With namespaces, each node has its own process table, host name and account files. */
-export type Seclusion = "namespaces" | "user-namespaces" | "none";
+export type IsolationMode = "namespaces" | "user-namespaces" | "none";
 
-const ordinaryUidFrom = 1000;
+const minRegularUid = 1000;
 const nobodyUid = 65_534;
 const unusableShells = ["/usr/sbin/nologin", "/sbin/nologin", "/bin/false", "/usr/bin/false", "/bin/sync"];
 
 /** Detects which isolation this machine allows: plain namespaces for root, user namespaces for other users, or none. */
-export function findSeclusion(): Seclusion {
+export function detectIsolationMode(): IsolationMode {
   if (process.platform !== "linux") return "none";
-  if (process.getuid?.() === 0) return works(secludingArguments("namespaces")) ? "namespaces" : "none";
-  return works(secludingArguments("user-namespaces")) ? "user-namespaces" : "none";
+  if (process.getuid?.() === 0) return canUnshare(buildUnshareArguments("namespaces")) ? "namespaces" : "none";
+  return canUnshare(buildUnshareArguments("user-namespaces")) ? "user-namespaces" : "none";
 }
 
 /**
  * Returns the `unshare` arguments that give a node its own namespaces. The network is shared, because Evenkeel must be
  * able to reach the node.
  */
-export function secludingArguments(seclusion: Exclude<Seclusion, "none">): readonly string[] {
+export function buildUnshareArguments(seclusion: Exclude<IsolationMode, "none">): readonly string[] {
   const own = ["--mount", "--uts", "--ipc", "--pid", "--fork", "--kill-child", "--mount-proc"];
   // --keep-caps is needed because mounting and setting the host name require the user namespace's capabilities after
   // exec.
   return seclusion === "namespaces" ? own : ["--user", "--map-current-user", "--keep-caps", ...own];
 }
 
-function works(unshareArguments: readonly string[]): boolean {
+function canUnshare(unshareArguments: readonly string[]): boolean {
   try {
     execFileSync("unshare", [...unshareArguments, "hostname", "keel-trial"], { stdio: "ignore" });
     return true;
@@ -56,15 +56,15 @@ function works(unshareArguments: readonly string[]): boolean {
  * non-root sshd can log in only its own account. This is normally the current user. For root, it is an account `keel`
  * that exists only inside the nodes, or an existing unprivileged account if namespaces are unavailable.
  */
-export function chooseAccount(seclusion: Seclusion, directory: string): Account {
+export function chooseNodeAccount(seclusion: IsolationMode, directory: string): NodeAccount {
   const uid = process.getuid?.() ?? -1;
   if (uid !== 0) {
     const own = userInfo();
     return { name: own.username, uid: own.uid, gid: own.gid, shell: own.shell ?? "/bin/sh", overlay: null };
   }
   const passwd = readFileSync("/etc/passwd", "utf8");
-  if (seclusion === "namespaces") return accountInsideNodes(passwd, directory);
-  const found = ordinaryAccount(passwd);
+  if (seclusion === "namespaces") return createOverlayAccount(passwd, directory);
+  const found = findRegularAccount(passwd);
   if (found === null)
     throw new Error(
       "the embedded cluster cannot run as root here: PostgreSQL refuses root, the machine forbids new namespaces, " +
@@ -73,7 +73,7 @@ export function chooseAccount(seclusion: Seclusion, directory: string): Account 
   return found;
 }
 
-function accountInsideNodes(passwd: string, directory: string): Account {
+function createOverlayAccount(passwd: string, directory: string): NodeAccount {
   const taken = new Set(passwd.split("\n").map((line) => Number(line.split(":")[2])));
   let uid = 20_000;
   while (taken.has(uid)) uid += 1;
@@ -85,11 +85,11 @@ function accountInsideNodes(passwd: string, directory: string): Account {
   return { name: "keel", uid, gid: uid, shell, overlay };
 }
 
-function ordinaryAccount(passwd: string): Account | null {
+function findRegularAccount(passwd: string): NodeAccount | null {
   for (const line of passwd.split("\n")) {
     const [name = "", , uidText, gidText, , , shell = ""] = line.split(":");
     const uid = Number(uidText);
-    if (uid < ordinaryUidFrom || uid === nobodyUid || unusableShells.includes(shell) || !existsSync(shell)) continue;
+    if (uid < minRegularUid || uid === nobodyUid || unusableShells.includes(shell) || !existsSync(shell)) continue;
     return { name, uid, gid: Number(gidText), shell, overlay: null };
   }
   return null;

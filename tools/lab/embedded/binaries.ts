@@ -4,10 +4,10 @@ import { delimiter, dirname, join, resolve } from "node:path";
 import { isUnpacked } from "../../setup/debian.mjs";
 
 /** Where PostgreSQL comes from, in order of preference. `debian` and `conda` are copies in .cache, made by `install-postgres.ts`. */
-export const binariesChoices = ["installed", "debian", "conda"] as const;
-export type BinariesChoice = (typeof binariesChoices)[number];
+export const postgresSources = ["installed", "debian", "conda"] as const;
+export type PostgresSource = (typeof postgresSources)[number];
 
-export interface Binaries {
+export interface PostgresBinaries {
   readonly directory: string;
   /** The PostgreSQL major version. */
   readonly major: number;
@@ -15,40 +15,40 @@ export interface Binaries {
 }
 
 /** The minimum version is 13 because the cluster's configuration uses wal_keep_size and max_slot_wal_keep_size. */
-export const oldestMajor = 13;
+export const minPostgresMajor = 13;
 
 const cache = resolve(import.meta.dirname, "../../../.cache");
-export const debianDirectory = join(cache, "postgresql-debian");
-export const condaDirectory = join(cache, "postgresql-conda");
+export const debianPostgresDirectory = join(cache, "postgresql-debian");
+export const condaPostgresDirectory = join(cache, "postgresql-conda");
 /**
  * A marker file written after micromamba finishes. It contains the installation path, because conda builds hard-code
  * that path.
  */
-export const condaStamp = join(condaDirectory, "installed-in");
+export const condaMarkerFile = join(condaPostgresDirectory, "installed-in");
 
 /**
  * Returns the newest usable PostgreSQL from the given source, or from the first source that has one. Returns null if
  * there is none.
  */
-export function findBinaries(choice?: BinariesChoice): Binaries | null {
-  for (const source of choice === undefined ? binariesChoices : [choice]) {
-    const found = chooseNewest(listCandidates(source));
+export function findPostgresBinaries(choice?: PostgresSource): PostgresBinaries | null {
+  for (const source of choice === undefined ? postgresSources : [choice]) {
+    const found = chooseNewestBinaries(listCandidates(source));
     if (found !== null) return found;
   }
   return null;
 }
 
-export function chooseNewest(directories: readonly string[]): Binaries | null {
-  const usable = directories.flatMap((directory) => inspect(directory) ?? []);
+export function chooseNewestBinaries(directories: readonly string[]): PostgresBinaries | null {
+  const usable = directories.flatMap((directory) => inspectBinDirectory(directory) ?? []);
   return usable.toSorted((one, other) => other.major - one.major)[0] ?? null;
 }
 
-function listCandidates(source: BinariesChoice): readonly string[] {
+function listCandidates(source: PostgresSource): readonly string[] {
   if (source === "debian")
-    return isUnpacked(debianDirectory, []) ? listBinDirectories(join(debianDirectory, "usr/lib/postgresql")) : [];
+    return isUnpacked(debianPostgresDirectory, []) ? listBinDirectories(join(debianPostgresDirectory, "usr/lib/postgresql")) : [];
   if (source === "conda")
-    return existsSync(condaStamp) && readFileSync(condaStamp, "utf8") === condaDirectory
-      ? [join(condaDirectory, "bin")]
+    return existsSync(condaMarkerFile) && readFileSync(condaMarkerFile, "utf8") === condaPostgresDirectory
+      ? [join(condaPostgresDirectory, "bin")]
       : [];
   const onPath = (process.env.PATH ?? "").split(delimiter).map((directory) => join(directory, "postgres"));
   return [
@@ -71,9 +71,9 @@ function listBinDirectories(parent: string, prefix = ""): readonly string[] {
 // postgres (PostgreSQL) 18.4
 // postgres (PostgreSQL) 15.18 (Debian 15.18-0+deb12u1)
 /** Returns null if the directory has only client programs, or a server that is too old or does not start. */
-function inspect(directory: string): Binaries | null {
+function inspectBinDirectory(directory: string): PostgresBinaries | null {
   if (!["postgres", "initdb", "pg_ctl"].every((program) => existsSync(join(directory, program)))) return null;
   const { status, stdout } = spawnSync(join(directory, "postgres"), ["--version"], { encoding: "utf8" });
   const major = status === 0 ? Number(/\) (\d+)/.exec(stdout)?.[1]) : 0;
-  return major >= oldestMajor ? { directory, major, hasRewind: existsSync(join(directory, "pg_rewind")) } : null;
+  return major >= minPostgresMajor ? { directory, major, hasRewind: existsSync(join(directory, "pg_rewind")) } : null;
 }

@@ -4,49 +4,49 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import pg from "pg";
-import { startSshd, systemSshd } from "../sshd";
-import { chooseAccount, findSeclusion, type Account, type Seclusion } from "./account";
-import { findBinaries, type BinariesChoice } from "./binaries";
+import { startSshd, getSshdPath } from "../sshd";
+import { chooseNodeAccount, detectIsolationMode, type NodeAccount, type IsolationMode } from "./account";
+import { findPostgresBinaries, type PostgresSource } from "./binaries";
 import { makeClientKey, writeKnownHosts, writeSshConfig, type ClientKey } from "./client-files";
 import { startInProcessSshServer } from "./in-process-ssh-server";
 import { describeMissingPostgres } from "./install-postgres";
-import { layOutNodes, type EmbeddedNode } from "./node-layout";
-import { serverOf, signalServer } from "./postmaster";
-import { openRoom, startSupervisor, type Room } from "./room";
+import { planNodeLayout, type EmbeddedNode } from "./node-layout";
+import { findServerProcesses, signalServer } from "./postmaster";
+import { createNodeSandbox, startSupervisor, type NodeSandbox } from "./room";
 import {
-  allowReplication,
-  allStreaming,
+  createRolesAndSlots,
+  waitUntilStreaming,
   copyToStandbys,
-  makeDatabaseCluster,
-  makeOwned,
+  initDatabaseCluster,
+  createOwnedDirectory,
   replicationUser,
-  startServer,
+  startPostgresServer,
   superuser,
-  writeOwned,
+  writeOwnedFile,
 } from "./streaming";
 
 export type { EmbeddedNode } from "./node-layout";
 
-export interface EmbeddedOptions {
+export interface EmbeddedClusterOptions {
   /**
    * An empty or missing directory with a short path. It holds all cluster files and is removed when the cluster stops.
    */
   readonly directory?: string;
-  readonly binaries?: BinariesChoice;
+  readonly binaries?: PostgresSource;
   /** With `none`, known_hosts is empty and the client has to prompt for host keys. The default is `all`. */
   readonly knownHosts?: "all" | "none";
   /** The three node names. The first node is the primary. */
   readonly names?: readonly [string, string, string];
   /** Defaults to the strongest isolation that this machine allows. */
-  readonly seclusion?: Seclusion;
+  readonly seclusion?: IsolationMode;
   /** Defaults to the system's OpenSSH sshd, if installed. */
-  readonly sshServers?: SshServers;
+  readonly sshServers?: SshServerKind;
   /** Receives a one-line notice if a substitute SSH server is used. Defaults to standard error. */
   readonly say?: (line: string) => void;
 }
 
 /** Which SSH server the nodes use: OpenSSH, or an in-process server if OpenSSH is not installed. */
-export type SshServers = "openssh" | "in-process";
+export type SshServerKind = "openssh" | "in-process";
 
 /** A real three-node PostgreSQL cluster with a separate SSH server for each node. */
 export interface EmbeddedCluster {
@@ -55,9 +55,9 @@ export interface EmbeddedCluster {
   readonly sshConfigPath: string;
   readonly knownHostsPath: string;
   readonly identityFile: string;
-  readonly sshServers: SshServers;
+  readonly sshServers: SshServerKind;
   /** With `none`, each node sees the processes of all three nodes. */
-  readonly seclusion: Seclusion;
+  readonly seclusion: IsolationMode;
   /** PostgreSQL's major version. */
   readonly major: number;
   /** Whether the nodes have pg_rewind and pg_basebackup. */
@@ -87,31 +87,31 @@ export interface EmbeddedCluster {
   stop(): Promise<void>;
 }
 
-interface Parts {
+interface ClusterResources {
   readonly directory: string;
-  readonly account: Account;
-  readonly seclusion: Seclusion;
+  readonly account: NodeAccount;
+  readonly seclusion: IsolationMode;
   readonly nodes: readonly EmbeddedNode[];
-  readonly rooms: ReadonlyMap<string, Room>;
+  readonly rooms: ReadonlyMap<string, NodeSandbox>;
   readonly key: ClientKey;
   readonly superuserPassword: string;
 }
 
 /** Returns null if the embedded cluster can run on this machine, or else a message that describes what is missing. */
-export function whatIsMissing(): string | null {
-  return findBinaries() === null ? describeMissingPostgres() : null;
+export function describeMissingPrerequisite(): string | null {
+  return findPostgresBinaries() === null ? describeMissingPostgres() : null;
 }
 
 /**
  * Starts three PostgreSQL servers with streaming replication, each with an SSH server. Resolves when both standbys are
  * streaming.
  */
-export async function startEmbeddedCluster(options: EmbeddedOptions = {}): Promise<EmbeddedCluster> {
+export async function startEmbeddedCluster(options: EmbeddedClusterOptions = {}): Promise<EmbeddedCluster> {
   const startedAt = performance.now();
-  const binaries = findBinaries(options.binaries);
+  const binaries = findPostgresBinaries(options.binaries);
   if (binaries === null) throw new Error(describeMissingPostgres());
-  const sshServers = options.sshServers ?? (systemSshd() === null ? "in-process" : "openssh");
-  if (sshServers === "in-process") (options.say ?? console.error)(standIn);
+  const sshServers = options.sshServers ?? (getSshdPath() === null ? "in-process" : "openssh");
+  if (sshServers === "in-process") (options.say ?? console.error)(inProcessSshNotice);
   const directory = prepareDirectory(options.directory);
   const servers: { stop(): Promise<void> }[] = [];
   const supervisor = startSupervisor(directory);
@@ -123,24 +123,24 @@ export async function startEmbeddedCluster(options: EmbeddedOptions = {}): Promi
     if (existsSync(directory)) throw new Error(`${directory} could not be removed`);
   };
   try {
-    const parts = await openParts(directory, options, binaries.directory);
-    const [sshds] = await Promise.all([startSshServers(parts, sshServers, servers), startReplication(parts)]);
+    const resources = await createResources(directory, options, binaries.directory);
+    const [sshds] = await Promise.all([startSshServers(resources, sshServers, servers), startReplication(resources)]);
     const knownHostsPath = join(directory, "client", "known_hosts");
     writeKnownHosts(knownHostsPath, options.knownHosts === "none" ? [] : sshds);
     const sshConfigPath = join(directory, "client", "ssh_config");
-    writeSshConfig(sshConfigPath, parts.nodes, parts.key, knownHostsPath);
+    writeSshConfig(sshConfigPath, resources.nodes, resources.key, knownHostsPath);
     return {
-      ...commandsOf(parts),
-      nodes: parts.nodes as unknown as EmbeddedCluster["nodes"],
+      ...createClusterCommands(resources),
+      nodes: resources.nodes as unknown as EmbeddedCluster["nodes"],
       directory,
       sshConfigPath,
       knownHostsPath,
-      identityFile: parts.key.path,
+      identityFile: resources.key.path,
       sshServers,
-      seclusion: parts.seclusion,
+      seclusion: resources.seclusion,
       major: binaries.major,
       hasRewind: binaries.hasRewind,
-      replicationPasswordFile: passwordFileOf(directory),
+      replicationPasswordFile: getPasswordFilePath(directory),
       startedInMs: performance.now() - startedAt,
       stop,
     };
@@ -150,7 +150,7 @@ export async function startEmbeddedCluster(options: EmbeddedOptions = {}): Promi
   }
 }
 
-const standIn =
+const inProcessSshNotice =
   "An SSH server inside this process (ssh2) stands in for OpenSSH's sshd before each node: keys, commands and forwarding only.";
 
 function prepareDirectory(given: string | undefined): string {
@@ -165,31 +165,31 @@ function prepareDirectory(given: string | undefined): string {
   return directory;
 }
 
-async function openParts(directory: string, options: EmbeddedOptions, binDirectory: string): Promise<Parts> {
-  const seclusion = options.seclusion ?? findSeclusion();
-  const account = chooseAccount(seclusion, directory);
-  makeOwned(account, join(directory, "home"));
-  const nodes = await layOutNodes(
+async function createResources(directory: string, options: EmbeddedClusterOptions, binDirectory: string): Promise<ClusterResources> {
+  const seclusion = options.seclusion ?? detectIsolationMode();
+  const account = chooseNodeAccount(seclusion, directory);
+  createOwnedDirectory(account, join(directory, "home"));
+  const nodes = await planNodeLayout(
     directory,
     options.names ?? ["keel-1", "keel-2", "keel-3"],
     binDirectory,
     account.name,
   );
-  const rooms = new Map<string, Room>();
+  const rooms = new Map<string, NodeSandbox>();
   for (const node of nodes) {
-    makeOwned(account, join(directory, node.name));
-    makeOwned(account, node.socketDirectory);
-    rooms.set(node.name, await openRoom(seclusion, account, directory, node.name));
+    createOwnedDirectory(account, join(directory, node.name));
+    createOwnedDirectory(account, node.socketDirectory);
+    rooms.set(node.name, await createNodeSandbox(seclusion, account, directory, node.name));
   }
   const key = makeClientKey(join(directory, "client"));
-  return { directory, account, seclusion, nodes, rooms, key, superuserPassword: newPassword() };
+  return { directory, account, seclusion, nodes, rooms, key, superuserPassword: generatePassword() };
 }
 
-function newPassword(): string {
+function generatePassword(): string {
   return randomBytes(18).toString("hex");
 }
 
-function passwordFileOf(directory: string): string {
+function getPasswordFilePath(directory: string): string {
   return join(directory, "home", "replication-password");
 }
 
@@ -199,22 +199,22 @@ interface NodeSshServer {
 }
 
 async function startSshServers(
-  parts: Parts,
-  sshServers: SshServers,
+  resources: ClusterResources,
+  sshServers: SshServerKind,
   started: { stop(): Promise<void> }[],
 ): Promise<readonly NodeSshServer[]> {
   return Promise.all(
-    parts.nodes.map(async (node): Promise<NodeSshServer> => {
-      const room = roomOf(parts, node.name);
+    resources.nodes.map(async (node): Promise<NodeSshServer> => {
+      const room = getNodeSandbox(resources, node.name);
       const { address, sshPort: port } = node;
-      const { account, key } = parts;
+      const { account, key } = resources;
       if (sshServers === "in-process") {
         const server = await startInProcessSshServer({ address, port, authorizedKey: key.publicLine, account, room });
         started.push(server);
         return { node, hostKeys: [server.hostKey] };
       }
       const sshd = await startSshd({
-        directory: join(parts.directory, node.name, "ssh"),
+        directory: join(resources.directory, node.name, "ssh"),
         address,
         port,
         authorizedKeys: [key.publicLine],
@@ -229,34 +229,34 @@ async function startSshServers(
   );
 }
 
-async function startReplication(parts: Parts): Promise<void> {
-  const [first, ...standbys] = parts.nodes;
+async function startReplication(resources: ClusterResources): Promise<void> {
+  const [first, ...standbys] = resources.nodes;
   if (first === undefined) throw new Error("a cluster needs nodes");
-  const replicationPassword = newPassword();
-  const passwordFile = passwordFileOf(parts.directory);
-  writeOwned(parts.account, passwordFile, `*:*:*:${replicationUser}:${replicationPassword}\n`);
-  await makeDatabaseCluster(roomOf(parts, first.name), first, parts.account, parts.superuserPassword);
-  await startServer(roomOf(parts, first.name), first);
-  await withClient(parts, first, async (primary) => {
-    await allowReplication(primary, parts.account, standbys, replicationPassword);
-    await copyToStandbys(primary, first, standbys, parts.account, passwordFile);
-    await Promise.all(standbys.map((standby) => startServer(roomOf(parts, standby.name), standby)));
-    await allStreaming(primary, standbys);
+  const replicationPassword = generatePassword();
+  const passwordFile = getPasswordFilePath(resources.directory);
+  writeOwnedFile(resources.account, passwordFile, `*:*:*:${replicationUser}:${replicationPassword}\n`);
+  await initDatabaseCluster(getNodeSandbox(resources, first.name), first, resources.account, resources.superuserPassword);
+  await startPostgresServer(getNodeSandbox(resources, first.name), first);
+  await withClient(resources, first, async (primary) => {
+    await createRolesAndSlots(primary, resources.account, standbys, replicationPassword);
+    await copyToStandbys(primary, first, standbys, resources.account, passwordFile);
+    await Promise.all(standbys.map((standby) => startPostgresServer(getNodeSandbox(resources, standby.name), standby)));
+    await waitUntilStreaming(primary, standbys);
   });
 }
 
-function roomOf(parts: Parts, node: string): Room {
-  const room = parts.rooms.get(node);
+function getNodeSandbox(resources: ClusterResources, node: string): NodeSandbox {
+  const room = resources.rooms.get(node);
   if (room === undefined) throw new Error(`there is no node ${node}`);
   return room;
 }
 
-async function withClient<T>(parts: Parts, node: EmbeddedNode, use: (client: pg.Client) => Promise<T>): Promise<T> {
+async function withClient<T>(resources: ClusterResources, node: EmbeddedNode, use: (client: pg.Client) => Promise<T>): Promise<T> {
   const client = new pg.Client({
     host: node.address,
     port: node.postgresPort,
     user: superuser,
-    password: parts.superuserPassword,
+    password: resources.superuserPassword,
     database: "postgres",
     connectionTimeoutMillis: 10_000,
   });
@@ -270,32 +270,32 @@ async function withClient<T>(parts: Parts, node: EmbeddedNode, use: (client: pg.
   }
 }
 
-function commandsOf(
-  parts: Parts,
+function createClusterCommands(
+  resources: ClusterResources,
 ): Pick<EmbeddedCluster, "primary" | "killPrimary" | "kill" | "hang" | "resume" | "isRunning" | "start" | "psql"> {
   const find = (name: string): EmbeddedNode => {
-    const node = parts.nodes.find((one) => one.name === name);
+    const node = resources.nodes.find((one) => one.name === name);
     if (node === undefined) throw new Error(`there is no node ${name}`);
     return node;
   };
-  const running = (name: string) => {
-    const server = serverOf(find(name).dataDirectory);
+  const getRunningServer = (name: string) => {
+    const server = findServerProcesses(find(name).dataDirectory);
     if (server === null) throw new Error(`no PostgreSQL server runs on ${name}`);
     return server;
   };
   const psql = async (name: string, statement: string) =>
-    withClient(parts, find(name), async (client) => (await client.query<Record<string, unknown>>(statement)).rows);
+    withClient(resources, find(name), async (client) => (await client.query<Record<string, unknown>>(statement)).rows);
   const hung = new Set<string>();
   const primary = async (): Promise<EmbeddedNode | null> => {
     const found: EmbeddedNode[] = [];
-    for (const node of parts.nodes) {
-      if (serverOf(node.dataDirectory) === null || hung.has(node.name)) continue;
+    for (const node of resources.nodes) {
+      if (findServerProcesses(node.dataDirectory) === null || hung.has(node.name)) continue;
       const [row] = await psql(node.name, "SELECT pg_is_in_recovery() AS standby");
       if (row?.["standby"] === false) found.push(node);
     }
     return found.length === 1 ? (found[0] ?? null) : null;
   };
-  const kill = (name: string): void => signalServer(running(name), "SIGKILL");
+  const kill = (name: string): void => signalServer(getRunningServer(name), "SIGKILL");
   return {
     psql,
     primary,
@@ -304,18 +304,18 @@ function commandsOf(
       const node = await primary();
       if (node === null) throw new Error("there is not one primary to kill");
       kill(node.name);
-      while (serverOf(node.dataDirectory) !== null) await pause(10);
+      while (findServerProcesses(node.dataDirectory) !== null) await pause(10);
       return node;
     },
     hang: (name) => {
-      signalServer(running(name), "SIGSTOP");
+      signalServer(getRunningServer(name), "SIGSTOP");
       hung.add(name);
     },
     resume: (name) => {
-      signalServer(running(name), "SIGCONT");
+      signalServer(getRunningServer(name), "SIGCONT");
       hung.delete(name);
     },
-    isRunning: (name) => serverOf(find(name).dataDirectory) !== null,
-    start: (name) => startServer(roomOf(parts, name), find(name)),
+    isRunning: (name) => findServerProcesses(find(name).dataDirectory) !== null,
+    start: (name) => startPostgresServer(getNodeSandbox(resources, name), find(name)),
   };
 }

@@ -1,14 +1,14 @@
-import { binariesChoices } from "./binaries";
+import { postgresSources } from "./binaries";
 import { startEmbeddedCluster } from "./embedded-cluster";
 
 /**
  * Starts an embedded cluster from the command line and keeps it running until Ctrl-C: `npx tsx
  * test/lab/embedded/hold-cluster.ts [directory] [installed|debian|conda]`.
  */
-async function hold(): Promise<void> {
+async function runUntilInterrupted(): Promise<void> {
   const [directory, source] = process.argv.slice(2);
-  const binaries = binariesChoices.find((choice) => choice === source);
-  if (source !== undefined && binaries === undefined) throw new Error(`Choose one of: ${binariesChoices.join(", ")}`);
+  const binaries = postgresSources.find((choice) => choice === source);
+  if (source !== undefined && binaries === undefined) throw new Error(`Choose one of: ${postgresSources.join(", ")}`);
   const cluster = await startEmbeddedCluster({
     ...(directory !== undefined && directory !== "" && { directory }),
     ...(binaries !== undefined && { binaries }),
@@ -19,4 +19,4 @@ async function hold(): Promise<void> {
   process.once("SIGTERM", release);
 }
 
-void hold();
+void runUntilInterrupted();

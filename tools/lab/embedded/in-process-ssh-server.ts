@@ -2,8 +2,8 @@ import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
 import ssh2, { type AuthContext, type Connection, type ServerChannel } from "ssh2";
-import type { Account } from "./account";
-import type { Room } from "./room";
+import type { NodeAccount } from "./account";
+import type { NodeSandbox } from "./room";
 
 export interface InProcessSshServer {
   /** Public host key line, `<type> <base64>`, without comment. */
@@ -16,7 +16,7 @@ export interface InProcessSshServer {
  * A Node.js script that relays stdin and stdout to a Unix socket. It runs in the node's sandbox so that peer
  * authentication sees the node's account.
  */
-const socketCarrier =
+const socketRelayScript =
   'const s=require("net").connect(process.argv[1]);s.once("connect",()=>process.stderr.write("+"));' +
   's.on("error",()=>process.exit(1));process.stdin.pipe(s).pipe(process.stdout)';
 
@@ -29,17 +29,17 @@ export async function startInProcessSshServer(options: {
   readonly address: string;
   readonly port: number;
   readonly authorizedKey: string;
-  readonly account: Account;
-  readonly room: Room;
+  readonly account: NodeAccount;
+  readonly room: NodeSandbox;
 }): Promise<InProcessSshServer> {
   const pair = ssh2.utils.generateKeyPairSync("ecdsa", { bits: 256, comment: "" });
-  const authorized = parsedKey(options.authorizedKey);
+  const authorized = parsePublicKey(options.authorizedKey);
   const connections = new Set<Connection>();
   const children = new Set<ChildProcessWithoutNullStreams>();
 
-  function start(words: readonly string[]): ChildProcessWithoutNullStreams {
+  function start(argv: readonly string[]): ChildProcessWithoutNullStreams {
     const { prefix, environment, identity } = options.room;
-    const [program = "", ...args] = [...prefix, ...words];
+    const [program = "", ...args] = [...prefix, ...argv];
     const child = spawn(program, args, {
       ...identity,
       cwd: environment["HOME"],
@@ -97,11 +97,11 @@ export async function startInProcessSshServer(options: {
       socket.once("error", reject);
       socket.once("connect", () => {
         socket.off("error", reject);
-        join(accept(), socket);
+        connectStreams(accept(), socket);
       });
     });
     connection.on("openssh.streamlocal", (accept, reject, { socketPath }) => {
-      const child = start([process.execPath, "-e", socketCarrier, socketPath]);
+      const child = start([process.execPath, "-e", socketRelayScript, socketPath]);
       child.once("close", reject);
       child.once("error", () => undefined);
       child.stderr.once("data", () => {
@@ -131,14 +131,14 @@ export async function startInProcessSshServer(options: {
   };
 }
 
-function join(channel: Duplex, socket: Duplex): void {
+function connectStreams(channel: Duplex, socket: Duplex): void {
   channel.on("error", () => socket.destroy());
   socket.on("error", () => channel.destroy());
   channel.once("close", () => socket.destroy());
   channel.pipe(socket).pipe(channel);
 }
 
-function parsedKey(line: string): ssh2.ParsedKey {
+function parsePublicKey(line: string): ssh2.ParsedKey {
   const parsed = ssh2.utils.parseKey(line);
   if (parsed instanceof Error) throw parsed;
   return parsed;

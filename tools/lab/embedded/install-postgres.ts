@@ -2,20 +2,20 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { installPackages, isDebian, unpackPackages } from "../../setup/debian.mjs";
-import { condaDirectory, condaStamp, debianDirectory, findBinaries, oldestMajor } from "./binaries";
+import { condaPostgresDirectory, condaMarkerFile, debianPostgresDirectory, findPostgresBinaries, minPostgresMajor } from "./binaries";
 
 /**
  * Installs PostgreSQL from Debian or conda-forge if this machine has none. Returns whether PostgreSQL is available
  * afterwards.
  */
-export function providePostgres(): boolean {
+export function ensurePostgresInstalled(): boolean {
   const isRoot = process.getuid?.() === 0;
   const installers = [
     ...(isDebian() ? [isRoot ? () => installPackages(["postgresql"]) : unpackDebianPostgres] : []),
     ...(hasMicromamba() ? [installCondaPostgres] : []),
   ];
   for (const install of installers) {
-    if (findBinaries() !== null) return true;
+    if (findPostgresBinaries() !== null) return true;
     try {
       install();
     } catch (error) {
@@ -23,15 +23,15 @@ export function providePostgres(): boolean {
       console.error(`PostgreSQL could not be fetched: ${(error as Error).message}`);
     }
   }
-  return findBinaries() !== null;
+  return findPostgresBinaries() !== null;
 }
 
 export function unpackDebianPostgres(): void {
-  unpackPackages(debianDirectory, ["postgresql"], {
+  unpackPackages(debianPostgresDirectory, ["postgresql"], {
     include: /^postgresql(-client)?-\d+$/,
     adjust: () => {
       // LLVM is not unpacked. The server runs without JIT if this module is missing, but fails a query if the module cannot be loaded.
-      const versions = join(debianDirectory, "usr/lib/postgresql");
+      const versions = join(debianPostgresDirectory, "usr/lib/postgresql");
       for (const version of readdirSync(versions)) rmSync(join(versions, version, "lib/llvmjit.so"), { force: true });
     },
   });
@@ -42,21 +42,21 @@ export function hasMicromamba(): boolean {
 }
 
 export function installCondaPostgres(): void {
-  console.log(`Installing conda-forge's PostgreSQL into ${condaDirectory}.`);
-  rmSync(condaDirectory, { recursive: true, force: true });
+  console.log(`Installing conda-forge's PostgreSQL into ${condaPostgresDirectory}.`);
+  rmSync(condaPostgresDirectory, { recursive: true, force: true });
   const channel = ["--override-channels", "--channel", "conda-forge"];
-  execFileSync("micromamba", ["create", "--quiet", "--yes", ...channel, "--prefix", condaDirectory, "postgresql=18"], {
+  execFileSync("micromamba", ["create", "--quiet", "--yes", ...channel, "--prefix", condaPostgresDirectory, "postgresql=18"], {
     stdio: ["ignore", "ignore", "inherit"],
   });
-  writeFileSync(condaStamp, condaDirectory);
+  writeFileSync(condaMarkerFile, condaPostgresDirectory);
 }
 
 export function describeMissingPostgres(): string {
   const osRelease = existsSync("/etc/os-release") ? readFileSync("/etc/os-release", "utf8") : "";
-  return `there is no PostgreSQL ${oldestMajor} or newer; install it with: ${chooseInstallLine(process.platform, osRelease)}`;
+  return `there is no PostgreSQL ${minPostgresMajor} or newer; install it with: ${chooseInstallCommand(process.platform, osRelease)}`;
 }
 
-const installLines: Readonly<Record<string, string>> = {
+const installCommands: Readonly<Record<string, string>> = {
   debian: "sudo apt-get install postgresql",
   fedora: "sudo dnf install postgresql-server",
   suse: "sudo zypper install postgresql-server",
@@ -67,12 +67,12 @@ const installLines: Readonly<Record<string, string>> = {
 // Returns the PostgreSQL install command for this platform. Sample `osRelease`:
 // ID="rocky"
 // ID_LIKE="rhel centos fedora"
-export function chooseInstallLine(platform: string, osRelease: string): string {
+export function chooseInstallCommand(platform: string, osRelease: string): string {
   if (platform === "darwin") return "brew install postgresql@18";
   if (platform === "win32") return "wsl --install Debian (the demo cluster needs Linux or macOS)";
   // RHEL 8 and its rebuilds install PostgreSQL 10 unless a newer stream is named.
   if (/^PLATFORM_ID="platform:el8"$/m.test(osRelease)) return "sudo dnf module install postgresql:16";
   const ids = [...osRelease.matchAll(/^ID(?:_LIKE)?="?([^"\n]*)/gm)].flatMap(([, value = ""]) => value.split(" "));
-  const line = ids.map((id) => installLines[id]).find((one) => one !== undefined);
+  const line = ids.map((id) => installCommands[id]).find((one) => one !== undefined);
   return line ?? "your package manager, and put the directory of initdb on PATH";
 }

@@ -1,6 +1,6 @@
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { freePort } from "../free-port";
+import { findFreePort } from "../free-port";
 
 /** The address, ports and paths of one node in the embedded cluster. */
 export interface EmbeddedNode {
@@ -17,54 +17,54 @@ export interface EmbeddedNode {
 }
 
 // sockaddr_un.sun_path holds 108 bytes including the terminating NUL. PostgreSQL rejects longer socket paths.
-const longestSocketPath = 107;
+const maxSocketPathBytes = 107;
 
 /**
  * Assigns addresses, ports and directories to the nodes. On Linux each node has its own loopback address and all use
  * the same ports. Elsewhere they share one address and use different ports.
  */
-export async function layOutNodes(
+export async function planNodeLayout(
   directory: string,
   names: readonly string[],
   binDirectory: string,
   account: string,
 ): Promise<readonly EmbeddedNode[]> {
-  const places = await findPlaces(names.length);
+  const endpoints = await findEndpoints(names.length);
   return names.map((name, index) => {
-    const place = places[index];
-    if (place === undefined) throw new Error(`no place for ${name}`);
+    const endpoint = endpoints[index];
+    if (endpoint === undefined) throw new Error(`no place for ${name}`);
     const socketDirectory = join(directory, name, "run");
-    const socketPath = join(socketDirectory, `.s.PGSQL.${place.postgresPort}`);
-    if (Buffer.byteLength(socketPath) > longestSocketPath)
+    const socketPath = join(socketDirectory, `.s.PGSQL.${endpoint.postgresPort}`);
+    if (Buffer.byteLength(socketPath) > maxSocketPathBytes)
       throw new Error(
-        `${socketPath} is longer than the ${longestSocketPath} bytes of a Unix socket path; give a shorter directory`,
+        `${socketPath} is longer than the ${maxSocketPathBytes} bytes of a Unix socket path; give a shorter directory`,
       );
-    return { name, ...place, dataDirectory: join(directory, name, "data"), socketDirectory, binDirectory, account };
+    return { name, ...endpoint, dataDirectory: join(directory, name, "data"), socketDirectory, binDirectory, account };
   });
 }
 
-async function findPlaces(
+async function findEndpoints(
   count: number,
 ): Promise<readonly { readonly address: string; readonly sshPort: number; readonly postgresPort: number }[]> {
   const own = Array.from({ length: count }, (_, index) => `127.0.0.${index + 2}`);
-  if (await allUsable(own)) {
-    const sshPort = await freePort(own);
-    const postgresPort = await freePort(own);
+  if (await canBindAll(own)) {
+    const sshPort = await findFreePort(own);
+    const postgresPort = await findFreePort(own);
     return own.map((address) => ({ address, sshPort, postgresPort }));
   }
   const shared = "127.0.0.1";
-  const places = [];
+  const endpoints = [];
   for (let index = 0; index < count; index += 1)
-    places.push({ address: shared, sshPort: await freePort([shared]), postgresPort: await freePort([shared]) });
-  return places;
+    endpoints.push({ address: shared, sshPort: await findFreePort([shared]), postgresPort: await findFreePort([shared]) });
+  return endpoints;
 }
 
-async function allUsable(addresses: readonly string[]): Promise<boolean> {
-  const tried = await Promise.all(addresses.map(usable));
+async function canBindAll(addresses: readonly string[]): Promise<boolean> {
+  const tried = await Promise.all(addresses.map(canBind));
   return tried.every(Boolean);
 }
 
-function usable(address: string): Promise<boolean> {
+function canBind(address: string): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once("error", () => resolve(false));

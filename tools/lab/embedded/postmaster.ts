@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, readdirSync, readlinkSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { childrenOf } from "../sshd";
-import { idsOf } from "./room";
+import { listDescendantPids } from "../sshd";
+import { readNamespacePids } from "./room";
 
 /** The PIDs of a running server in this process's PID namespace. */
 export interface ServerProcesses {
@@ -15,21 +15,21 @@ export interface ServerProcesses {
  * may be stale or reused and is relative to the node's namespace, so it is trusted only if that process uses this data
  * directory.
  */
-export function serverOf(dataDirectory: string): ServerProcesses | null {
+export function findServerProcesses(dataDirectory: string): ServerProcesses | null {
   const pidFile = join(dataDirectory, "postmaster.pid");
   if (!existsSync(pidFile)) return null;
-  const written = Number(readFileSync(pidFile, "utf8").split("\n")[0]);
-  const postmaster = process.platform === "linux" ? byProc(dataDirectory, written) : byPs(dataDirectory, written);
-  return postmaster === null ? null : { postmaster, children: childrenOf(postmaster) };
+  const recordedPid = Number(readFileSync(pidFile, "utf8").split("\n")[0]);
+  const postmaster = process.platform === "linux" ? findPostmasterViaProc(dataDirectory, recordedPid) : findPostmasterViaPs(dataDirectory, recordedPid);
+  return postmaster === null ? null : { postmaster, children: listDescendantPids(postmaster) };
 }
 
-function byProc(dataDirectory: string, written: number): number | null {
-  const wanted = realpathSync(dataDirectory);
+function findPostmasterViaProc(dataDirectory: string, recordedPid: number): number | null {
+  const realDirectory = realpathSync(dataDirectory);
   for (const entry of readdirSync("/proc")) {
     const pid = Number(entry);
     if (!Number.isInteger(pid)) continue;
     try {
-      if (readlinkSync(`/proc/${pid}/cwd`) === wanted && idsOf(pid).at(-1) === written) return pid;
+      if (readlinkSync(`/proc/${pid}/cwd`) === realDirectory && readNamespacePids(pid).at(-1) === recordedPid) return pid;
     } catch (error) {
       // The process has exited since the listing, or it belongs to another account and so is not part of the cluster.
       const code = (error as NodeJS.ErrnoException).code;
@@ -39,10 +39,10 @@ function byProc(dataDirectory: string, written: number): number | null {
   return null;
 }
 
-function byPs(dataDirectory: string, written: number): number | null {
+function findPostmasterViaPs(dataDirectory: string, recordedPid: number): number | null {
   try {
-    const line = execFileSync("ps", ["-p", String(written), "-o", "args="], { encoding: "utf8" });
-    return line.includes(`-D ${dataDirectory}`) ? written : null;
+    const line = execFileSync("ps", ["-p", String(recordedPid), "-o", "args="], { encoding: "utf8" });
+    return line.includes(`-D ${dataDirectory}`) ? recordedPid : null;
   } catch (error) {
     // ps exits with status 1 if the process does not exist.
     if ((error as { status?: number }).status === 1) return null;

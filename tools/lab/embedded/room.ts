@@ -3,14 +3,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { childrenOf } from "../sshd";
-import { secludingArguments, type Account, type Seclusion } from "./account";
+import { listDescendantPids } from "../sshd";
+import { buildUnshareArguments, type NodeAccount, type IsolationMode } from "./account";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const runFile = promisify(execFile);
 
 /** The environment in which a node's processes run: either separate namespaces or directly on the machine. */
-export interface Room {
+export interface NodeSandbox {
   /** Command-line arguments to put before a program so that it runs in this sandbox as the node's account. */
   readonly prefix: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -21,13 +21,13 @@ export interface Room {
 }
 
 /** Creates the sandbox for one node. Processes started in the sandbox are killed when this process exits. */
-export async function openRoom(
-  seclusion: Seclusion,
-  account: Account,
+export async function createNodeSandbox(
+  seclusion: IsolationMode,
+  account: NodeAccount,
   clusterDirectory: string,
   node: string,
-): Promise<Room> {
-  const prefix = seclusion === "none" ? [] : await secludedPrefix(seclusion, account, clusterDirectory, node);
+): Promise<NodeSandbox> {
+  const prefix = seclusion === "none" ? [] : await createNamespacePrefix(seclusion, account, clusterDirectory, node);
   const changesAccount = seclusion === "none" && process.getuid?.() !== account.uid;
   const identity = changesAccount ? { uid: account.uid, gid: account.gid } : {};
   const environment = {
@@ -48,20 +48,20 @@ export async function openRoom(
   };
 }
 
-async function secludedPrefix(
-  seclusion: Exclude<Seclusion, "none">,
-  account: Account,
+async function createNamespacePrefix(
+  seclusion: Exclude<IsolationMode, "none">,
+  account: NodeAccount,
   clusterDirectory: string,
   node: string,
 ): Promise<readonly string[]> {
   const script = join(here, "node-init.sh");
   const overlay = account.overlay === null ? ["-", "-"] : [account.overlay.passwd, account.overlay.group];
   // The trailing slash lets the supervisor distinguish this directory from others with the same prefix.
-  const args = [...secludingArguments(seclusion), "sh", script, `${clusterDirectory}/`, node, ...overlay];
+  const args = [...buildUnshareArguments(seclusion), "sh", script, `${clusterDirectory}/`, node, ...overlay];
   const init = spawn("unshare", args, { stdio: ["pipe", "pipe", "pipe"], detached: true });
-  await saysReady(init, node);
+  await waitUntilReady(init, node);
   writeFileSync(join(clusterDirectory, "own-ipc"), "");
-  const inner = childrenOf(init.pid ?? -1)[0];
+  const inner = listDescendantPids(init.pid ?? -1)[0];
   if (inner === undefined) throw new Error(`the first process of ${node} ended at once`);
   const enter = ["nsenter", "--target", String(inner), "--mount", "--uts", "--ipc", "--pid"];
   return seclusion === "namespaces"
@@ -69,14 +69,14 @@ async function secludedPrefix(
     : [...enter, "--user", "--preserve-credentials", "--"];
 }
 
-function saysReady(init: ChildProcess, node: string): Promise<void> {
-  let complaint = "";
-  init.stderr?.setEncoding("utf8").on("data", (text: string) => (complaint += text));
+function waitUntilReady(init: ChildProcess, node: string): Promise<void> {
+  let errorOutput = "";
+  init.stderr?.setEncoding("utf8").on("data", (text: string) => (errorOutput += text));
   return new Promise((resolve, reject) => {
     init.stdout?.once("data", () => resolve());
     init.once("error", reject);
     init.once("exit", (code) =>
-      reject(new Error(`the namespaces of ${node} were not made (exit ${code}): ${complaint}`)),
+      reject(new Error(`the namespaces of ${node} were not made (exit ${code}): ${errorOutput}`)),
     );
   });
 }
@@ -94,7 +94,7 @@ export function startSupervisor(clusterDirectory: string): ChildProcess {
 }
 
 /** Returns a process's PID in each of its PID namespaces, outermost first. */
-export function idsOf(pid: number): readonly number[] {
+export function readNamespacePids(pid: number): readonly number[] {
   const line = /^NSpid:\s+(.*)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
   return line === undefined ? [pid] : line.trim().split(/\s+/).map(Number);
 }

@@ -1,6 +1,6 @@
-import type { RunOn } from "../clusters/cluster-recipe";
+import type { HostScriptRunner } from "../clusters/cluster-recipe";
 
-export interface AnswerFaults {
+export interface OutputFaults {
   /**
    * Makes `date` report a time that is `seconds` ahead, or behind if negative. Other programs still see the machine's
    * clock, which all hosts share and cannot set.
@@ -18,30 +18,30 @@ export interface AnswerFaults {
 const greetingFiles = ["/root/.bashrc", "/home/admin/.bashrc"];
 const greeting = "Welcome, this host is watched.";
 
-export function answerFaults(run: RunOn): AnswerFaults {
-  const inEach = (command: (file: string) => string): string => greetingFiles.map(command).join("\n");
+export function createOutputFaults(run: HostScriptRunner): OutputFaults {
+  const mapGreetingFiles = (command: (file: string) => string): string => greetingFiles.map(command).join("\n");
   return {
     skewClock: async (host, seconds) => {
       const ahead = `${seconds < 0 ? "" : "+"}${seconds}s`;
-      await run(host, standIn("date", `exec faketime -f '${ahead}' "$real" "$@"`));
+      await run(host, buildWrapperScript("date", `exec faketime -f '${ahead}' "$real" "$@"`));
     },
-    restoreClock: async (host) => void (await run(host, original("date"))),
+    restoreClock: async (host) => void (await run(host, buildRestoreScript("date"))),
     garble: async (host, program) =>
       void (await run(
         host,
-        standIn(program, `printf 'error: \\377\\376\\200\\n'; head -c 64 /dev/urandom; exec "$real" "$@"`),
+        buildWrapperScript(program, `printf 'error: \\377\\376\\200\\n'; head -c 64 /dev/urandom; exec "$real" "$@"`),
       )),
-    ungarble: async (host, program) => void (await run(host, original(program))),
+    ungarble: async (host, program) => void (await run(host, buildRestoreScript(program))),
     // Insert at the top, because Debian's .bashrc returns early for non-interactive shells.
     greetLogins: async (host) =>
       void (await run(
         host,
-        inEach((file) => `sed -i '1i echo "${greeting}"' ${file}`),
+        mapGreetingFiles((file) => `sed -i '1i echo "${greeting}"' ${file}`),
       )),
     greetNobody: async (host) =>
       void (await run(
         host,
-        inEach((file) => `sed -i '/${greeting}/d' ${file}`),
+        mapGreetingFiles((file) => `sed -i '/${greeting}/d' ${file}`),
       )),
   };
 }
@@ -50,7 +50,7 @@ export function answerFaults(run: RunOn): AnswerFaults {
  * Returns commands that replace a program with a wrapper script. $real points to the original under its own file name,
  * because some programs behave according to their name.
  */
-function standIn(program: string, script: string): string {
+function buildWrapperScript(program: string, script: string): string {
   return `path=$(readlink -f "$(dirname "$(command -v ${program})")")/${program}
 [ ! -e "$path.original" ] || { echo "${program} is replaced already" >&2; exit 1; }
 mkdir -p /opt/original
@@ -64,7 +64,7 @@ END
 chmod 755 "$path"`;
 }
 
-function original(program: string): string {
+function buildRestoreScript(program: string): string {
   return `path=$(readlink -f "$(dirname "$(command -v ${program})")")/${program}
 mv "$path.original" "$path"
 rm /opt/original/${program}`;

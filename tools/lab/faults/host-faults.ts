@@ -1,7 +1,7 @@
-import type { RunOn } from "../clusters/cluster-recipe";
-import { setCpuShare, setFrozen } from "../hosts/cgroups";
-import { firstProcess, switchOff, switchOn, untilAccepts } from "../hosts/host";
-import type { HostRecord, LabRecord } from "../hosts/labs";
+import type { HostScriptRunner } from "../clusters/cluster-recipe";
+import { setCpuShare, setHostFrozen } from "../hosts/cgroups";
+import { findInitProcess, powerOffHost, powerOnHost, waitForPort } from "../hosts/host";
+import type { LabHostRecord, LabRecord } from "../hosts/labs";
 
 export interface HostFaults {
   /** Simulates a power cut: all processes die and the host stops responding. Data already written is preserved. */
@@ -21,11 +21,11 @@ export interface HostFaults {
   freeDisk(host: string, mountedOn?: string): Promise<void>;
 }
 
-const filler = ".lab-fills-the-disk";
+const fillerFileName = ".lab-fills-the-disk";
 
-export function hostFaults(lab: LabRecord, hostOf: (name: string) => HostRecord, run: RunOn): HostFaults {
-  const diskOf = (name: string, mountedOn?: string): string => {
-    const { disks } = hostOf(name);
+export function createHostFaults(lab: LabRecord, getHost: (name: string) => LabHostRecord, run: HostScriptRunner): HostFaults {
+  const findDisk = (name: string, mountedOn?: string): string => {
+    const { disks } = getHost(name);
     const disk = mountedOn ?? disks[0];
     if (disk !== undefined && disks.includes(disk)) return disk;
     throw new Error(
@@ -33,24 +33,24 @@ export function hostFaults(lab: LabRecord, hostOf: (name: string) => HostRecord,
     );
   };
   return {
-    switchOff: (name) => switchOff(lab, hostOf(name)),
+    switchOff: (name) => powerOffHost(lab, getHost(name)),
     switchOn: async (name) => {
-      const host = hostOf(name);
-      if (firstProcess(lab, host) !== null) throw new Error(`${name} is on already`);
-      await switchOn(lab, host);
-      await untilAccepts(host.address, 22, 120_000);
+      const host = getHost(name);
+      if (findInitProcess(lab, host) !== null) throw new Error(`${name} is on already`);
+      await powerOnHost(lab, host);
+      await waitForPort(host.address, 22, 120_000);
     },
-    freeze: (name) => setFrozen(lab.cgroups, hostOf(name).name, true),
-    thaw: (name) => setFrozen(lab.cgroups, hostOf(name).name, false),
-    slowCpu: (name, percent) => setCpuShare(lab.cgroups, hostOf(name).name, percent),
-    fullCpu: (name) => setCpuShare(lab.cgroups, hostOf(name).name, null),
+    freeze: (name) => setHostFrozen(lab.cgroups, getHost(name).name, true),
+    thaw: (name) => setHostFrozen(lab.cgroups, getHost(name).name, false),
+    slowCpu: (name, percent) => setCpuShare(lab.cgroups, getHost(name).name, percent),
+    fullCpu: (name) => setCpuShare(lab.cgroups, getHost(name).name, null),
     fillDisk: async (name, mountedOn) => {
-      const disk = diskOf(name, mountedOn);
+      const disk = findDisk(name, mountedOn);
       await run(
         name,
         `cd ${disk}
-fallocate -l "$(($(df -Pk . | awk 'END { print $4 }') - 64))k" ${filler}
-dd if=/dev/zero bs=1k status=none >> ${filler} 2>/dev/null || true
+fallocate -l "$(($(df -Pk . | awk 'END { print $4 }') - 64))k" ${fillerFileName}
+dd if=/dev/zero bs=1k status=none >> ${fillerFileName} 2>/dev/null || true
 left=$(df -Pk . | awk 'END { print $4 }')
 [ "$left" -lt 8 ] || { echo "$left KiB are still free on ${disk}" >&2; exit 1; }`,
       );
@@ -58,8 +58,8 @@ left=$(df -Pk . | awk 'END { print $4 }')
     keepDiskFull: async (name, mountedOn) =>
       void (await run(
         name,
-        `dd if=/dev/zero bs=1k status=none >> ${diskOf(name, mountedOn)}/${filler} 2>/dev/null || true`,
+        `dd if=/dev/zero bs=1k status=none >> ${findDisk(name, mountedOn)}/${fillerFileName} 2>/dev/null || true`,
       )),
-    freeDisk: async (name, mountedOn) => void (await run(name, `rm ${diskOf(name, mountedOn)}/${filler}`)),
+    freeDisk: async (name, mountedOn) => void (await run(name, `rm ${findDisk(name, mountedOn)}/${fillerFileName}`)),
   };
 }

@@ -3,16 +3,16 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { runInside } from "../hosts/keeper";
+import { runInLabNamespaces } from "../hosts/keeper";
 import type { LabRecord } from "../hosts/labs";
-import { identityOf, isSameProcess, type ProcessIdentity } from "../hosts/process-identity";
-import { childrenOf } from "../sshd";
+import { readProcessIdentity, isProcessRunning, type ProcessIdentity } from "../hosts/process-identity";
+import { listDescendantPids } from "../sshd";
 
 /**
  * The pseudo host name for the client machine, where SSH connections originate. Network faults accept it in place of a
  * host.
  */
-export const desktop = "desktop";
+export const clientHostName = "desktop";
 
 export interface NetworkFaults {
   /**
@@ -43,13 +43,13 @@ export interface NetworkFaults {
 
 const relayScript = join(dirname(fileURLToPath(import.meta.url)), "delay-relay.py");
 
-export function networkFaults(lab: LabRecord): NetworkFaults {
-  const inside = (program: string, ...args: readonly string[]): Promise<string> => runInside(lab.inside, program, args);
-  const addresses = (names: readonly string[]): string => `{ ${names.map((name) => addressOf(lab, name)).join(", ")} }`;
+export function createNetworkFaults(lab: LabRecord): NetworkFaults {
+  const runInLab = (program: string, ...args: readonly string[]): Promise<string> => runInLabNamespaces(lab.inside, program, args);
+  const formatAddressSet = (names: readonly string[]): string => `{ ${names.map((name) => getHostAddress(lab, name)).join(", ")} }`;
   const drop = (from: readonly string[], to: readonly string[]): Promise<string> =>
-    nft(lab, [
-      chain("cuts"),
-      `add rule bridge lab cuts ip saddr ${addresses(from)} ip daddr ${addresses(to)} counter drop`,
+    runNft(lab, [
+      buildAddChainCommand("cuts"),
+      `add rule bridge lab cuts ip saddr ${formatAddressSet(from)} ip daddr ${formatAddressSet(to)} counter drop`,
     ]);
   return {
     partition: async (group, other) => {
@@ -57,46 +57,46 @@ export function networkFaults(lab: LabRecord): NetworkFaults {
       await drop(other, group);
     },
     partitionOneWay: async (from, to) => void (await drop(from, to)),
-    healPartitions: async () => void (await nft(lab, emptyChain("cuts"))),
-    cutPort: (host, port) => filterOn(lab, host, `add rule inet lab ports tcp dport ${port} drop`),
-    healPorts: (host) => filterOn(lab, host, "flush chain inet lab ports"),
+    healPartitions: async () => void (await runNft(lab, buildResetChainCommands("cuts"))),
+    cutPort: (host, port) => runHostFilterCommand(lab, host, `add rule inet lab ports tcp dport ${port} drop`),
+    healPorts: (host) => runHostFilterCommand(lab, host, "flush chain inet lab ports"),
     losePackets: async (host, percent) => {
       // A host with added delay sits behind a second bridge, attached by the `ta-` port. Exclude that port so that
       // packet loss is applied only once, at the switch.
       const ports = `{ "v-${host}", "tb-${host}" }`;
       const lossy = `ether type ip numgen random mod 1000 < ${Math.round(percent * 10)} counter drop`;
-      await nft(lab, [
-        ...emptyChain(`loss_${host}`),
+      await runNft(lab, [
+        ...buildResetChainCommands(`loss_${host}`),
         `add rule bridge lab loss_${host} iifname ${ports} oifname != "ta-${host}" ${lossy}`,
         `add rule bridge lab loss_${host} oifname ${ports} iifname != "ta-${host}" ${lossy}`,
       ]);
     },
-    loseNoPackets: async (host) => void (await nft(lab, emptyChain(`loss_${host}`))),
+    loseNoPackets: async (host) => void (await runNft(lab, buildResetChainCommands(`loss_${host}`))),
     delayPackets: async (host, delayMs, jitterMs = 0) => {
-      await endRelay(lab, host);
+      await stopRelay(lab, host);
       await startRelay(lab, host, delayMs, jitterMs);
     },
-    delayNoPackets: (host) => endRelay(lab, host),
+    delayNoPackets: (host) => stopRelay(lab, host),
     limitRate: async (host, kilobits) => {
       const bucket = ["root", "tbf", "rate", `${kilobits}kbit`, "burst", "8kb", "latency", "2s"];
-      await inside("tc", "qdisc", "replace", "dev", `v-${host}`, ...bucket);
-      await inside(...inNetworkOf(lab, host), "tc", "qdisc", "replace", "dev", "eth0", ...bucket);
+      await runInLab("tc", "qdisc", "replace", "dev", `v-${host}`, ...bucket);
+      await runInLab(...buildNsenterArguments(lab, host), "tc", "qdisc", "replace", "dev", "eth0", ...bucket);
     },
     limitNoRate: async (host) => {
-      await inside("tc", "qdisc", "del", "dev", `v-${host}`, "root");
-      await inside(...inNetworkOf(lab, host), "tc", "qdisc", "del", "dev", "eth0", "root");
+      await runInLab("tc", "qdisc", "del", "dev", `v-${host}`, "root");
+      await runInLab(...buildNsenterArguments(lab, host), "tc", "qdisc", "del", "dev", "eth0", "root");
     },
   };
 }
 
-function addressOf(lab: LabRecord, name: string): string {
-  if (name === desktop) return `${lab.network}.254`;
+function getHostAddress(lab: LabRecord, name: string): string {
+  if (name === clientHostName) return `${lab.network}.254`;
   const host = lab.hosts.find((one) => one.name === name);
   if (host === undefined) throw new Error(`the lab has no host "${name}"`);
   return host.address;
 }
 
-function inNetworkOf(lab: LabRecord, host: string): [string, string] {
+function buildNsenterArguments(lab: LabRecord, host: string): [string, string] {
   return ["nsenter", `--net=${lab.directory}/room/net/${host}`];
 }
 
@@ -104,23 +104,23 @@ function inNetworkOf(lab: LabRecord, host: string): [string, string] {
  * Adds a filter inside the host's network namespace, because packets that a host sends to itself never cross the
  * switch.
  */
-async function filterOn(lab: LabRecord, host: string, command: string): Promise<void> {
-  const [enter, network] = inNetworkOf(lab, host);
+async function runHostFilterCommand(lab: LabRecord, host: string, command: string): Promise<void> {
+  const [enter, network] = buildNsenterArguments(lab, host);
   const ports = "add table inet lab; add chain inet lab ports { type filter hook output priority 0; }";
-  await runInside(lab.inside, enter, [network, "nft", `${ports}; ${command}`]);
+  await runInLabNamespaces(lab.inside, enter, [network, "nft", `${ports}; ${command}`]);
 }
 
 /** Returns the nft command that adds a chain for packets crossing the switch. An existing chain is left unchanged. */
-function chain(name: string): string {
+function buildAddChainCommand(name: string): string {
   return `add chain bridge lab ${name} { type filter hook forward priority 0; }`;
 }
 
-function emptyChain(name: string): readonly string[] {
-  return [chain(name), `flush chain bridge lab ${name}`];
+function buildResetChainCommands(name: string): readonly string[] {
+  return [buildAddChainCommand(name), `flush chain bridge lab ${name}`];
 }
 
-function nft(lab: LabRecord, commands: readonly string[]): Promise<string> {
-  return runInside(lab.inside, "nft", ["add table bridge lab; " + commands.join("; ")]);
+function runNft(lab: LabRecord, commands: readonly string[]): Promise<string> {
+  return runInLabNamespaces(lab.inside, "nft", ["add table bridge lab; " + commands.join("; ")]);
 }
 
 /**
@@ -136,17 +136,17 @@ async function startRelay(lab: LabRecord, host: string, delayMs: number, jitterM
     stdio: ["ignore", "ignore", "pipe"],
     detached: true,
   });
-  let words = "";
-  child.stderr.setEncoding("utf8").on("data", (text: string) => (words += text));
+  let errorOutput = "";
+  child.stderr.setEncoding("utf8").on("data", (text: string) => (errorOutput += text));
   child.unref();
   (child.stderr as unknown as { unref(): void }).unref();
   const taps = [`ta-${host}`, `tb-${host}`];
   for (let attempt = 0; attempt < 200; attempt += 1) {
-    if (child.exitCode !== null) throw new Error(`the relay of ${host} ended with ${child.exitCode}: ${words}`);
-    const listing = await runInside(lab.inside, "ip", ["-br", "link"]);
-    const relay = identityOf(childrenOf(child.pid ?? -1)[0] ?? -1);
+    if (child.exitCode !== null) throw new Error(`the relay of ${host} ended with ${child.exitCode}: ${errorOutput}`);
+    const listing = await runInLabNamespaces(lab.inside, "ip", ["-br", "link"]);
+    const relay = readProcessIdentity(listDescendantPids(child.pid ?? -1)[0] ?? -1);
     if (relay !== null && taps.every((tap) => listing.includes(tap))) {
-      writeFileSync(relayFile(lab, host), JSON.stringify(relay));
+      writeFileSync(getRelayFilePath(lab, host), JSON.stringify(relay));
       const behind = [
         `link add m-${host} type bridge`,
         `link set m-${host} up`,
@@ -154,25 +154,25 @@ async function startRelay(lab: LabRecord, host: string, delayMs: number, jitterM
         `link set tb-${host} master switch up`,
         `link set v-${host} master m-${host}`,
       ];
-      for (const command of behind) await runInside(lab.inside, "ip", command.split(" "));
+      for (const command of behind) await runInLabNamespaces(lab.inside, "ip", command.split(" "));
       return;
     }
     await pause(20);
   }
-  throw new Error(`the relay of ${host} was not ready within 4 s: ${words}`);
+  throw new Error(`the relay of ${host} was not ready within 4 s: ${errorOutput}`);
 }
 
-async function endRelay(lab: LabRecord, host: string): Promise<void> {
-  const file = relayFile(lab, host);
+async function stopRelay(lab: LabRecord, host: string): Promise<void> {
+  const file = getRelayFilePath(lab, host);
   if (!existsSync(file)) return;
-  await runInside(lab.inside, "ip", ["link", "set", `v-${host}`, "master", "switch"]);
-  await runInside(lab.inside, "ip", ["link", "del", `m-${host}`]);
+  await runInLabNamespaces(lab.inside, "ip", ["link", "set", `v-${host}`, "master", "switch"]);
+  await runInLabNamespaces(lab.inside, "ip", ["link", "del", `m-${host}`]);
   const relay = JSON.parse(readFileSync(file, "utf8")) as ProcessIdentity;
-  if (isSameProcess(relay)) process.kill(relay.pid, "SIGKILL");
-  while (isSameProcess(relay)) await pause(10);
+  if (isProcessRunning(relay)) process.kill(relay.pid, "SIGKILL");
+  while (isProcessRunning(relay)) await pause(10);
   rmSync(file);
 }
 
-function relayFile(lab: LabRecord, host: string): string {
+function getRelayFilePath(lab: LabRecord, host: string): string {
   return join(lab.directory, "hosts", host, "relay.json");
 }

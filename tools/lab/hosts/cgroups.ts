@@ -14,7 +14,7 @@ const versionOneControllers = ["memory", "cpu", "cpuacct", "pids"] as const;
 export type LabCgroups = Readonly<Record<string, string>>;
 
 /** Chooses the paths of a lab's cgroups: under the caller's cgroups with cgroup v1, or under the root with v2. */
-export function placeCgroups(labName: string): LabCgroups {
+export function chooseCgroupPaths(labName: string): LabCgroups {
   if (existsSync(join(mountPoint, "cgroup.controllers"))) return { unified: join(mountPoint, labName) };
   const own = new Map(
     readFileSync("/proc/self/cgroup", "utf8")
@@ -41,7 +41,7 @@ export function makeCgroups(groups: LabCgroups, hosts: readonly { name: string; 
 export function setMemoryLimit(groups: LabCgroups, host: string, megabytes: number): void {
   const bytes = String(megabytes * 1024 * 1024);
   if (groups["memory"] !== undefined) writeFileSync(join(groups["memory"], host, "memory.limit_in_bytes"), bytes);
-  else writeFileSync(join(unified(groups), host, "memory.max"), bytes);
+  else writeFileSync(join(getUnifiedPath(groups), host, "memory.max"), bytes);
 }
 
 /** Limits the host to a percentage of one CPU. Null removes the limit. */
@@ -49,19 +49,19 @@ export function setCpuShare(groups: LabCgroups, host: string, percent: number | 
   const periodUs = 100_000;
   const quotaUs = percent === null ? null : Math.max(1_000, Math.round((periodUs * percent) / 100));
   if (groups["cpu"] !== undefined) writeFileSync(join(groups["cpu"], host, "cpu.cfs_quota_us"), String(quotaUs ?? -1));
-  else writeFileSync(join(unified(groups), host, "cpu.max"), `${quotaUs ?? "max"} ${periodUs}`);
+  else writeFileSync(join(getUnifiedPath(groups), host, "cpu.max"), `${quotaUs ?? "max"} ${periodUs}`);
 }
 
-export function setFrozen(groups: LabCgroups, host: string, frozen: boolean): void {
-  writeFileSync(join(unified(groups), host, "cgroup.freeze"), frozen ? "1" : "0");
+export function setHostFrozen(groups: LabCgroups, host: string, frozen: boolean): void {
+  writeFileSync(join(getUnifiedPath(groups), host, "cgroup.freeze"), frozen ? "1" : "0");
 }
 
 /** Returns the cgroup directories of one host, so that a process can be accounted to that host. */
-export function groupsOfHost(groups: LabCgroups, host: string): readonly string[] {
+export function listHostCgroups(groups: LabCgroups, host: string): readonly string[] {
   return Object.values(groups).map((group) => join(group, host));
 }
 
-function unified(groups: LabCgroups): string {
+function getUnifiedPath(groups: LabCgroups): string {
   const path = groups["unified"];
   if (path === undefined) throw new Error(`this machine has no cgroup version 2 hierarchy under ${mountPoint}`);
   return path;

@@ -5,25 +5,25 @@ import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { childrenOf } from "../sshd";
-import { droppedCapabilities, runInside } from "./keeper";
-import type { HostRecord, LabRecord } from "./labs";
-import { identityOf, isSameProcess, type ProcessIdentity } from "./process-identity";
+import { listDescendantPids } from "../sshd";
+import { droppedCapabilities, runInLabNamespaces } from "./keeper";
+import type { LabHostRecord, LabRecord } from "./labs";
+import { readProcessIdentity, isProcessRunning, type ProcessIdentity } from "./process-identity";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const runFile = promisify(execFile);
 const path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-export interface Ended {
+export interface ScriptResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** Writes the files that a host needs for its first boot: host name, SSH keys, disk list and setup script. */
-export async function seedHost(
-  lab: { readonly directory: string; readonly hosts: readonly HostRecord[] },
-  host: HostRecord,
+export async function writeHostSeedFiles(
+  lab: { readonly directory: string; readonly hosts: readonly LabHostRecord[] },
+  host: LabHostRecord,
   publicKey: string,
   prepare: string,
   layers: readonly string[],
@@ -35,7 +35,7 @@ export async function seedHost(
   const contents: Readonly<Record<string, string>> = {
     "etc/hostname": `${host.name}\n`,
     "etc/hosts": `127.0.0.1 localhost\n${neighbours}`,
-    "etc/machine-id": `${machineId(host.address)}\n`,
+    "etc/machine-id": `${computeMachineId(host.address)}\n`,
     "root/.ssh/authorized_keys": `${publicKey}\n`,
     "home/admin/.ssh/authorized_keys": `${publicKey}\n`,
   };
@@ -48,7 +48,7 @@ export async function seedHost(
 }
 
 /** Derives a 32-digit hexadecimal machine ID from the IP address, so that it is unique across hosts and labs. */
-function machineId(address: string): string {
+function computeMachineId(address: string): string {
   return address
     .split(".")
     .map((part) => Number(part).toString(16).padStart(8, "0"))
@@ -56,13 +56,13 @@ function machineId(address: string): string {
 }
 
 /** The host's public key line, `<type> <base64>`. */
-export function hostKeyOf(lab: { readonly directory: string }, host: HostRecord): string {
+export function readHostPublicKey(lab: { readonly directory: string }, host: LabHostRecord): string {
   const file = join(lab.directory, "hosts", host.name, "files/etc/ssh/ssh_host_ed25519_key.pub");
   return readFileSync(file, "utf8").split(" ").slice(0, 2).join(" ");
 }
 
 /** Boots a host and resolves when its systemd is running. */
-export async function switchOn(lab: LabRecord, host: HostRecord): Promise<void> {
+export async function powerOnHost(lab: LabRecord, host: LabHostRecord): Promise<void> {
   const seed = join(lab.directory, "hosts", host.name);
   const log = openSync(join(seed, "console.log"), "a");
   const enter = ["--target", String(lab.inside.pid), "--mount", "--net", "--pid", "--"];
@@ -74,7 +74,7 @@ export async function switchOn(lab: LabRecord, host: HostRecord): Promise<void> 
     if (child.exitCode !== null)
       throw new Error(`${host.name} ended at once:\n${readFileSync(join(seed, "console.log"), "utf8")}`);
     // The process chain is nsenter, then unshare, then the host's init process, which has become systemd.
-    const first = identityOf(childrenOf(child.pid ?? -1)[1] ?? -1);
+    const first = readProcessIdentity(listDescendantPids(child.pid ?? -1)[1] ?? -1);
     if (first !== null && existsSync(`/proc/${first.pid}/root/run/systemd/private`)) {
       writeFileSync(join(seed, "first-process.json"), JSON.stringify(first));
       return;
@@ -87,30 +87,30 @@ export async function switchOn(lab: LabRecord, host: HostRecord): Promise<void> 
 }
 
 /** Simulates a power cut by taking the host's network link down and killing all its processes. */
-export async function switchOff(lab: LabRecord, host: HostRecord): Promise<void> {
-  const first = firstProcess(lab, host);
+export async function powerOffHost(lab: LabRecord, host: LabHostRecord): Promise<void> {
+  const first = findInitProcess(lab, host);
   if (first === null) return;
-  await runInside(lab.inside, "ip", ["link", "set", `v-${host.name}`, "down"]);
+  await runInLabNamespaces(lab.inside, "ip", ["link", "set", `v-${host.name}`, "down"]);
   process.kill(first.pid, "SIGKILL");
-  while (isSameProcess(first)) await pause(10);
-  rmSync(firstProcessFile(lab, host), { force: true });
+  while (isProcessRunning(first)) await pause(10);
+  rmSync(getInitProcessFile(lab, host), { force: true });
 }
 
 /** Returns the host's systemd process, or null if the host is off. */
-export function firstProcess(lab: LabRecord, host: HostRecord): ProcessIdentity | null {
-  const file = firstProcessFile(lab, host);
+export function findInitProcess(lab: LabRecord, host: LabHostRecord): ProcessIdentity | null {
+  const file = getInitProcessFile(lab, host);
   if (!existsSync(file)) return null;
   const first = JSON.parse(readFileSync(file, "utf8")) as ProcessIdentity;
-  return isSameProcess(first) ? first : null;
+  return isProcessRunning(first) ? first : null;
 }
 
-function firstProcessFile(lab: LabRecord, host: HostRecord): string {
+function getInitProcessFile(lab: LabRecord, host: LabHostRecord): string {
   return join(lab.directory, "hosts", host.name, "first-process.json");
 }
 
 /** Runs a shell script as root on the host without SSH, so it works even if the host's network or sshd is broken. */
-export async function runOnHost(lab: LabRecord, host: HostRecord, script: string): Promise<Ended> {
-  const first = firstProcess(lab, host);
+export async function runOnHost(lab: LabRecord, host: LabHostRecord, script: string): Promise<ScriptResult> {
+  const first = findInitProcess(lab, host);
   if (first === null) throw new Error(`${host.name} is off`);
   const bounded = ["setpriv", `--bounding-set=${droppedCapabilities}`, "/bin/sh", "-c", script];
   const options = { env: { PATH: path, HOME: "/root", LANG: "C.UTF-8" }, maxBuffer: 64 << 20 };
@@ -125,15 +125,15 @@ export async function runOnHost(lab: LabRecord, host: HostRecord, script: string
 }
 
 /** Waits until the address and port accept TCP connections. */
-export async function untilAccepts(address: string, port: number, deadlineMs: number): Promise<void> {
+export async function waitForPort(address: string, port: number, deadlineMs: number): Promise<void> {
   const end = Date.now() + deadlineMs;
-  while (!(await accepts(address, port))) {
+  while (!(await canConnect(address, port))) {
     if (Date.now() > end) throw new Error(`nothing answered on ${address}:${port} within ${deadlineMs / 1000} s`);
     await pause(20);
   }
 }
 
-function accepts(address: string, port: number): Promise<boolean> {
+function canConnect(address: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: address, port, timeout: 1000 }, () => done(true));
     const done = (answer: boolean): void => {

@@ -4,9 +4,9 @@ import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { childrenOf } from "../sshd";
+import { listDescendantPids } from "../sshd";
 import type { LabCgroups } from "./cgroups";
-import { identityOf, isSameProcess, type ProcessIdentity } from "./process-identity";
+import { readProcessIdentity, isProcessRunning, type ProcessIdentity } from "./process-identity";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const runFile = promisify(execFile);
@@ -17,7 +17,7 @@ const runFile = promisify(execFile);
 export const droppedCapabilities =
   "-sys_time,-sys_module,-sys_rawio,-mknod,-syslog,-wake_alarm,-block_suspend,-mac_admin,-mac_override,-bpf,-perfmon";
 
-export interface Keeper {
+export interface LabSupervisor {
   readonly keeper: ProcessIdentity;
   readonly inside: ProcessIdentity;
   /** Keeps the lab running after this process exits. */
@@ -28,7 +28,7 @@ export interface Keeper {
  * Starts the supervisor process that creates a lab's namespaces. The namespaces and their processes are destroyed when
  * this process exits, unless `letStay` is called.
  */
-export async function startKeeper(directory: string, cgroups: LabCgroups, diskSize: string): Promise<Keeper> {
+export async function startLabSupervisor(directory: string, cgroups: LabCgroups, diskSize: string): Promise<LabSupervisor> {
   writeFileSync(join(directory, "disk-size"), diskSize);
   writeFileSync(join(directory, "dropped-capabilities"), droppedCapabilities);
   writeFileSync(
@@ -43,21 +43,21 @@ export async function startKeeper(directory: string, cgroups: LabCgroups, diskSi
   closeSync(log);
   child.unref();
   (child.stdin as unknown as { unref(): void }).unref();
-  const inside = await insideOf(child, directory);
-  const keeper = identityOf(child.pid ?? -1);
+  const inside = await waitForInitProcess(child, directory);
+  const keeper = readProcessIdentity(child.pid ?? -1);
   if (keeper === null)
     throw new Error(`the lab's keeper ended at once:\n${readFileSync(join(directory, "keeper.log"), "utf8")}`);
   return { keeper, inside, letStay: () => child.stdin?.end("stay\n") };
 }
 
-async function insideOf(child: ChildProcess, directory: string): Promise<ProcessIdentity> {
+async function waitForInitProcess(child: ChildProcess, directory: string): Promise<ProcessIdentity> {
   const log = (): string =>
     existsSync(directory) ? readFileSync(join(directory, "keeper.log"), "utf8") : "its directory is gone";
   for (let attempt = 0; attempt < 1000; attempt += 1) {
     if (child.exitCode !== null) throw new Error(`the lab's keeper ended with ${child.exitCode}:\n${log()}`);
     // The process chain is keeper.sh, then unshare, then the init process of the lab's namespaces.
     if (existsSync(join(directory, "ready"))) {
-      const inside = identityOf(childrenOf(child.pid ?? -1)[1] ?? -1);
+      const inside = readProcessIdentity(listDescendantPids(child.pid ?? -1)[1] ?? -1);
       if (inside !== null) return inside;
     }
     await pause(10);
@@ -66,7 +66,7 @@ async function insideOf(child: ChildProcess, directory: string): Promise<Process
 }
 
 /** Runs a program in the lab's namespaces, outside any of its hosts. */
-export async function runInside(inside: ProcessIdentity, program: string, args: readonly string[]): Promise<string> {
+export async function runInLabNamespaces(inside: ProcessIdentity, program: string, args: readonly string[]): Promise<string> {
   const enter = ["--target", String(inside.pid), "--mount", "--net", "--pid", "--", program, ...args];
   return (await runFile("nsenter", enter, { maxBuffer: 16 << 20 })).stdout;
 }
@@ -75,16 +75,16 @@ export async function runInside(inside: ProcessIdentity, program: string, args: 
  * Connects this machine to the lab's switch with a veth pair and assigns it an address. The pair is removed with the
  * lab's network namespace.
  */
-export async function plugInDesktop(inside: ProcessIdentity, cable: string, address: string): Promise<void> {
-  await runFile("ip", ["link", "add", cable, "type", "veth", "peer", "name", "desktop", "netns", String(inside.pid)]);
-  await runInside(inside, "ip", ["link", "set", "desktop", "master", "switch", "up"]);
-  await runFile("ip", ["addr", "add", `${address}/24`, "dev", cable]);
-  await runFile("ip", ["link", "set", cable, "up"]);
+export async function connectToLabNetwork(inside: ProcessIdentity, interfaceName: string, address: string): Promise<void> {
+  await runFile("ip", ["link", "add", interfaceName, "type", "veth", "peer", "name", "desktop", "netns", String(inside.pid)]);
+  await runInLabNamespaces(inside, "ip", ["link", "set", "desktop", "master", "switch", "up"]);
+  await runFile("ip", ["addr", "add", `${address}/24`, "dev", interfaceName]);
+  await runFile("ip", ["link", "set", interfaceName, "up"]);
 }
 
 /** Stops a lab and resolves when it has been completely removed. */
-export async function endLab(directory: string, inside: ProcessIdentity): Promise<void> {
-  if (isSameProcess(inside)) process.kill(inside.pid, "SIGKILL");
+export async function stopLab(directory: string, inside: ProcessIdentity): Promise<void> {
+  if (isProcessRunning(inside)) process.kill(inside.pid, "SIGKILL");
   for (let attempt = 0; attempt < 1000 && existsSync(directory); attempt += 1) await pause(20);
   if (existsSync(directory)) throw new Error(`the lab in ${directory} was not gone within 20 s of its end`);
 }

@@ -4,18 +4,18 @@ import { networkInterfaces } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { LabCgroups } from "./cgroups";
-import { isSameProcess, thisProcess, type ProcessIdentity } from "./process-identity";
+import { isProcessRunning, getOwnProcessIdentity, type ProcessIdentity } from "./process-identity";
 
-export const thisCheckout = resolve(dirname(fileURLToPath(import.meta.url)), "../../..");
+export const checkoutDirectory = resolve(dirname(fileURLToPath(import.meta.url)), "../../..");
 
-const directoryOfLabs = "/run/evenkeel-lab";
+const labsDirectory = "/run/evenkeel-lab";
 /**
  * Each lab gets one /24 from the range reserved for network benchmarks, which does not clash with office networks or
  * VPNs.
  */
-const networksOf = (lab: number): string => `198.18.${lab}`;
+const getNetworkPrefix = (lab: number): string => `198.18.${lab}`;
 
-export interface HostRecord {
+export interface LabHostRecord {
   readonly name: string;
   readonly cluster: string;
   readonly address: string;
@@ -33,7 +33,7 @@ export interface LabRecord {
   /** The first three octets of the lab's IP addresses. The client machine uses .254. */
   readonly network: string;
   readonly clusters: readonly string[];
-  readonly hosts: readonly HostRecord[];
+  readonly hosts: readonly LabHostRecord[];
   readonly cgroups: LabCgroups;
   /** The supervisor process, which runs outside the lab and cleans up when the lab stops. */
   readonly keeper: ProcessIdentity;
@@ -45,26 +45,26 @@ export interface LabRecord {
   readonly stays: boolean;
 }
 
-export interface Condition {
+export interface LabClaim {
   readonly directory: string;
   readonly network: string;
   readonly name: string;
 }
 
 /** Atomically reserves a free network and directory for a new lab. */
-export function claimLab(): Condition {
+export function claimLab(): LabClaim {
   removeDeadLabs();
   const taken = Object.values(networkInterfaces()).flatMap(
     (addresses) => addresses?.map(({ address }) => address) ?? [],
   );
-  mkdirSync(directoryOfLabs, { recursive: true, mode: 0o755 });
+  mkdirSync(labsDirectory, { recursive: true, mode: 0o755 });
   for (let lab = 0; lab < 256; lab += 1) {
-    const network = networksOf(lab);
-    const directory = join(directoryOfLabs, String(lab));
+    const network = getNetworkPrefix(lab);
+    const directory = join(labsDirectory, String(lab));
     if (existsSync(directory) || taken.some((address) => address.startsWith(`${network}.`))) continue;
-    const fresh = join(directoryOfLabs, `.claim-${process.pid}-${lab}`);
+    const fresh = join(labsDirectory, `.claim-${process.pid}-${lab}`);
     mkdirSync(fresh, { mode: 0o755 });
-    writeFileSync(join(fresh, "owner.json"), JSON.stringify(thisProcess()));
+    writeFileSync(join(fresh, "owner.json"), JSON.stringify(getOwnProcessIdentity()));
     try {
       // The rename fails if another process has claimed the directory first, because a claimed directory is never
       // empty.
@@ -78,26 +78,26 @@ export function claimLab(): Condition {
   throw new Error("256 labs are running already; end some with `npm run lab down`");
 }
 
-export function writeRecord(record: LabRecord): void {
+export function writeLabRecord(record: LabRecord): void {
   const path = join(record.directory, "lab.json");
   writeFileSync(`${path}.new`, JSON.stringify(record, null, 1));
   renameSync(`${path}.new`, path);
 }
 
 /** Lists the labs that are running on this machine. */
-export function runningLabs(): readonly LabRecord[] {
-  return labDirectories().flatMap((directory) => {
+export function listRunningLabs(): readonly LabRecord[] {
+  return listLabDirectories().flatMap((directory) => {
     const record = readJson<LabRecord>(join(directory, "lab.json"));
-    return record !== null && isSameProcess(record.inside) ? [record] : [];
+    return record !== null && isProcessRunning(record.inside) ? [record] : [];
   });
 }
 
 /** Removes the files and cgroups of labs whose processes, including the supervisor, have all been killed. */
 export function removeDeadLabs(): void {
-  for (const directory of labDirectories()) {
+  for (const directory of listLabDirectories()) {
     const owner = readJson<ProcessIdentity>(join(directory, "owner.json"));
     const record = readJson<LabRecord>(join(directory, "lab.json"));
-    const living = [owner, record?.keeper, record?.inside].some((one) => one != null && isSameProcess(one));
+    const living = [owner, record?.keeper, record?.inside].some((one) => one != null && isProcessRunning(one));
     if (living) continue;
     removeCgroups(directory);
     rmSync(directory, { recursive: true, force: true });
@@ -112,11 +112,11 @@ function removeCgroups(directory: string): void {
   }
 }
 
-function labDirectories(): readonly string[] {
-  if (!existsSync(directoryOfLabs)) return [];
-  return readdirSync(directoryOfLabs)
+function listLabDirectories(): readonly string[] {
+  if (!existsSync(labsDirectory)) return [];
+  return readdirSync(labsDirectory)
     .filter((name) => /^\d+$/.test(name))
-    .map((name) => join(directoryOfLabs, name));
+    .map((name) => join(labsDirectory, name));
 }
 
 function readJson<T>(path: string): T | null {

@@ -2,11 +2,11 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { ClusterRecipe, LayerWish } from "../clusters/cluster-recipe";
+import type { ClusterRecipe, LayerSpec } from "../clusters/cluster-recipe";
 import { runIsolatedBuild } from "./isolated-build";
-import { builtOnce } from "./root-filesystem";
+import { ensureCachedBuild } from "./root-filesystem";
 
-const recipes = resolve(dirname(fileURLToPath(import.meta.url)), "../layers");
+const layersDirectory = resolve(dirname(fileURLToPath(import.meta.url)), "../layers");
 const buildDeadlineMs = 600_000;
 
 /**
@@ -14,25 +14,25 @@ const buildDeadlineMs = 600_000;
  * once and cached. Its build script, `layers/NAME/make.sh ROOT VERSION BASE`, installs files into ROOT at their final
  * paths and may run the hosts' programs from BASE.
  */
-export async function layersOf(
+export async function buildClusterLayers(
   { layers = [] }: ClusterRecipe,
   base: string,
   say: (line: string) => void,
 ): Promise<readonly string[]> {
   const paths: string[] = [];
-  for (const wish of layers) paths.push(await layerOf(wish, base, say));
+  for (const layer of layers) paths.push(await buildLayer(layer, base, say));
   return paths;
 }
 
-function layerOf({ name, version }: LayerWish, base: string, say: (line: string) => void): Promise<string> {
-  const recipe = join(recipes, name);
+function buildLayer({ name, version }: LayerSpec, base: string, say: (line: string) => void): Promise<string> {
+  const recipe = join(layersDirectory, name);
   // Include the root file system in the cache key, because files generated with its programs may not work with another
   // one.
   const hash = createHash("sha256")
     .update(basename(base))
-    .update(readFileSync(join(recipes, "on-a-host.sh")));
+    .update(readFileSync(join(layersDirectory, "on-a-host.sh")));
   for (const file of readdirSync(recipe).sort()) hash.update(file).update(readFileSync(join(recipe, file)));
-  return builtOnce(`lab-layer-${name}-${version}-${hash.digest("hex").slice(0, 12)}`, async (work) => {
+  return ensureCachedBuild(`lab-layer-${name}-${version}-${hash.digest("hex").slice(0, 12)}`, async (work) => {
     say(`Building the layer of ${name} ${version}; this is done once and takes about a minute.`);
     mkdirSync(work, { recursive: true });
     try {
@@ -40,8 +40,8 @@ function layerOf({ name, version }: LayerWish, base: string, say: (line: string)
       await runIsolatedBuild(["bash", ...make], buildDeadlineMs);
     } catch (error) {
       const { stdout = "", stderr = "" } = error as { readonly stdout?: string; readonly stderr?: string };
-      const words = `${stdout}${stderr}`.trim() || String(error);
-      throw new Error(`the layer of ${name} ${version} could not be built:\n${words.slice(-4000)}`, { cause: error });
+      const output = `${stdout}${stderr}`.trim() || String(error);
+      throw new Error(`the layer of ${name} ${version} could not be built:\n${output.slice(-4000)}`, { cause: error });
     }
   });
 }

@@ -7,12 +7,12 @@ export interface ProcessIdentity {
   readonly startedTicks: string;
 }
 
-export function thisProcess(): ProcessIdentity {
-  return identityOf(process.pid) ?? { pid: process.pid, startedTicks: "" };
+export function getOwnProcessIdentity(): ProcessIdentity {
+  return readProcessIdentity(process.pid) ?? { pid: process.pid, startedTicks: "" };
 }
 
 /** Returns the identity of a running process, or null if the PID does not exist or is a zombie. */
-export function identityOf(pid: number): ProcessIdentity | null {
+export function readProcessIdentity(pid: number): ProcessIdentity | null {
   try {
     // The second field is the name in parentheses, which may hold spaces and parentheses itself.
     const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ") ?? [];
@@ -25,6 +25,6 @@ export function identityOf(pid: number): ProcessIdentity | null {
 }
 
 /** Returns whether the identified process is still running. */
-export function isSameProcess(identity: ProcessIdentity): boolean {
-  return identityOf(identity.pid)?.startedTicks === identity.startedTicks;
+export function isProcessRunning(identity: ProcessIdentity): boolean {
+  return readProcessIdentity(identity.pid)?.startedTicks === identity.startedTicks;
 }

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { removeUnfinishedBuild, runIsolatedBuild } from "./isolated-build";
-import { isSameProcess, thisProcess, type ProcessIdentity } from "./process-identity";
+import { isProcessRunning, getOwnProcessIdentity, type ProcessIdentity } from "./process-identity";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const cache = resolve(here, "../../../.cache");
@@ -44,23 +44,23 @@ const options = [
  * Returns the directory of the read-only root file system that all hosts share. The first call builds and caches it,
  * which takes about a minute.
  */
-export async function rootFileSystem(say: (line: string) => void): Promise<string> {
+export async function ensureRootFileSystem(say: (line: string) => void): Promise<string> {
   const text = JSON.stringify([packages, options]) + readFileSync(recipe, "utf8");
   const name = `lab-root-${createHash("sha256").update(text).digest("hex").slice(0, 12)}`;
-  return builtOnce(name, (work) => build(work, say));
+  return ensureCachedBuild(name, (work) => build(work, say));
 }
 
 /**
  * Returns the cache directory with this name. If it does not exist, one process runs `build` to fill it while other
  * processes wait. Incomplete builds are removed.
  */
-export async function builtOnce(name: string, build: (work: string) => Promise<void>): Promise<string> {
+export async function ensureCachedBuild(name: string, build: (work: string) => Promise<void>): Promise<string> {
   const path = join(cache, name);
   for (let waitedMs = 0; waitedMs < buildDeadlineMs; waitedMs += 500) {
     if (existsSync(path)) return path;
     if (claimBuild(`${path}.builder`)) {
       try {
-        if (!existsSync(path)) await buildWhole(path, build);
+        if (!existsSync(path)) await buildAtomically(path, build);
       } finally {
         rmSync(`${path}.builder`, { force: true });
       }
@@ -75,26 +75,26 @@ export async function builtOnce(name: string, build: (work: string) => Promise<v
 function claimBuild(claim: string): boolean {
   mkdirSync(cache, { recursive: true });
   try {
-    writeFileSync(claim, JSON.stringify(thisProcess()), { flag: "wx" });
+    writeFileSync(claim, JSON.stringify(getOwnProcessIdentity()), { flag: "wx" });
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
   }
-  if (builderLives(claim)) return false;
+  if (isBuilderRunning(claim)) return false;
   rmSync(claim, { force: true });
   return false;
 }
 
-function builderLives(claim: string): boolean {
+function isBuilderRunning(claim: string): boolean {
   try {
-    return isSameProcess(JSON.parse(readFileSync(claim, "utf8")) as ProcessIdentity);
+    return isProcessRunning(JSON.parse(readFileSync(claim, "utf8")) as ProcessIdentity);
   } catch {
     // The lock file was just removed or is still being written. The caller retries shortly.
     return true;
   }
 }
 
-async function buildWhole(path: string, build: (work: string) => Promise<void>): Promise<void> {
+async function buildAtomically(path: string, build: (work: string) => Promise<void>): Promise<void> {
   const work = `${path}.part`;
   removeUnfinishedBuild(work);
   try {
@@ -118,8 +118,8 @@ async function build(work: string, say: (line: string) => void): Promise<void> {
   try {
     await runIsolatedBuild(["mmdebstrap", ...args], buildDeadlineMs);
   } catch (error) {
-    const words = String((error as { stderr?: unknown }).stderr ?? error);
-    throw new Error(`mmdebstrap could not build the root file system of the hosts:\n${words.slice(-4000)}`, {
+    const errorOutput = String((error as { stderr?: unknown }).stderr ?? error);
+    throw new Error(`mmdebstrap could not build the root file system of the hosts:\n${errorOutput.slice(-4000)}`, {
       cause: error,
     });
   }

@@ -1,19 +1,19 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClientKey } from "../embedded/client-files";
-import { hostKeyOf } from "./host";
-import type { HostRecord } from "./labs";
+import { readHostPublicKey } from "./host";
+import type { LabHostRecord } from "./labs";
 
 /**
  * Writes known_hosts and a self-contained ssh_config for each account, so that the user's own SSH configuration has no
  * effect.
  */
 export function writeSshFiles(
-  lab: { readonly directory: string; readonly hosts: readonly HostRecord[] },
+  lab: { readonly directory: string; readonly hosts: readonly LabHostRecord[] },
   key: ClientKey,
 ): void {
   const knownHosts = join(lab.directory, "known_hosts");
-  writeFileSync(knownHosts, lab.hosts.map((host) => `${host.address} ${hostKeyOf(lab, host)}\n`).join(""), {
+  writeFileSync(knownHosts, lab.hosts.map((host) => `${host.address} ${readHostPublicKey(lab, host)}\n`).join(""), {
     mode: 0o600,
   });
   for (const [file, user] of [

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { engines } from "../../../main/engine/registry";
-import { brokenPromises, depthOf, depthPage, mergedWith, parseTitle } from "./depth-table";
-import { recordingsOf } from "./recordings";
-import { readShown } from "./recordings-file";
+import { findCoverageRegressions, computeEngineCoverage, renderCoveragePage, mergeWithCommittedPage, parseEngineTestTitle } from "./depth-table";
+import { readRecordedCoverage } from "./recordings";
+import { readTestResults } from "./recordings-file";
 
-const committed = "docs/engines.md";
-const written = "artifacts/engines.md";
+const committedPagePath = "docs/engines.md";
+const updatedPagePath = "artifacts/engines.md";
 
 /**
  * Returns the coverage claims in docs/engines.md that this run contradicts, and writes an updated page to artifacts/.
@@ -13,13 +13,13 @@ const written = "artifacts/engines.md";
  * Recorded coverage is checked only if `hasUnitTests` is set.
  */
 export function checkEnginesPage(labTitles: readonly string[], hasUnitTests: boolean): readonly string[] {
-  const tests = [...readShown(), ...labTitles.flatMap((title) => parseTitle(title, "skipped") ?? [])];
-  const depths = depthOf(
-    engines.map(({ id, recoveries }) => recordingsOf(id, recoveries)),
+  const tests = [...readTestResults(), ...labTitles.flatMap((title) => parseEngineTestTitle(title, "skipped") ?? [])];
+  const depths = computeEngineCoverage(
+    engines.map(({ id, recoveries }) => readRecordedCoverage(id, recoveries)),
     tests,
   );
-  const page = readFileSync(committed, "utf8");
-  writeFileSync(written, depthPage(mergedWith(page, depths, tests)));
+  const page = readFileSync(committedPagePath, "utf8");
+  writeFileSync(updatedPagePath, renderCoveragePage(mergeWithCommittedPage(page, depths, tests)));
   const checked = { "shown live": labTitles.length > 0, "recorded only": hasUnitTests };
-  return brokenPromises(page, depths, tests, checked).map((promise) => `${committed}: ${promise}`);
+  return findCoverageRegressions(page, depths, tests, checked).map((promise) => `${committedPagePath}: ${promise}`);
 }

@@ -6,23 +6,23 @@ import type { EngineRecordings } from "./depth-table";
  * Returns the table rows that an engine's recorded cases cover: faults with a case of the same name, recoveries offered
  * in a case, and capabilities that appear in a case's expected assessment.
  */
-export function recordingsOf(engine: string, actions: readonly string[]): EngineRecordings {
+export function readRecordedCoverage(engine: string, actions: readonly string[]): EngineRecordings {
   const recorded = new Set<string>();
   for (const name of casesOf(engine)) {
     recorded.add(name);
-    const judged = readExpected(engine, name) as Judged | null;
-    if (judged === null) continue;
-    for (const [action, targets] of Object.entries(judged.recoveries))
+    const expected = readExpected(engine, name) as Judged | null;
+    if (expected === null) continue;
+    for (const [action, targets] of Object.entries(expected.recoveries))
       if (targets["*"] === undefined && Object.values(targets).some((objections) => objections.length === 0))
-        recorded.add(withoutEngine(action));
-    if (judged.findings.length > 0) recorded.add("B");
-    if (Object.keys(judged.balances).length > 0) recorded.add("C");
-    if (Object.keys(judged.witnesses).length > 0) recorded.add("D");
-    if (judged.tolerances.length > 0) recorded.add("E");
+        recorded.add(stripEnginePrefix(action));
+    if (expected.findings.length > 0) recorded.add("B");
+    if (Object.keys(expected.balances).length > 0) recorded.add("C");
+    if (Object.keys(expected.witnesses).length > 0) recorded.add("D");
+    if (expected.tolerances.length > 0) recorded.add("E");
   }
-  return { engine, recoveries: actions.map(withoutEngine), recorded };
+  return { engine, recoveries: actions.map(stripEnginePrefix), recorded };
 }
 
-function withoutEngine(action: string): string {
+function stripEnginePrefix(action: string): string {
   return action.slice(action.indexOf("/") + 1);
 }

@@ -2,22 +2,22 @@
 import { relative } from "node:path";
 import type { TestProject } from "vitest/node";
 import { clusterRecipes } from "../../lab/clusters/recipes";
-import { layersOf } from "../../lab/hosts/layers";
-import { rootFileSystem } from "../../lab/hosts/root-filesystem";
-import { whyNoLab } from "../../lab/why-no-lab";
+import { buildClusterLayers } from "../../lab/hosts/layers";
+import { ensureRootFileSystem } from "../../lab/hosts/root-filesystem";
+import { checkLabRequirements } from "../../lab/why-no-lab";
 import { electronProgram } from "../electron-runtime.mjs";
 import { findLabFiles, readWithHelpers } from "../test-files";
 
 /** Builds the root file system and the layers of every cluster that these files name, and fetches Electron if they open a window. */
 export async function downloadForLab(files: readonly string[]): Promise<void> {
-  if (files.length === 0 || whyNoLab() !== null) return;
+  if (files.length === 0 || checkLabRequirements() !== null) return;
   const source = files.map((file) => readWithHelpers(file)).join("\n");
   if (source.includes("electronProgram(")) electronProgram();
-  const base = await rootFileSystem(console.log);
-  const named = clusterRecipes.filter(({ name }) => source.includes(`"${name}"`) && whyNoLab(name) === null);
+  const base = await ensureRootFileSystem(console.log);
+  const named = clusterRecipes.filter(({ name }) => source.includes(`"${name}"`) && checkLabRequirements(name) === null);
   for (const recipe of named)
     try {
-      await layersOf(recipe, base, console.log);
+      await buildClusterLayers(recipe, base, console.log);
     } catch (error) {
       // Only the tests that need this layer should fail, and they do when they start their lab.
       console.error(`The tests of ${recipe.name} will fail: ${String(error)}`);

@@ -1,4 +1,4 @@
-import { getFileStem, parseSubject, type Scenario } from "./scenario";
+import { getFileStem, parseEngineAndRow, type LabScenario } from "./scenario";
 
 /**
  * Coverage rows whose scenarios run on every commit for every engine. Discovery (row A) comes first in each engine's
@@ -17,7 +17,7 @@ const leaderRows = ["leader-hung", "leader-slow", "leader-unseen", "leader-alone
  * that guard against two leaders or lost writes. A scenario can also be tagged: `it("…", { tags: ["core"] }, …)`. A
  * core scenario must pass when only the core scenarios of its file run.
  */
-export const coreRows: Readonly<Record<string, readonly string[]>> = {
+export const coreScenarioRows: Readonly<Record<string, readonly string[]>> = {
   postgresql: [
     ...leaderRows,
     "switchover",
@@ -40,24 +40,24 @@ export const coreRows: Readonly<Record<string, readonly string[]>> = {
   "planned-work": ["by-itself", "fence-old-leader"],
 };
 
-export function isCore(scenario: Scenario, engines: readonly string[]): boolean {
+export function isCoreScenario(scenario: LabScenario, engines: readonly string[]): boolean {
   // Tests of the lab itself and of practice mode belong to the server and app suites, which CI always runs in full.
   if (!scenario.file.startsWith("test/live/") || scenario.tags.includes("core")) return true;
   const stem = getFileStem(scenario.file);
-  const row = parseSubject(scenario)?.row;
+  const row = parseEngineAndRow(scenario)?.row;
   if (row === undefined || scenario.file !== `test/live/${stem}.test.ts`) return false;
-  return (engines.includes(stem) && commonRows.includes(row)) || (coreRows[stem]?.includes(row) ?? false);
+  return (engines.includes(stem) && commonRows.includes(row)) || (coreScenarioRows[stem]?.includes(row) ?? false);
 }
 
 /**
- * Lists entries of `coreRows` that match no scenario, and engines without a core scenario, so that a rename cannot
+ * Lists entries of `coreScenarioRows` that match no scenario, and engines without a core scenario, so that a rename cannot
  * silently remove a scenario from CI.
  */
-export function findStaleCoreRows(scenarios: readonly Scenario[], engines: readonly string[]): readonly string[] {
-  const existing = new Set(scenarios.map((one) => `${one.file} ${parseSubject(one)?.row ?? ""}`));
+export function findStaleCoreRows(scenarios: readonly LabScenario[], engines: readonly string[]): readonly string[] {
+  const existing = new Set(scenarios.map((one) => `${one.file} ${parseEngineAndRow(one)?.row ?? ""}`));
   const required = [
     ...engines.map((engine) => [engine, "A"] as const),
-    ...Object.entries(coreRows).flatMap(([stem, rows]) => rows.map((row) => [stem, row] as const)),
+    ...Object.entries(coreScenarioRows).flatMap(([stem, rows]) => rows.map((row) => [stem, row] as const)),
   ];
   return required
     .filter(([stem, row]) => !existing.has(`test/live/${stem}.test.ts ${row}`))

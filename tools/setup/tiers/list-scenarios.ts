@@ -1,9 +1,9 @@
 import { relative } from "node:path";
 import { createVitest } from "vitest/node";
-import { joinTitles, type Scenario } from "./scenario";
+import { joinTitles, type LabScenario } from "./scenario";
 
 /** Loads the lab's test files without running them. Includes the tests that this machine would skip. */
-export async function listScenarios(): Promise<readonly Scenario[]> {
+export async function listScenarios(): Promise<readonly LabScenario[]> {
   process.env.EVENKEEL_LIST_ONLY = "true";
   const vitest = await createVitest("test", { project: ["live on the lab"], watch: false, reporters: [{}] });
   try {

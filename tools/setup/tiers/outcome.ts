@@ -1,7 +1,7 @@
-import type { Stage } from "./stages";
+import type { TestStage } from "./stages";
 
 /** The test results of one stage, or the sum of several stages. */
-export interface Outcome {
+export interface TestOutcome {
   readonly passed: number;
   readonly failed: number;
   readonly skipped: number;
@@ -10,12 +10,12 @@ export interface Outcome {
   readonly durations: readonly string[];
 }
 
-const empty: Outcome = { passed: 0, failed: 0, skipped: 0, notes: [], durations: [] };
+const empty: TestOutcome = { passed: 0, failed: 0, skipped: 0, notes: [], durations: [] };
 
 /** Matches a reporter's line about one test, along with the indented error below it. */
 const notePattern = /^(?:failed|skipped|passed at the second attempt): .*(?:\n {2}.*)*/gm;
 
-export function evaluateStage(stage: Stage, exitCode: number | null, output: string): Outcome {
+export function evaluateStage(stage: TestStage, exitCode: number | null, output: string): TestOutcome {
   const crash = `${stage.name} ended with ${exitCode === null ? "a signal" : `exit code ${exitCode}`}`;
   if (stage.countsTests !== true) return evaluateCheck(exitCode === 0 ? [] : [crash]);
   const last = [...output.matchAll(/^(\d+) passed, (\d+) failed, (\d+) skipped$/gm)].at(-1);
@@ -32,16 +32,16 @@ export function evaluateStage(stage: Stage, exitCode: number | null, output: str
 }
 
 /** Counts a check as one test, which passes if it found no problem. */
-export function evaluateCheck(problems: readonly string[]): Outcome {
+export function evaluateCheck(problems: readonly string[]): TestOutcome {
   if (problems.length === 0) return { ...empty, passed: 1 };
   return { ...empty, failed: 1, notes: problems.map((problem) => `failed: ${problem}`) };
 }
 
-export function countSkipped(what: string): Outcome {
+export function countSkipped(what: string): TestOutcome {
   return { ...empty, skipped: 1, notes: [`skipped: ${what}`] };
 }
 
-export function addOutcomes(outcomes: readonly Outcome[]): Outcome {
+export function addOutcomes(outcomes: readonly TestOutcome[]): TestOutcome {
   return outcomes.reduce(
     (sum, one) => ({
       passed: sum.passed + one.passed,
@@ -55,6 +55,6 @@ export function addOutcomes(outcomes: readonly Outcome[]): Outcome {
 }
 
 /** Counts skipped tests as failures. CI installs every prerequisite, so no test should be skipped there. */
-export function failSkipped(outcome: Outcome): Outcome {
+export function failSkipped(outcome: TestOutcome): TestOutcome {
   return { ...outcome, failed: outcome.failed + outcome.skipped, skipped: 0 };
 }

@@ -1,32 +1,32 @@
 // The phases to run for a test tier and its options.
-import { whatIsMissing } from "../../lab/embedded/embedded-cluster";
-import { systemSshd } from "../../lab/sshd";
+import { describeMissingPrerequisite } from "../../lab/embedded/embedded-cluster";
+import { getSshdPath } from "../../lab/sshd";
 import { findLabSpecs } from "../test-files";
-import { whyNoWindow } from "../what-is-skipped";
+import { checkWindowRequirements } from "../what-is-skipped";
 import { findStaleCoreRows } from "./core-scenarios";
 import { listScenarios } from "./list-scenarios";
-import { countSkipped, evaluateCheck, type Outcome } from "./outcome";
-import { concernsEngine, type Scenario } from "./scenario";
+import { countSkipped, evaluateCheck, type TestOutcome } from "./outcome";
+import { isScenarioForEngine, type LabScenario } from "./scenario";
 import { selectForCi, type CiRequest } from "./selection";
 import * as stages from "./stages";
 
-export interface Plan {
-  readonly phases: readonly stages.Phase[];
+export interface TestPlan {
+  readonly phases: readonly stages.TestPhase[];
   /**
    * All lab tests, followed by the selected ones. Both lists are empty in `npm test`, which does not load lab tests.
    */
-  readonly all: readonly Scenario[];
-  readonly selected: readonly Scenario[];
+  readonly all: readonly LabScenario[];
+  readonly selected: readonly LabScenario[];
   /** Summary lines that are printed before and after the run. */
   readonly summary: readonly string[];
   /** Results that are known before anything runs. */
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly TestOutcome[];
 }
 
-export function planDefault(unit = stages.unit): Plan {
-  const { stage, skipped } = chooseMainJob();
+export function planDefault(unit = stages.unitStage): TestPlan {
+  const { stage, skipped } = chooseEndToEndStage();
   return {
-    phases: [[[...stages.checks, stages.build, unit, ...stage]]],
+    phases: [[[...stages.staticCheckStages, stages.buildStage, unit, ...stage]]],
     all: [],
     selected: [],
     summary: [],
@@ -34,47 +34,47 @@ export function planDefault(unit = stages.unit): Plan {
   };
 }
 
-function chooseMainJob(): { readonly stage: readonly stages.Stage[]; readonly skipped: readonly string[] } {
-  const noPostgres = whatIsMissing();
+function chooseEndToEndStage(): { readonly stage: readonly stages.TestStage[]; readonly skipped: readonly string[] } {
+  const noPostgres = describeMissingPrerequisite();
   if (noPostgres !== null) return { stage: [], skipped: [`the main job (${noPostgres})`] };
-  const noSshd = systemSshd() === null ? ["the main job over OpenSSH; it uses a stand-in (there is no sshd)"] : [];
-  const noWindow = whyNoWindow();
-  if (noWindow === null) return { stage: [stages.mainJob], skipped: noSshd };
+  const noSshd = getSshdPath() === null ? ["the main job over OpenSSH; it uses a stand-in (there is no sshd)"] : [];
+  const noWindow = checkWindowRequirements();
+  if (noWindow === null) return { stage: [stages.endToEndStage], skipped: noSshd };
   return {
-    stage: [stages.mainJobWithoutWindow],
+    stage: [stages.headlessEndToEndStage],
     skipped: [...noSshd, `the main job in the real window; it runs without one (${noWindow})`],
   };
 }
 
-export async function planLab(engine: string | undefined, engines: readonly string[]): Promise<Plan> {
+export async function planLab(engine: string | undefined, engines: readonly string[]): Promise<TestPlan> {
   if (engine !== undefined && !engines.includes(engine))
     throw new Error(`There is no engine "${engine}". Choose one of: ${engines.join(", ")}.`);
   const all = await listScenarios();
-  const selected = engine === undefined ? all : all.filter((scenario) => concernsEngine(scenario, engine));
+  const selected = engine === undefined ? all : all.filter((scenario) => isScenarioForEngine(scenario, engine));
   const lane = [
     // Practice mode and the app's lab tests open the built app.
-    ...(engine === undefined ? [stages.build, stages.defineAppLab(findLabSpecs())] : []),
-    ...stages.defineLab("lab", selected, all),
-    ...stages.defineLab("heavy-lab", selected, all),
+    ...(engine === undefined ? [stages.buildStage, stages.defineAppLabStage(findLabSpecs())] : []),
+    ...stages.defineLabStages("lab", selected, all),
+    ...stages.defineLabStages("heavy-lab", selected, all),
   ];
   return { phases: [[lane]], all, selected, summary: [], outcomes: [] };
 }
 
-export async function planAll(): Promise<Plan> {
+export async function planAll(): Promise<TestPlan> {
   const all = await listScenarios();
-  const first = planDefault({ ...stages.longUnit, name: "unit" });
+  const first = planDefault({ ...stages.longUnitStage, name: "unit" });
   return { ...first, phases: [...first.phases, ...arrangeSuites(all, all)], all, selected: all };
 }
 
 /** Plans the stages that CI runs after `npm test`. */
-export async function planCi(request: CiRequest, engines: readonly string[]): Promise<Plan> {
+export async function planCi(request: CiRequest, engines: readonly string[]): Promise<TestPlan> {
   const all = await listScenarios();
   const { scenarios, hasLongRuns, summary } = selectForCi(all, engines, request);
-  const labs = [...stages.defineLab("lab", scenarios, all), ...stages.defineLab("heavy-lab", scenarios, all)];
+  const labs = [...stages.defineLabStages("lab", scenarios, all), ...stages.defineLabStages("heavy-lab", scenarios, all)];
   return {
     phases: [
       ...(request.only === undefined ? arrangeSuites(scenarios, all) : [[labs]]),
-      ...(hasLongRuns ? [[[stages.longUnit]]] : []),
+      ...(hasLongRuns ? [[[stages.longUnitStage]]] : []),
     ],
     all,
     selected: scenarios,
@@ -87,18 +87,18 @@ export async function planCi(request: CiRequest, engines: readonly string[]): Pr
  * Arranges the suites in parallel lanes. Only one lane starts labs, two at a time. Lightweight clusters mostly wait on
  * timers, so the server and app suites run alongside them.
  */
-function arrangeSuites(selected: readonly Scenario[], all: readonly Scenario[]): readonly stages.Phase[] {
+function arrangeSuites(selected: readonly LabScenario[], all: readonly LabScenario[]): readonly stages.TestPhase[] {
   return [
     [
-      [stages.servers, stages.app],
-      [...stages.defineLab("lab", selected, all), stages.defineAppLab(findLabSpecs())],
+      [stages.serverTestStage, stages.appTestStage],
+      [...stages.defineLabStages("lab", selected, all), stages.defineAppLabStage(findLabSpecs())],
     ],
-    [stages.defineLab("heavy-lab", selected, all)],
+    [stages.defineLabStages("heavy-lab", selected, all)],
   ];
 }
 
 /** Reduces a plan to the named stages. */
-export function narrowPlan(plan: Plan, names: readonly string[]): Plan {
+export function narrowPlan(plan: TestPlan, names: readonly string[]): TestPlan {
   const known = plan.phases.flat(2).map(({ name }) => name);
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new Error(`This run has no stage "${unknown}". Its stages: ${known.join(", ")}.`);

@@ -4,11 +4,11 @@ import { delimiter, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { downloadForLab } from "../isolation/download";
 import { isolateNetwork } from "../isolation/network";
-import { evaluateStage, type Outcome } from "./outcome";
-import type { Stage } from "./stages";
+import { evaluateStage, type TestOutcome } from "./outcome";
+import type { TestStage } from "./stages";
 
 /** Runs a stage and streams its output, prefixing each line with `prefix`. */
-export async function runStage(stage: Stage, prefix: string): Promise<Outcome> {
+export async function runStage(stage: TestStage, prefix: string): Promise<TestOutcome> {
   console.log(`\n== ${stage.name}`);
   const startedAt = Date.now();
   if (stage.labSpecs !== undefined) await downloadForLab(stage.labSpecs);

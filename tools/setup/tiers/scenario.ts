@@ -1,7 +1,7 @@
 import type { TestCase, TestSuite } from "vitest/node";
 
 /** One test that needs the lab. */
-export interface Scenario {
+export interface LabScenario {
   /** Path from the repository root. */
   readonly file: string;
   readonly title: string;
@@ -11,7 +11,7 @@ export interface Scenario {
 }
 
 /** Reads `live: <engine> / <row>: …`. Returns null for any other title. */
-export function parseSubject({ title }: Scenario): { readonly engine: string; readonly row: string } | null {
+export function parseEngineAndRow({ title }: LabScenario): { readonly engine: string; readonly row: string } | null {
   const [, engine, row] = /^live: ([a-z-]+) \/ ([\w-]+): /.exec(title) ?? [];
   return engine === undefined || row === undefined ? null : { engine, row };
 }
@@ -25,16 +25,16 @@ export function getFileStem(file: string): string {
  * Returns whether a file tests a JVM cluster. These keep two CPUs busy, so other suites running alongside them would
  * time out.
  */
-export function isHeavy(file: string): boolean {
+export function isJvmTestFile(file: string): boolean {
   return /hdfs|yarn|hadoop|kafka|cassandra|by-rack/.test(getFileStem(file));
 }
 
 /** Whether `npm run test:lab ENGINE` runs a scenario: by its file's name, by its title, or else by the names of its suites. */
-export function concernsEngine(scenario: Scenario, engine: string): boolean {
+export function isScenarioForEngine(scenario: LabScenario, engine: string): boolean {
   const stem = getFileStem(scenario.file);
   // A file named after the engine runs in full, because its scenarios may share one cluster.
   if (stem === engine || stem.startsWith(`${engine}-`)) return true;
-  const subject = parseSubject(scenario);
+  const subject = parseEngineAndRow(scenario);
   if (subject !== null && subject.engine === engine) return true;
   if (subject !== null && !scenario.file.includes("/installations/")) return false;
   const family = ["hdfs", "yarn"].includes(engine) ? "hadoop" : (engine.split("-")[0] ?? engine);

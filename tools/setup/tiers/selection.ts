@@ -1,7 +1,7 @@
 // The options that determine which lab scenarios a CI run includes.
-import { isCore } from "./core-scenarios";
-import type { Scenario } from "./scenario";
-import { chooseShare, divideIntoShares, longRuns } from "./shares";
+import { isCoreScenario } from "./core-scenarios";
+import type { LabScenario } from "./scenario";
+import { chooseShard, divideIntoShards, longPropertyRuns } from "./shares";
 
 export interface CiRequest {
   readonly commit: string;
@@ -11,18 +11,18 @@ export interface CiRequest {
 }
 
 export interface CiSelection {
-  readonly scenarios: readonly Scenario[];
+  readonly scenarios: readonly LabScenario[];
   readonly hasLongRuns: boolean;
   /** Log lines that describe which tests run and which are omitted. */
   readonly summary: readonly string[];
 }
 
-export function selectForCi(all: readonly Scenario[], engines: readonly string[], request: CiRequest): CiSelection {
-  const shares = divideIntoShares(all.filter((scenario) => !isCore(scenario, engines)));
-  const share = request.share ?? chooseShare(request.commit, shares.length);
+export function selectForCi(all: readonly LabScenario[], engines: readonly string[], request: CiRequest): CiSelection {
+  const shares = divideIntoShards(all.filter((scenario) => !isCoreScenario(scenario, engines)));
+  const share = request.share ?? chooseShard(request.commit, shares.length);
   const files = request.only === "core" ? [] : shares[share - 1];
   if (files === undefined) throw new Error(`There is no share ${share}. Choose one from 1 to ${shares.length}.`);
-  const scenarios = all.filter((one) => files.includes(one.file) || (request.only !== "share" && isCore(one, engines)));
+  const scenarios = all.filter((one) => files.includes(one.file) || (request.only !== "share" && isCoreScenario(one, engines)));
   const leftOut = all.filter((one) => !scenarios.includes(one));
   const describeLeftOut = (file: string): readonly string[] => {
     const count = leftOut.filter((one) => one.file === file).length;
@@ -30,7 +30,7 @@ export function selectForCi(all: readonly Scenario[], engines: readonly string[]
     const total = all.filter((one) => one.file === file).length;
     return [`  ${file}: ${count} of ${total}${number === 0 ? "" : ` (share ${number})`}`];
   };
-  const hasLongRuns = files.includes(longRuns);
+  const hasLongRuns = files.includes(longPropertyRuns);
   return {
     scenarios,
     hasLongRuns,
@@ -40,7 +40,7 @@ export function selectForCi(all: readonly Scenario[], engines: readonly string[]
         : `Share ${share} of ${shares.length}${request.share === undefined ? `, for commit ${request.commit.slice(0, 7)}` : ""}: ${files.join(", ")}`,
       `Selected ${scenarios.length} of ${all.length} lab tests. Left out:`,
       ...[...new Set(leftOut.map(({ file }) => file))].flatMap(describeLeftOut),
-      ...(hasLongRuns ? [] : [`  ${longRuns} (share ${shares.findIndex((one) => one.includes(longRuns)) + 1})`]),
+      ...(hasLongRuns ? [] : [`  ${longPropertyRuns} (share ${shares.findIndex((one) => one.includes(longPropertyRuns)) + 1})`]),
       "`.ci/run --list` names each test, `.ci/run --only share --share N` runs a share, `npm run test:all` runs everything.",
     ],
   };

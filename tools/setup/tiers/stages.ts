@@ -1,7 +1,7 @@
 // One command in a test run, such as the type check or a test suite.
-import { isHeavy, type Scenario } from "./scenario";
+import { isJvmTestFile, type LabScenario } from "./scenario";
 
-export interface Stage {
+export interface TestStage {
   readonly name: string;
   /** The command line. Its first element is a program in node_modules/.bin. */
   readonly command: readonly [string, ...string[]];
@@ -21,65 +21,65 @@ export interface Stage {
 }
 
 /** A list of parallel lanes, each of which runs its stages in sequence. Phases run one after another. */
-export type Phase = readonly (readonly Stage[])[];
+export type TestPhase = readonly (readonly TestStage[])[];
 
-export const build: Stage = { name: "build", command: ["electron-vite", "build"] };
+export const buildStage: TestStage = { name: "build", command: ["electron-vite", "build"] };
 
-export const checks: readonly Stage[] = [
+export const staticCheckStages: readonly TestStage[] = [
   { name: "types", command: ["tsc", "-p", "."] },
   { name: "lint", command: ["oxlint"] },
   { name: "formatting", command: ["oxfmt", "--check", "."] },
 ];
 
-export const unit: Stage = { name: "unit", command: ["vitest", "run", "--project", "pure*"], countsTests: true };
+export const unitStage: TestStage = { name: "unit", command: ["vitest", "run", "--project", "pure*"], countsTests: true };
 
-export const longUnit: Stage = { ...unit, name: "long", environment: { EVENKEEL_LONG_RUNS: "true" } };
+export const longUnitStage: TestStage = { ...unitStage, name: "long", environment: { EVENKEEL_LONG_RUNS: "true" } };
 
-export const mainJob: Stage = {
+export const endToEndStage: TestStage = {
   name: "main-job",
   command: ["playwright", "test", "test/app/main-job.spec.ts"],
   countsTests: true,
 };
 
 /** The end-to-end failover test for machines that cannot open a window. */
-export const mainJobWithoutWindow: Stage = {
+export const headlessEndToEndStage: TestStage = {
   name: "main-job",
   command: ["vitest", "run", "test/integration/core/main-job.test.ts"],
   countsTests: true,
 };
 
-export const servers: Stage = {
+export const serverTestStage: TestStage = {
   name: "servers",
   command: ["vitest", "run", "--project", "on real servers"],
   countsTests: true,
 };
 
 /** The app tests, except the end-to-end failover test, which is a separate stage. */
-export const app: Stage = {
+export const appTestStage: TestStage = {
   name: "app",
   command: ["playwright", "test", "--project", "app", "--grep-invert", "(^| )main-job\\.spec\\.ts"],
   countsTests: true,
 };
 
-export function defineAppLab(labSpecs: readonly string[]): Stage {
+export function defineAppLabStage(labSpecs: readonly string[]): TestStage {
   return { name: "app-lab", command: ["playwright", "test", "--project", "app-lab"], countsTests: true, labSpecs };
 }
 
 /** Returns the stage that runs the selected light or heavy lab scenarios, or an empty list if there are none. */
-export function defineLab(
+export function defineLabStages(
   name: "lab" | "heavy-lab",
-  selected: readonly Scenario[],
-  all: readonly Scenario[],
-): readonly Stage[] {
-  const scenarios = selected.filter(({ file }) => isHeavy(file) === (name === "heavy-lab"));
+  selected: readonly LabScenario[],
+  all: readonly LabScenario[],
+): readonly TestStage[] {
+  const scenarios = selected.filter(({ file }) => isJvmTestFile(file) === (name === "heavy-lab"));
   if (scenarios.length === 0) return [];
   const files = [...new Set(scenarios.map(({ file }) => file))];
-  const isWhole = all.every((one) => !files.includes(one.file) || scenarios.includes(one));
+  const runsEntireFiles = all.every((one) => !files.includes(one.file) || scenarios.includes(one));
   const pattern = `^(${scenarios.map(({ fullName }) => escapePattern(fullName)).join("|")})$`;
   return [
     {
       name,
-      command: ["vitest", "run", "--project", "live on the lab", ...files, ...(isWhole ? [] : ["-t", pattern])],
+      command: ["vitest", "run", "--project", "live on the lab", ...files, ...(runsEntireFiles ? [] : ["-t", pattern])],
       countsTests: true,
       expectedTests: scenarios.length,
     },

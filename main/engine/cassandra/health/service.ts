@@ -1,12 +1,12 @@
 import type { Detection, HealthRule } from "../../engine";
 import { isLoopback } from "../../shared/loopback";
-import { isProvenAway, isServing, servedKeyspaces, type CassandraSnapshot, type Node, type Spread } from "../snapshot";
+import { isConfirmedDown, isServing, listClientKeyspaces, type CassandraSnapshot, type CassandraNode, type DistributedKeyspace } from "../snapshot";
 
 /**
  * Returns true if the node is running but reports that the replicas of `system_auth` are unavailable. This error does
  * not mean that the password is wrong.
  */
-function lacksAuthReplicas({ local }: Node): boolean {
+function lacksAuthReplicas({ local }: CassandraNode): boolean {
   return (
     local.kind !== "value" &&
     /^Unable to perform auth(?:entication|orization)/.test(String(local.reason.facts["problem"]))
@@ -15,12 +15,12 @@ function lacksAuthReplicas({ local }: Node): boolean {
 
 /** Returns true if every reachable node rejects the login because the replicas of `system_auth` are down. */
 export function areLoginsUnavailable({ nodes }: CassandraSnapshot): boolean {
-  const asked = nodes.filter((node) => !isProvenAway(node) && node.standing.kind !== "unseen");
-  return asked.length > 0 && asked.every(lacksAuthReplicas);
+  const reachableNodes = nodes.filter((node) => !isConfirmedDown(node) && node.standing.kind !== "unseen");
+  return reachableNodes.length > 0 && reachableNodes.every(lacksAuthReplicas);
 }
 
 /** Lists the data centres that appear in a keyspace's replication settings but have no node in the ring. */
-export function listUnknownDataCentres({ places }: CassandraSnapshot, { replication }: Spread): readonly string[] {
+export function listUnknownDataCentres({ places }: CassandraSnapshot, { replication }: DistributedKeyspace): readonly string[] {
   if (replication.kind !== "by-data-centre" || places.length === 0) return [];
   return [...replication.copies].flatMap(([name, copies]) =>
     copies > 0 && !places.some(({ told }) => told.dataCentre === name) ? [name] : [],
@@ -51,7 +51,7 @@ export const serviceRules: readonly HealthRule<CassandraSnapshot>[] = [
     code: "cassandra/DataCentreUnknown",
     level: "degraded",
     find: (snapshot) =>
-      servedKeyspaces(snapshot).flatMap((keyspace): readonly Detection[] => {
+      listClientKeyspaces(snapshot).flatMap((keyspace): readonly Detection[] => {
         const unknown = listUnknownDataCentres(snapshot, keyspace);
         if (unknown.length === 0) return [];
         const known = [...new Set(snapshot.places.map(({ told }) => told.dataCentre))].sort().join(", ");

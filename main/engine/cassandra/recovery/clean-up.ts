@@ -1,15 +1,15 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { layout } from "../../shared/member-process";
-import { servedKeyspaces, type CassandraSnapshot, type Node } from "../snapshot";
-import { checks, holds, nodetoolObjections } from "./judges";
+import { listRoleAssumptions } from "../../shared/member-process";
+import { listClientKeyspaces, type CassandraSnapshot, type CassandraNode } from "../snapshot";
+import { checks, holds, listNodetoolBlockers } from "./judges";
 import { buildNodetoolCommand } from "./nodetool";
-import { leftOut, nodesInRing } from "./whole-ring";
+import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
 
 /** The only target of a cleanup is the whole ring. */
-const everyone = "all";
+const allNodesTarget = "all";
 /** A cleanup reads every SSTable once and is throttled to the compaction throughput. */
-const cleanUpMs = 24 * 3_600_000;
+const cleanupTimeoutMs = 24 * 3_600_000;
 
 /**
  * Runs `nodetool cleanup` on one node at a time, to remove the data that nodes no longer own after new nodes were
@@ -22,37 +22,37 @@ export const cleanUp: RecoveryAction<CassandraSnapshot> = {
   verifyWithinMs: 60_000,
 
   objections: (snapshot) => {
-    const away = checks.allUp(snapshot);
-    const serving = nodesInRing(snapshot).map(({ member }) => member);
+    const notUpReason = checks.allUp(snapshot);
+    const serving = listRingNodes(snapshot).map(({ member }) => member);
     const tables = snapshot.tables.filter(({ keyspace }) =>
-      servedKeyspaces(snapshot).some(({ name }) => name === keyspace),
+      listClientKeyspaces(snapshot).some(({ name }) => name === keyspace),
     );
     return [
-      ...(away === null ? [] : [away]),
-      ...(tables.length === 0 ? [sentence("cassandra/no-tables")] : []),
-      ...nodetoolObjections(snapshot, serving),
+      ...(notUpReason === null ? [] : [notUpReason]),
+      ...(tables.length === 0 ? [createMessage("cassandra/no-tables")] : []),
+      ...listNodetoolBlockers(snapshot, serving),
     ];
   },
-  targets: () => [{ target: everyone, objections: [] }],
+  targets: () => [{ target: allNodesTarget, objections: [] }],
 
   plan: (snapshot) => {
     const newestTableAt = snapshot.tables.reduce((newest, { createdAt }) => Math.max(newest, createdAt ?? 0), 0);
-    const steps = nodesInRing(snapshot).map((node) => cleanUpStep(node, newestTableAt));
+    const steps = listRingNodes(snapshot).map((node) => buildCleanupStep(node, newestTableAt));
     return {
       steps,
-      warnings: [sentence("cassandra/warning.clean-up"), ...leftOut(snapshot)],
-      assumptions: layout("cassandra", snapshot.nodes),
+      warnings: [createMessage("cassandra/warning.clean-up"), ...listSkippedNodeWarnings(snapshot)],
+      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
       // The goal checks only the last step. Each earlier step was already verified, and its log lines may have been
       // rotated away by the end.
       goal: steps.at(-1)?.postconditions ?? [],
-      objections: nodesInRing(snapshot).flatMap(({ readings: { cleanups } }) =>
+      objections: listRingNodes(snapshot).flatMap(({ readings: { cleanups } }) =>
         cleanups.kind === "value" ? [] : [cleanups.reason],
       ),
     };
   },
 };
 
-function cleanUpStep(target: Node, newestTableAt: number): Step {
+function buildCleanupStep(target: CassandraNode, newestTableAt: number): Step {
   const {
     member,
     node,
@@ -61,14 +61,14 @@ function cleanUpStep(target: Node, newestTableAt: number): Step {
   const before = cleanups.kind === "value" ? [...cleanups.value.values()] : [];
   const after = before.reduce((latest, at) => (at > latest ? at : latest), "");
   return {
-    title: sentence("cassandra/step.clean-up", { member }),
+    title: createMessage("cassandra/step.clean-up", { member }),
     node,
     effect: { kind: "run", command: buildNodetoolCommand(target, "cleanup") },
     changes: true,
-    deadlineMs: cleanUpMs,
+    deadlineMs: cleanupTimeoutMs,
     // Require a stable ring, so that rows being streamed to a new owner are not removed from the old owner.
     preconditions: [holds.allUp()],
     postconditions: [holds.cleaned({ member, after, newestTableAt })],
-    undo: { kind: "none", reason: sentence("cassandra/no-undo.cleaned", { member }) },
+    undo: { kind: "none", reason: createMessage("cassandra/no-undo.cleaned", { member }) },
   };
 }

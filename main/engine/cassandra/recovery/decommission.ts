@@ -1,9 +1,9 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
-import { noRing, placeIn, type CassandraSnapshot, type Node, type Place } from "../snapshot";
-import { checks, holds, nodetoolObjections } from "./judges";
-import { copyMs, identityOf, keyspacesTooWide, leavingPreview } from "./leaving";
+import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { ringUnknownMessage, findRingMember, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
+import { checks, holds, listNodetoolBlockers } from "./judges";
+import { streamingTimeoutMs, getNodeIdentity, listKeyspacesShortOfNodes, previewNodeRemoval } from "./leaving";
 import { buildNodetoolCommand } from "./nodetool";
 import { nodeSteps } from "./steps";
 
@@ -16,61 +16,61 @@ export const decommissionNode: RecoveryAction<CassandraSnapshot> = {
   answers: [],
   verifyWithinMs: 60_000,
 
-  objections: ({ ring }) => (ring === null ? [noRing] : []),
+  objections: ({ ring }) => (ring === null ? [ringUnknownMessage] : []),
   targets: (snapshot) =>
     snapshot.nodes.flatMap((node) => {
-      const place = placeIn(snapshot, node.member);
+      const place = findRingMember(snapshot, node.member);
       if (place === null || node.standing.kind !== "normal") return [];
-      return [{ target: node.member, objections: objectionsTo(snapshot, place, node) }];
+      return [{ target: node.member, objections: listBlockers(snapshot, place, node) }];
     }),
 
   plan: (snapshot, target) => {
-    const place = placeIn(snapshot, target);
-    if (place === null || place.node === null) return nothingToDo;
-    const preview = leavingPreview(snapshot, place);
+    const place = findRingMember(snapshot, target);
+    if (place === null || place.node === null) return emptyPlannedSteps;
+    const preview = previewNodeRemoval(snapshot, place);
     return {
-      steps: [leaveStep(place, place.node), stopStep(place, place.node)],
-      warnings: [...preview.warnings, sentence("cassandra/warning.clients-know", { member: target })],
-      assumptions: layout("cassandra", snapshot.nodes),
-      goal: [holds.left(identityOf(place)), holds.stopped(target)],
+      steps: [buildDecommissionStep(place, place.node), buildStopStep(place, place.node)],
+      warnings: [...preview.warnings, createMessage("cassandra/warning.clients-know", { member: target })],
+      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
+      goal: [holds.left(getNodeIdentity(place)), holds.stopped(target)],
       objections: preview.objections,
     };
   },
 };
 
-function objectionsTo(snapshot: CassandraSnapshot, place: Place, node: Node): readonly Sentence[] {
+function listBlockers(snapshot: CassandraSnapshot, place: RingMember, node: CassandraNode): readonly Message[] {
   const { member } = node;
-  const away = checks.allUp(snapshot);
-  const wide = keyspacesTooWide(snapshot, place);
+  const notUpReason = checks.allUp(snapshot);
+  const wide = listKeyspacesShortOfNodes(snapshot, place);
   return [
-    ...(away === null ? [] : [away]),
-    ...(snapshot.places.length < 2 ? [sentence("cassandra/is-alone", { member })] : []),
+    ...(notUpReason === null ? [] : [notUpReason]),
+    ...(snapshot.places.length < 2 ? [createMessage("cassandra/is-alone", { member })] : []),
     ...(wide.length === 0
       ? []
-      : [sentence("cassandra/too-few-left", { member, keyspaces: wide.map(({ name }) => name).join(", ") })]),
-    ...controlObjections("cassandra", node),
-    ...nodetoolObjections(snapshot, [member]),
+      : [createMessage("cassandra/too-few-left", { member, keyspaces: wide.map(({ name }) => name).join(", ") })]),
+    ...listControlBlockers("cassandra", node),
+    ...listNodetoolBlockers(snapshot, [member]),
   ];
 }
 
-function leaveStep(place: Place, target: Node): Step {
+function buildDecommissionStep(place: RingMember, target: CassandraNode): Step {
   const { member, node } = target;
   return {
-    title: sentence("cassandra/step.decommission", { member }),
+    title: createMessage("cassandra/step.decommission", { member }),
     node,
     effect: { kind: "run", command: buildNodetoolCommand(target, "decommission") },
     changes: true,
-    deadlineMs: copyMs,
+    deadlineMs: streamingTimeoutMs,
     preconditions: [holds.allUp()],
-    postconditions: [holds.left(identityOf(place))],
-    undo: { kind: "none", reason: sentence("cassandra/no-undo.left", { member }) },
+    postconditions: [holds.left(getNodeIdentity(place))],
+    undo: { kind: "none", reason: createMessage("cassandra/no-undo.left", { member }) },
   };
 }
 
 /**
  * Stops the process, which keeps running after the decommission although it no longer holds data or serves requests.
  */
-function stopStep(place: Place, node: Node): Step {
-  const { takesBack: _, ...stop } = nodeSteps.stop(node, [holds.left(identityOf(place))]);
-  return { ...stop, undo: { kind: "none", reason: sentence("cassandra/no-undo.left", { member: node.member }) } };
+function buildStopStep(place: RingMember, node: CassandraNode): Step {
+  const { takesBack: _, ...stop } = nodeSteps.stop(node, [holds.left(getNodeIdentity(place))]);
+  return { ...stop, undo: { kind: "none", reason: createMessage("cassandra/no-undo.left", { member: node.member }) } };
 }

@@ -1,11 +1,11 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { keepDown } from "../../shared/keep-down";
-import { hungPid, layout, nothingToDo } from "../../shared/member-process";
-import { nodeIn, type CassandraSnapshot } from "../snapshot";
+import { planMemberFencing } from "../../shared/keep-down";
+import { getHungPid, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { findNode, type CassandraSnapshot } from "../snapshot";
 
 /** Kills a hung node and leaves it stopped, so that clients and other nodes stop waiting for it immediately. */
-export const endHungNode: RecoveryAction<CassandraSnapshot> = {
+export const killHungNode: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/end-hung-node",
   risk: "R2",
   answers: ["cassandra/NodeHung"],
@@ -15,12 +15,12 @@ export const endHungNode: RecoveryAction<CassandraSnapshot> = {
   targets: (snapshot) =>
     snapshot.nodes.map((node) => ({
       target: node.member,
-      objections: hungPid(node) === null ? [sentence("cassandra/does-not-hang", { member: node.member })] : [],
+      objections: getHungPid(node) === null ? [createMessage("cassandra/does-not-hang", { member: node.member })] : [],
     })),
 
   plan: (snapshot, target) => {
-    const node = nodeIn(snapshot, target);
-    if (node === null) return nothingToDo;
-    return { ...keepDown("cassandra", node), assumptions: layout("cassandra", snapshot.nodes) };
+    const node = findNode(snapshot, target);
+    if (node === null) return emptyPlannedSteps;
+    return { ...planMemberFencing("cassandra", node), assumptions: listRoleAssumptions("cassandra", snapshot.nodes) };
   },
 };

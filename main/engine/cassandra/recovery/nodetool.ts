@@ -1,13 +1,13 @@
 import type { Command } from "../../../ssh/access";
-import { toolCommand } from "../../shared/control/container";
-import { controlOf } from "../../shared/service-control";
-import type { Node } from "../snapshot";
+import { buildToolCommand } from "../../shared/control/container";
+import { parseServiceControl } from "../../shared/service-control";
+import type { CassandraNode } from "../snapshot";
 
 /**
  * Passes the JMX port explicitly and verifies the host ID. Without `-p`, nodetool uses its installation's port, which
  * may belong to another node on the same host.
  */
-const verifyNode = `id=$1 program=$2 port=$4; shift 4
+const verifyNodeScript = `id=$1 program=$2 port=$4; shift 4
 nodetool() { "$program" -p "$port" "$@"; }
 info=$(nodetool info 2>&1)
 case $info in *"ID "*": $id"*) ;; *) echo "JMX port $port did not answer as node $id, so nothing was sent: $info" >&2; exit 1;; esac`;
@@ -16,23 +16,23 @@ case $info in *"ID "*": $id"*) ;; *) echo "JMX port $port did not answer as node
  * Builds a command that confirms the node's host ID and then runs a script in which `nodetool` addresses that node.
  * `words` become the script's arguments.
  */
-export function buildNodetoolScript({ site, local }: Node, script: string, ...words: readonly string[]): Command {
+export function buildNodetoolScript({ site, local }: CassandraNode, script: string, ...args: readonly string[]): Command {
   const { nodetool, jmxPort, account, control } = site.settings;
   const hostId = local.kind === "value" ? local.value.hostId : "unknown";
   const argv = [
     "/bin/sh",
     "-c",
-    `${verifyNode}\n${script}`,
+    `${verifyNodeScript}\n${script}`,
     "sh",
     hostId,
     nodetool,
     "-p",
     String(jmxPort),
-    ...words,
+    ...args,
   ] as const;
-  return toolCommand(controlOf(control), account, argv, "running");
+  return buildToolCommand(parseServiceControl(control), account, argv, "running");
 }
 
-export function buildNodetoolCommand(node: Node, ...words: readonly string[]): Command {
-  return buildNodetoolScript(node, 'nodetool "$@"', ...words);
+export function buildNodetoolCommand(node: CassandraNode, ...args: readonly string[]): Command {
+  return buildNodetoolScript(node, 'nodetool "$@"', ...args);
 }

@@ -1,50 +1,50 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import type { Effect, Operation, Step } from "../../engine";
-import { rewriteFile } from "../../shared/rewrite-file";
-import type { Node } from "../snapshot";
-import { barringLine, type Storage } from "../storage";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { StepEffect, Operation, Step } from "../../engine";
+import { buildRewriteFileArgv } from "../../shared/rewrite-file";
+import type { CassandraNode } from "../snapshot";
+import { startupBlockLine, type NodeStorage } from "../storage";
 import { holds } from "./judges";
 
-const editMs = 30_000;
+const fileEditTimeoutMs = 30_000;
 
-const storageOf = ({ readings: { storage } }: Node): Storage | null =>
+const getStorage = ({ readings: { storage } }: CassandraNode): NodeStorage | null =>
   storage.kind === "value" ? storage.value : null;
 
 /**
  * Lists the reasons why a node cannot be started with empty data directories. Uses the storage probe, which runs only
  * for recoveries.
  */
-export function storageObjections(node: Node, neededBytes: number | null): readonly Sentence[] {
+export function listStorageBlockers(node: CassandraNode, neededBytes: number | null): readonly Message[] {
   const { member, site, readings } = node;
   if (readings.storage.kind !== "value") return [readings.storage.reason];
   const { directories, seeds, isBarred } = readings.storage.value;
   const availableBytes = directories[0]?.availableBytes ?? null;
   return [
-    ...(isBarred ? [sentence("cassandra/is-barred", { member })] : []),
-    ...directories.flatMap(({ path, holds: content, isDiskOrLink }): readonly Sentence[] => {
-      if (!path.startsWith("/")) return [sentence("cassandra/directory-untold", { member, path })];
-      if (content === "closed") return [sentence("cassandra/directory-closed", { member, path })];
-      return content === "files" && isDiskOrLink ? [sentence("cassandra/directory-is-disk", { member, path })] : [];
+    ...(isBarred ? [createMessage("cassandra/is-barred", { member })] : []),
+    ...directories.flatMap(({ path, holds: content, isDiskOrLink }): readonly Message[] => {
+      if (!path.startsWith("/")) return [createMessage("cassandra/directory-untold", { member, path })];
+      if (content === "closed") return [createMessage("cassandra/directory-closed", { member, path })];
+      return content === "files" && isDiskOrLink ? [createMessage("cassandra/directory-is-disk", { member, path })] : [];
     }),
     ...(neededBytes !== null && availableBytes !== null && availableBytes < neededBytes
-      ? [sentence("cassandra/no-room", { member, availableBytes, neededBytes })]
+      ? [createMessage("cassandra/no-room", { member, availableBytes, neededBytes })]
       : []),
     ...(seeds?.namesItself === true && seeds.lineWithout === null
-      ? [sentence("cassandra/only-seed", { member, file: site.settings.configFile })]
+      ? [createMessage("cassandra/only-seed", { member, file: site.settings.configFile })]
       : []),
   ];
 }
 
-export function hasRoomRead(node: Node): boolean {
-  return (storageOf(node)?.directories[0]?.availableBytes ?? null) !== null;
+export function isFreeSpaceKnown(node: CassandraNode): boolean {
+  return (getStorage(node)?.directories[0]?.availableBytes ?? null) !== null;
 }
 
 /**
  * Returns an unused suffix for renamed directories. Earlier suffixes may be taken, because a failed replacement also
  * leaves files behind.
  */
-export function keptSuffix(node: Node): string {
-  return `.kept-${(storageOf(node)?.lastKept ?? 0) + 1}`;
+export function getNextBackupSuffix(node: CassandraNode): string {
+  return `.kept-${(getStorage(node)?.lastKept ?? 0) + 1}`;
 }
 
 /**
@@ -59,28 +59,28 @@ for one; do [ "$renamed" = 0 ] && break; mv -T "$one$to" "$one$from"; renamed=$(
 exit 1`;
 
 /** Builds the step that renames each non-empty data directory by appending `suffix`. Nothing is deleted. */
-export function keepAside(node: Node, suffix: string): readonly Step[] {
+export function buildMoveAsideSteps(node: CassandraNode, suffix: string): readonly Step[] {
   const { member, site } = node;
-  const filled = (storageOf(node)?.directories ?? []).filter(({ holds: content }) => content === "files");
+  const filled = (getStorage(node)?.directories ?? []).filter(({ holds: content }) => content === "files");
   if (filled.length === 0) return [];
   const paths = filled.map(({ path }) => path);
-  const rename = (from: string, to: string): Effect => ({
+  const rename = (from: string, to: string): StepEffect => ({
     kind: "run",
     command: { argv: ["/bin/sh", "-c", renameScript, "sh", from, to, ...paths], runAs: site.settings.account },
   });
-  const common = { node: node.node, deadlineMs: editMs, preconditions: [holds.stopped(member)] };
+  const common = { node: node.node, deadlineMs: fileEditTimeoutMs, preconditions: [holds.stopped(member)] };
   const kept = `*${suffix}`;
   return [
     {
       ...common,
-      title: sentence("cassandra/step.keepAside", { member, kept }),
+      title: createMessage("cassandra/step.keepAside", { member, kept }),
       effect: rename("", suffix),
       changes: true,
       postconditions: [holds.emptied(member)],
       undo: {
         ...common,
         kind: "by",
-        title: sentence("cassandra/step.putBack", { member, kept }),
+        title: createMessage("cassandra/step.putBack", { member, kept }),
         effect: rename(suffix, ""),
         postconditions: [holds.hasData(member)],
       },
@@ -92,25 +92,25 @@ export function keepAside(node: Node, suffix: string): readonly Step[] {
  * An awk program that replaces one exact line. It fails, so the file stays unchanged, unless that line occurs exactly
  * once.
  */
-const changeLine = "$0 == word[1] { $0 = word[2]; found++ } { print } END { exit found != 1 }";
+const replaceLineProgram = "$0 == word[1] { $0 = word[2]; found++ } { print } END { exit found != 1 }";
 
 /**
  * Removes the node from its own seed list until it has joined, because a seed does not bootstrap and Cassandra refuses
  * to start a replacement that is a seed. The other nodes' seed lists are unchanged.
  */
-export function besideSeeds(node: Node, join: readonly Step[]): readonly Step[] {
-  const seeds = storageOf(node)?.seeds;
+export function wrapWithSeedRemoval(node: CassandraNode, join: readonly Step[]): readonly Step[] {
+  const seeds = getStorage(node)?.seeds;
   if (seeds === undefined || seeds === null || seeds.lineWithout === null) return join;
   const { member, site } = node;
   const file = site.settings.configFile;
   const write = (code: "step.leave-seeds" | "step.return-seeds", before: string, line: string): Operation => ({
-    title: sentence(`cassandra/${code}`, { member, file }),
+    title: createMessage(`cassandra/${code}`, { member, file }),
     node: node.node,
     effect: {
       kind: "run",
-      command: { argv: rewriteFile(file, changeLine, [before, line]), runAs: "root" },
+      command: { argv: buildRewriteFileArgv(file, replaceLineProgram, [before, line]), runAs: "root" },
     },
-    deadlineMs: editMs,
+    deadlineMs: fileEditTimeoutMs,
     preconditions: [holds.seedsAre({ member, line: before })],
     postconditions: [holds.seedsAre({ member, line })],
   });
@@ -119,7 +119,7 @@ export function besideSeeds(node: Node, join: readonly Step[]): readonly Step[] 
   return [
     { ...leave, changes: true, undo: { ...back, kind: "by" } },
     ...join,
-    { ...back, changes: true, undo: { kind: "needless", reason: sentence("cassandra/no-undo.seeds", { member }) } },
+    { ...back, changes: true, undo: { kind: "needless", reason: createMessage("cassandra/no-undo.seeds", { member }) } },
   ];
 }
 
@@ -127,18 +127,18 @@ export function besideSeeds(node: Node, join: readonly Step[]): readonly Step[] 
  * Builds the step that prevents a removed node from starting. If a reboot or an operator started it with its old data,
  * it would reclaim its tokens and resurrect deleted rows.
  */
-export function barredStep(node: Node): Step | undefined {
-  if (storageOf(node) === null) return undefined;
+export function buildBlockStartupStep(node: CassandraNode): Step | undefined {
+  if (getStorage(node) === null) return undefined;
   const { member, site } = node;
   const file = site.settings.configFile;
-  const write = (program: string): Effect => ({
+  const write = (program: string): StepEffect => ({
     kind: "run",
-    command: { argv: rewriteFile(file, program, [barringLine]), runAs: "root" },
+    command: { argv: buildRewriteFileArgv(file, program, [startupBlockLine]), runAs: "root" },
   });
-  const common = { node: node.node, deadlineMs: editMs, preconditions: [holds.stopped(member)] };
+  const common = { node: node.node, deadlineMs: fileEditTimeoutMs, preconditions: [holds.stopped(member)] };
   return {
     ...common,
-    title: sentence("cassandra/step.bar", { member, file }),
+    title: createMessage("cassandra/step.bar", { member, file }),
     // Avoid a duplicate, because an earlier failed removal may have added the line already.
     effect: write("$0 != word[1] { print } END { print word[1] }"),
     changes: true,
@@ -146,7 +146,7 @@ export function barredStep(node: Node): Step | undefined {
     undo: {
       ...common,
       kind: "by",
-      title: sentence("cassandra/step.unbar", { member, file }),
+      title: createMessage("cassandra/step.unbar", { member, file }),
       effect: write("$0 != word[1]"),
       postconditions: [holds.notBarred(member)],
     },

@@ -1,14 +1,14 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { keepDown } from "../../shared/keep-down";
-import { layout, nothingToDo } from "../../shared/member-process";
-import { isServing, noRing, type CassandraSnapshot, type Node, type Place } from "../snapshot";
-import { checks, holds, nodetoolObjections } from "./judges";
-import { copyMs, identityOf, keyspacesTooWide, leavingPreview, rowsLost } from "./leaving";
+import { planMemberFencing } from "../../shared/keep-down";
+import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { isServing, ringUnknownMessage, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
+import { checks, holds, listNodetoolBlockers } from "./judges";
+import { streamingTimeoutMs, getNodeIdentity, listKeyspacesShortOfNodes, previewNodeRemoval, listDataLossWarnings } from "./leaving";
 import { buildNodetoolScript } from "./nodetool";
-import { barredStep } from "./own-disks";
-import { placeNamed } from "./ring-checks";
-import { nodesInRing } from "./whole-ring";
+import { buildBlockStartupStep } from "./own-disks";
+import { findRingMemberByName } from "./ring-checks";
+import { listRingNodes } from "./whole-ring";
 
 /** Removes a dead node from the ring. The remaining nodes take over its tokens and stream its data from each other. */
 export const removeNode: RecoveryAction<CassandraSnapshot> = {
@@ -17,39 +17,39 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
   answers: ["cassandra/NodeStopped", "cassandra/NodeNotHeard", "cassandra/NodeUnknownHere"],
   verifyWithinMs: 60_000,
 
-  objections: ({ ring }) => (ring === null ? [noRing] : []),
+  objections: ({ ring }) => (ring === null ? [ringUnknownMessage] : []),
   targets: (snapshot) =>
     snapshot.places
       .filter(({ state }) => state === "down")
-      .map((place) => ({ target: place.name, objections: objectionsTo(snapshot, place) }))
+      .map((place) => ({ target: place.name, objections: listBlockers(snapshot, place) }))
       .sort((one, other) => one.target.localeCompare(other.target)),
 
   plan: (snapshot, target) => {
-    const [place, by] = [placeNamed(snapshot, target), witnessOf(snapshot)];
-    if (place === null || by === undefined) return nothingToDo;
+    const [place, by] = [findRingMemberByName(snapshot, target), findNodetoolNode(snapshot)];
+    if (place === null || by === undefined) return emptyPlannedSteps;
     const { node } = place;
     // If the node's host does not confirm that the process is stopped, the plan relies on the operator's confirmation.
     const isSeen = node?.standing.kind === "stopped";
-    const lock = isSeen ? barredStep(node) : undefined;
-    const down = isSeen ? keepDown("cassandra", node, lock && { lock }) : null;
-    const lost = rowsLost(snapshot, target);
-    const wide = keyspacesTooWide(snapshot, place);
+    const lock = isSeen ? buildBlockStartupStep(node) : undefined;
+    const down = isSeen ? planMemberFencing("cassandra", node, lock && { lock }) : null;
+    const lost = listDataLossWarnings(snapshot, target);
+    const wide = listKeyspacesShortOfNodes(snapshot, place);
     const isRisk = !isSeen || lost.length > 0;
-    const preview = leavingPreview(snapshot, place);
+    const preview = previewNodeRemoval(snapshot, place);
     return {
-      steps: [...(down?.steps ?? []), removeStep(place, by)],
+      steps: [...(down?.steps ?? []), buildRemoveStep(place, by)],
       warnings: [
         ...preview.warnings,
-        ...(isSeen ? [] : [sentence("cassandra/warning.not-seen-down", { member: target })]),
+        ...(isSeen ? [] : [createMessage("cassandra/warning.not-seen-down", { member: target })]),
         ...lost,
         ...(wide.length === 0
           ? []
-          : [sentence("cassandra/warning.too-few-nodes", { keyspaces: wide.map(({ name }) => name).join(", ") })]),
+          : [createMessage("cassandra/warning.too-few-nodes", { keyspaces: wide.map(({ name }) => name).join(", ") })]),
         ...(down?.warnings ?? []),
       ],
-      assumptions: layout("cassandra", snapshot.nodes),
+      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
       goal: [
-        holds.left(identityOf(place)),
+        holds.left(getNodeIdentity(place)),
         ...(down?.goal ?? []),
         ...(lock === undefined ? [] : [holds.barred(target)]),
       ],
@@ -61,19 +61,19 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
 };
 
 /** Returns the first serving node that has nodetool configured. */
-function witnessOf(snapshot: CassandraSnapshot): Node | undefined {
-  return nodesInRing(snapshot).find((node) => isServing(node) && node.site.settings.nodetool !== "");
+function findNodetoolNode(snapshot: CassandraSnapshot): CassandraNode | undefined {
+  return listRingNodes(snapshot).find((node) => isServing(node) && node.site.settings.nodetool !== "");
 }
 
-function objectionsTo(snapshot: CassandraSnapshot, place: Place): readonly Sentence[] {
+function listBlockers(snapshot: CassandraSnapshot, place: RingMember): readonly Message[] {
   const { name: member } = place;
   const reasons = [
-    checks.isDown(snapshot, identityOf(place)),
+    checks.isDown(snapshot, getNodeIdentity(place)),
     checks.othersUp(snapshot, { member }),
     checks.copiedElsewhere(snapshot, { member }),
   ].filter((reason) => reason !== null);
   const serving = snapshot.nodes.filter(isServing).map((node) => node.member);
-  return [...reasons, ...(witnessOf(snapshot) === undefined ? nodetoolObjections(snapshot, serving) : [])];
+  return [...reasons, ...(findNodetoolNode(snapshot) === undefined ? listNodetoolBlockers(snapshot, serving) : [])];
 }
 
 /**
@@ -84,19 +84,19 @@ const removeScript = `tries=30
 until nodetool status | grep -qE "^D.* $1 " || [ "$tries" = 0 ]; do tries=$((tries - 1)); sleep 2; done
 nodetool removenode "$1"`;
 
-function removeStep(place: Place, by: Node): Step {
+function buildRemoveStep(place: RingMember, by: CassandraNode): Step {
   const { name: member, told } = place;
   return {
-    title: sentence("cassandra/step.remove", { member, by: by.member }),
+    title: createMessage("cassandra/step.remove", { member, by: by.member }),
     node: by.node,
     effect: {
       kind: "run",
       command: buildNodetoolScript(by, removeScript, told.hostId),
     },
     changes: true,
-    deadlineMs: copyMs,
-    preconditions: [holds.isDown(identityOf(place)), holds.othersUp(member), holds.copiedElsewhere(member)],
-    postconditions: [holds.left(identityOf(place))],
-    undo: { kind: "none", reason: sentence("cassandra/no-undo.left", { member }) },
+    deadlineMs: streamingTimeoutMs,
+    preconditions: [holds.isDown(getNodeIdentity(place)), holds.othersUp(member), holds.copiedElsewhere(member)],
+    postconditions: [holds.left(getNodeIdentity(place))],
+    undo: { kind: "none", reason: createMessage("cassandra/no-undo.left", { member }) },
   };
 }

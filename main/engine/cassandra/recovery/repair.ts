@@ -1,23 +1,23 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { layout } from "../../shared/member-process";
-import { goodRepairs } from "../repaired";
-import { copiesOf } from "../ring";
-import type { CassandraSnapshot, Node } from "../snapshot";
-import { spanText } from "../subranges";
-import { checks, holds, nodetoolObjections } from "./judges";
+import { listRoleAssumptions } from "../../shared/member-process";
+import { listSuccessfulRepairs } from "../repaired";
+import { getReplicationFactor } from "../ring";
+import type { CassandraSnapshot, CassandraNode } from "../snapshot";
+import { formatTokenSpan } from "../subranges";
+import { checks, holds, listNodetoolBlockers } from "./judges";
 import { buildNodetoolScript } from "./nodetool";
-import { leftOfRound, subrangesToRepair, type Subrange } from "./repair-round";
-import { nodesInRing } from "./whole-ring";
+import { listRemainingSubranges, listSubrangesToRepair, type RepairSubrange } from "./repair-round";
+import { listRingNodes } from "./whole-ring";
 
 /** A large node may need a day for its subranges, plus the pauses between them. */
-const repairMs = 2 * 24 * 3_600_000;
+const repairTimeoutMs = 2 * 24 * 3_600_000;
 /**
  * The approximate number of steps in a plan, with at least one per node. A run can be stopped only between steps, but
  * the journal stores all steps at every step.
  */
-const stepCount = 48;
-const fewestInStep = 4;
+const targetStepCount = 48;
+const minSubrangesPerStep = 4;
 
 /** Runs a full repair of a keyspace, one subrange at a time across the whole ring. */
 export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
@@ -27,25 +27,25 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
   verifyWithinMs: 60_000,
 
   objections: (snapshot) => {
-    const away = checks.allUp(snapshot);
-    const strangers = snapshot.places.filter(({ node }) => node === null).map(({ name }) => name);
-    const nodes = nodesInRing(snapshot);
+    const notUpReason = checks.allUp(snapshot);
+    const unmonitoredNodes = snapshot.places.filter(({ node }) => node === null).map(({ name }) => name);
+    const nodes = listRingNodes(snapshot);
     const running = nodes.filter(
       ({ readings: { repairs } }) => repairs.kind === "value" && repairs.value.some(({ isDone }) => !isDone),
     );
-    const reasons: readonly (Sentence | null)[] = [
-      away,
-      strangers.length === 0 ? null : sentence("cassandra/not-all-here", { members: strangers.join(", ") }),
+    const reasons: readonly (Message | null)[] = [
+      notUpReason,
+      unmonitoredNodes.length === 0 ? null : createMessage("cassandra/not-all-here", { members: unmonitoredNodes.join(", ") }),
       running.length === 0
         ? null
-        : sentence("cassandra/repair-runs", { members: running.map(({ member }) => member).join(", ") }),
+        : createMessage("cassandra/repair-runs", { members: running.map(({ member }) => member).join(", ") }),
     ];
     return [
       ...reasons.filter((reason) => reason !== null),
       ...nodes.flatMap(({ readings: { repairs } }) =>
-        away !== null || repairs.kind === "value" ? [] : [repairs.reason],
+        notUpReason !== null || repairs.kind === "value" ? [] : [repairs.reason],
       ),
-      ...nodetoolObjections(
+      ...listNodetoolBlockers(
         snapshot,
         nodes.map(({ member }) => member),
       ),
@@ -53,26 +53,26 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
   },
   targets: ({ keyspaces, tables }) =>
     keyspaces
-      .filter(({ isOwn, replication }) => !isOwn && copiesOf(replication) > 1)
+      .filter(({ isOwn, replication }) => !isOwn && getReplicationFactor(replication) > 1)
       .filter(({ name }) => tables.some(({ keyspace }) => keyspace === name))
       .map(({ name }) => ({ target: name, objections: [] })),
 
   plan: (snapshot, keyspace) => {
-    const all = subrangesToRepair(snapshot, keyspace);
-    const left = leftOfRound(snapshot, keyspace, all);
-    const size = Math.max(fewestInStep, Math.ceil(left.length / stepCount));
+    const all = listSubrangesToRepair(snapshot, keyspace);
+    const left = listRemainingSubranges(snapshot, keyspace, all);
+    const size = Math.max(minSubrangesPerStep, Math.ceil(left.length / targetStepCount));
     const steps = snapshot.nodes.flatMap((node) => {
       const own = left.filter(({ by }) => by === node);
-      return own.flatMap((_, at) => (at % size === 0 ? [repairStep(node, keyspace, own.slice(at, at + size))] : []));
+      return own.flatMap((_, at) => (at % size === 0 ? [buildRepairStep(node, keyspace, own.slice(at, at + size))] : []));
     });
     const done = all.length - left.length;
     return {
       steps,
       warnings: [
-        ...(done === 0 ? [] : [sentence("cassandra/warning.repair-goes-on", { keyspace, done, all: all.length })]),
-        sentence("cassandra/warning.repair-load", { keyspace }),
+        ...(done === 0 ? [] : [createMessage("cassandra/warning.repair-goes-on", { keyspace, done, all: all.length })]),
+        createMessage("cassandra/warning.repair-load", { keyspace }),
       ],
-      assumptions: layout("cassandra", snapshot.nodes),
+      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
       // The goal checks only the last step. Each earlier step was already verified, and its repair records may have
       // expired by the end.
       goal: steps.at(-1)?.postconditions ?? [],
@@ -92,21 +92,21 @@ while [ $# -gt 0 ]; do
  sleep $(((ended - begun) / 4)); shift 2
 done`;
 
-function repairStep(by: Node, keyspace: string, subranges: readonly Subrange[]): Step {
+function buildRepairStep(by: CassandraNode, keyspace: string, subranges: readonly RepairSubrange[]): Step {
   const { member, node } = by;
   const tokens = subranges.flatMap(({ from, to }) => [String(from), String(to)]);
-  const after = goodRepairs(by, keyspace).reduce((latest, { startedAt }) => Math.max(latest, startedAt), 0);
+  const after = listSuccessfulRepairs(by, keyspace).reduce((latest, { startedAt }) => Math.max(latest, startedAt), 0);
   return {
-    title: sentence("cassandra/step.repair", { member, keyspace, count: subranges.length }),
+    title: createMessage("cassandra/step.repair", { member, keyspace, count: subranges.length }),
     node,
     effect: {
       kind: "run",
       command: buildNodetoolScript(by, repairScript, keyspace, ...tokens),
     },
     changes: true,
-    deadlineMs: repairMs,
+    deadlineMs: repairTimeoutMs,
     preconditions: [holds.allUp()],
-    postconditions: [holds.repaired({ member, keyspace, after, subranges: subranges.map(spanText).join(" ") })],
-    undo: { kind: "needless", reason: sentence("cassandra/no-undo.repaired") },
+    postconditions: [holds.repaired({ member, keyspace, after, subranges: subranges.map(formatTokenSpan).join(" ") })],
+    undo: { kind: "needless", reason: createMessage("cassandra/no-undo.repaired") },
   };
 }

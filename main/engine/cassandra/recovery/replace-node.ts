@@ -1,15 +1,15 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { keepDown } from "../../shared/keep-down";
-import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
-import { controlEffect } from "../../shared/service";
-import { controlOf } from "../../shared/service-control";
+import { planMemberFencing } from "../../shared/keep-down";
+import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { createControlEffect } from "../../shared/service";
+import { parseServiceControl } from "../../shared/service-control";
 import { isRemoved } from "../away";
-import { loadToldOf } from "../moves";
-import { noRing, placeIn, type CassandraSnapshot, type Node, type Place } from "../snapshot";
+import { findGossipedLoadBytes } from "../moves";
+import { ringUnknownMessage, findRingMember, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
 import { checks, holds } from "./judges";
-import { copyMs, identityOf, roomUnread, rowsLost } from "./leaving";
-import { besideSeeds, hasRoomRead, keepAside, keptSuffix, storageObjections } from "./own-disks";
+import { streamingTimeoutMs, getNodeIdentity, listUnknownSpaceWarnings, listDataLossWarnings } from "./leaving";
+import { wrapWithSeedRemoval, isFreeSpaceKnown, buildMoveAsideSteps, getNextBackupSuffix, listStorageBlockers } from "./own-disks";
 
 /**
  * Replaces a dead node by starting it with empty data directories. It takes over its old tokens and streams its data
@@ -21,64 +21,64 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
   answers: ["cassandra/NodeStopped"],
   verifyWithinMs: 300_000,
 
-  objections: ({ ring }) => (ring === null ? [noRing] : []),
+  objections: ({ ring }) => (ring === null ? [ringUnknownMessage] : []),
   targets: (snapshot) =>
     snapshot.nodes
       .filter(({ standing }) => standing.kind === "stopped")
-      .map((node) => ({ target: node.member, objections: objectionsTo(snapshot, node) })),
+      .map((node) => ({ target: node.member, objections: listBlockers(snapshot, node) })),
 
   plan: (snapshot, target) => {
-    const place = placeIn(snapshot, target);
+    const place = findRingMember(snapshot, target);
     const node = place?.node ?? null;
-    if (place === null || node === null) return nothingToDo;
-    const suffix = keptSuffix(node);
-    const aside = keepAside(node, suffix);
-    const bytes = loadToldOf(snapshot, place);
-    const join = startAnew(place, node);
-    const lost = rowsLost(snapshot, target);
+    if (place === null || node === null) return emptyPlannedSteps;
+    const suffix = getNextBackupSuffix(node);
+    const aside = buildMoveAsideSteps(node, suffix);
+    const bytes = findGossipedLoadBytes(snapshot, place);
+    const join = buildReplacementStartStep(place, node);
+    const lost = listDataLossWarnings(snapshot, target);
     return {
-      steps: [...keepDown("cassandra", node).steps, ...aside, ...besideSeeds(node, [join])],
+      steps: [...planMemberFencing("cassandra", node).steps, ...aside, ...wrapWithSeedRemoval(node, [join])],
       warnings: [
         ...lost,
         bytes === null
-          ? sentence("cassandra/warning.copied-back-untold", { member: target })
-          : sentence("cassandra/warning.copied-back", { member: target, bytes }),
-        ...roomUnread(hasRoomRead(node) ? [] : [target]),
+          ? createMessage("cassandra/warning.copied-back-untold", { member: target })
+          : createMessage("cassandra/warning.copied-back", { member: target, bytes }),
+        ...listUnknownSpaceWarnings(isFreeSpaceKnown(node) ? [] : [target]),
         ...(aside.length === 0
           ? []
-          : [sentence("cassandra/warning.kept-aside", { member: target, kept: `*${suffix}` })]),
-        sentence("cassandra/warning.repair-after", { member: target }),
+          : [createMessage("cassandra/warning.kept-aside", { member: target, kept: `*${suffix}` })]),
+        createMessage("cassandra/warning.repair-after", { member: target }),
       ],
-      assumptions: layout("cassandra", snapshot.nodes),
+      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
       goal: [...join.postconditions, holds.serves(target)],
-      objections: storageObjections(node, bytes),
+      objections: listStorageBlockers(node, bytes),
       ...(lost.length > 0 && { risk: "R3" as const }),
     };
   },
 };
 
-function objectionsTo(snapshot: CassandraSnapshot, node: Node): readonly Sentence[] {
+function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
   const { member, site } = node;
-  const place = placeIn(snapshot, member);
-  if (place === null || isRemoved(snapshot, node)) return [sentence("cassandra/has-no-tokens", { member })];
-  const control = controlOf(site.settings.control);
+  const place = findRingMember(snapshot, member);
+  if (place === null || isRemoved(snapshot, node)) return [createMessage("cassandra/has-no-tokens", { member })];
+  const control = parseServiceControl(site.settings.control);
   // A systemd system unit is required, because the replace option is passed through a drop-in file.
   const isUnit = control?.kind === "systemd" && control.user === undefined;
   const reasons = [
     // Check the whole ring, because the node's address may have moved to another host that is serving.
-    checks.isDown(snapshot, identityOf(place)),
+    checks.isDown(snapshot, getNodeIdentity(place)),
     checks.othersUp(snapshot, { member }),
     checks.copiedElsewhere(snapshot, { member }),
-    isUnit ? null : sentence("cassandra/replace-by-hand", { member, option: replaceOption(node) }),
+    isUnit ? null : createMessage("cassandra/replace-by-hand", { member, option: buildReplaceOption(node) }),
   ];
-  return [...reasons.filter((reason) => reason !== null), ...controlObjections("cassandra", node)];
+  return [...reasons.filter((reason) => reason !== null), ...listControlBlockers("cassandra", node)];
 }
 
 /**
  * Builds the JVM option for the replacement. Cassandra applies it only if the node has no data, so leaving it in place
  * is harmless.
  */
-function replaceOption({ address }: Node): string {
+function buildReplaceOption({ address }: CassandraNode): string {
   return `-Dcassandra.replace_address_first_boot=${address.replace(/:\d+$/, "")}`;
 }
 
@@ -104,33 +104,33 @@ while :; do
 done
 echo "$unit ended before it had joined; its log says why." >&2; exit 1`;
 
-function startAnew(place: Place, node: Node): Step {
+function buildReplacementStartStep(place: RingMember, node: CassandraNode): Step {
   const { member, site } = node;
-  const control = controlOf(site.settings.control);
+  const control = parseServiceControl(site.settings.control);
   const unit = control?.kind === "systemd" ? control.unit : "cassandra.service";
   const port = site.settings.port.toString(16).toUpperCase().padStart(4, "0");
-  const options = `${replaceOption(node)} -Dcassandra.auto_bootstrap=true`;
+  const options = `${buildReplaceOption(node)} -Dcassandra.auto_bootstrap=true`;
   const { tokens } = place.told;
   const taken = { member, firstToken: tokens[0] ?? "", tokenCount: tokens.length };
   return {
-    title: sentence("cassandra/step.replace", { member }),
+    title: createMessage("cassandra/step.replace", { member }),
     node: node.node,
-    effect: controlEffect(
+    effect: createControlEffect(
       { argv: ["/bin/sh", "-c", startScript, "sh", unit, options, port], runAs: "root" },
       "start",
       control ?? { kind: "systemd", unit },
       site.settings.account,
     ),
     changes: true,
-    deadlineMs: copyMs,
+    deadlineMs: streamingTimeoutMs,
     preconditions: [
       holds.stopped(member),
       holds.emptied(member),
-      holds.isDown(identityOf(place)),
+      holds.isDown(getNodeIdentity(place)),
       holds.othersUp(member),
       holds.copiedElsewhere(member),
     ],
     postconditions: [holds.tokensTaken(taken)],
-    undo: { kind: "none", reason: sentence("cassandra/no-undo.started", { member }) },
+    undo: { kind: "none", reason: createMessage("cassandra/no-undo.started", { member }) },
   };
 }

@@ -1,26 +1,26 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import type { OfMember } from "../../shared/conditions";
-import { isAnswer } from "../../shared/member-process";
-import { isHidden, levelsOf, spareAt } from "../availability";
-import { copiesOf } from "../ring";
-import { isServing, nodeIn, servedKeyspaces, type CassandraSnapshot, type Node, type Place } from "../snapshot";
-import { isOpen } from "../views";
-import { whileCopying } from "./copying";
-import { whileRingChanges } from "./whole-ring";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { MemberParams } from "../../shared/conditions";
+import { isServiceResponse } from "../../shared/member-process";
+import { isPossiblyPartitioned, listConsistencyLevels, computeLevelTolerance } from "../availability";
+import { getReplicationFactor } from "../ring";
+import { isServing, findNode, listClientKeyspaces, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
+import { hasOpenConnection } from "../views";
+import { describeStreamingProgress } from "./copying";
+import { checkRingStable } from "./whole-ring";
 
 /** Identifies a ring member by host ID, because another node may take over its address or name. */
-export interface OfPlace extends OfMember {
+export interface NodeIdentityParams extends MemberParams {
   readonly hostId: string;
 }
 
 /** The tokens that a node must still own after it is replaced. */
-export interface OfTokens extends OfMember {
+export interface TokenParams extends MemberParams {
   readonly firstToken: string;
   readonly tokenCount: number;
 }
 
 /** The parameters of the condition that a new cleanup has finished on every table. */
-export interface OfCleanup extends OfMember {
+export interface CleanupParams extends MemberParams {
   /** The timestamp of the last cleanup in the node's log before this step. */
   readonly after: string;
   /** The creation time of the newest table at planning time. Tables created later have nothing to clean up. */
@@ -28,7 +28,7 @@ export interface OfCleanup extends OfMember {
 }
 
 /** Finds a ring member by its display name, including members that are not in the inventory. */
-export function placeNamed({ places }: CassandraSnapshot, name: string): Place | null {
+export function findRingMemberByName({ places }: CassandraSnapshot, name: string): RingMember | null {
   return places.find((one) => one.name === name) ?? null;
 }
 
@@ -36,8 +36,8 @@ export function placeNamed({ places }: CassandraSnapshot, name: string): Place |
  * Returns true if the node is stopped or unreachable. Any response on its port proves that it is running, even if the
  * host does not show its processes.
  */
-function mayBeGone({ standing }: Node): boolean {
-  return standing.kind === "stopped" || (standing.kind === "unseen" && !isAnswer(standing.reason));
+function mayBeDown({ standing }: CassandraNode): boolean {
+  return standing.kind === "stopped" || (standing.kind === "unseen" && !isServiceResponse(standing.reason));
 }
 
 /** The conditions that are checked when a node joins or leaves the ring. */
@@ -46,104 +46,104 @@ export const ringChecks = {
    * Passes if all other nodes are serving, see each other as up, and are not joining, leaving or moving. Any of them
    * may have to send or receive data.
    */
-  othersUp: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
+  othersUp: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
     const others = now.places.filter(({ name }) => name !== member);
-    if (others.length === 0) return sentence("cassandra/no-ring");
-    const away = others.filter(({ node, state, missedBy }) =>
+    if (others.length === 0) return createMessage("cassandra/no-ring");
+    const unavailableNodes = others.filter(({ node, state, missedBy }) =>
       node === null
         ? state !== "up"
         : node.standing.kind !== "normal" || missedBy.some((witness) => witness.member !== member),
     );
-    return away.length === 0
-      ? whileRingChanges(now)
-      : sentence("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
+    return unavailableNodes.length === 0
+      ? checkRingStable(now)
+      : createMessage("cassandra/not-all-up", { members: unavailableNodes.map(({ name }) => name).join(", ") });
   },
   /**
    * Passes if no node sees this node as up and its host, if reachable, shows no process. A node that is partitioned,
    * hung or rejecting the login is still running.
    */
-  isDown: (now: CassandraSnapshot, { member, hostId }: OfPlace): Sentence | null => {
+  isDown: (now: CassandraSnapshot, { member, hostId }: NodeIdentityParams): Message | null => {
     const place = now.places.find(({ told }) => told.hostId === hostId);
     const isUnheard = place !== undefined && place.state === "down" && place.heardBy.length === 0;
-    const isConnected = now.nodes.some(({ readings }) => isOpen(place?.told.address ?? "", readings.outbound));
-    return isUnheard && (place.node === null || mayBeGone(place.node)) && !(isConnected && isHidden(place))
+    const isConnected = now.nodes.some(({ readings }) => hasOpenConnection(place?.told.address ?? "", readings.outbound));
+    return isUnheard && (place.node === null || mayBeDown(place.node)) && !(isConnected && isPossiblyPartitioned(place))
       ? null
-      : sentence("cassandra/not-proven-down", { member });
+      : createMessage("cassandra/not-proven-down", { member });
   },
   /** Passes when no serving node lists this node as a peer. */
-  left: (now: CassandraSnapshot, { member, hostId }: OfPlace): Sentence | null => {
-    const witnesses = now.nodes.filter((node) => isServing(node) && node.member !== member);
-    const unread = witnesses.find(({ readings: { peers } }) => peers.kind !== "value");
-    if (witnesses.length === 0 || unread !== undefined)
-      return sentence("cassandra/ring-not-read", { member: unread?.member ?? member });
-    const lists = witnesses.some(
+  left: (now: CassandraSnapshot, { member, hostId }: NodeIdentityParams): Message | null => {
+    const servingNodes = now.nodes.filter((node) => isServing(node) && node.member !== member);
+    const unreadableNode = servingNodes.find(({ readings: { peers } }) => peers.kind !== "value");
+    if (servingNodes.length === 0 || unreadableNode !== undefined)
+      return createMessage("cassandra/ring-not-read", { member: unreadableNode?.member ?? member });
+    const lists = servingNodes.some(
       ({ readings: { peers } }) => peers.kind === "value" && peers.value.some((one) => one.hostId === hostId),
     );
-    return lists ? whileCopying(now, sentence("cassandra/still-in-ring", { member })) : null;
+    return lists ? describeStreamingProgress(now, createMessage("cassandra/still-in-ring", { member })) : null;
   },
   /**
    * Passes when the node is serving with all its previous tokens. The host ID is not checked, because a node replaced
    * at the same address keeps it (4.1).
    */
-  tokensTaken: (now: CassandraSnapshot, { member, firstToken, tokenCount }: OfTokens): Sentence | null => {
+  tokensTaken: (now: CassandraSnapshot, { member, firstToken, tokenCount }: TokenParams): Message | null => {
     const holder = now.places.find(({ node }) => node?.member === member);
     const hasTokens = holder?.told.tokens[0] === firstToken && holder.told.tokens.length === tokenCount;
     return hasTokens && holder.node?.standing.kind === "normal"
       ? null
-      : whileCopying(now, sentence("cassandra/tokens-not-taken", { member }));
+      : describeStreamingProgress(now, createMessage("cassandra/tokens-not-taken", { member }));
   },
   /** Passes if every row with more than one replica has a live replica on another node. */
-  copiedElsewhere: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
+  copiedElsewhere: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
     const lost = now.keyspaces.filter((keyspace) => {
-      const [one] = levelsOf(keyspace.replication);
-      const isCopied = copiesOf(keyspace.replication) > 1 && keyspace.replicas.length > 0 && one !== undefined;
-      return isCopied && spareAt(now, keyspace, one, "node", member).tolerates < 0;
+      const [one] = listConsistencyLevels(keyspace.replication);
+      const isCopied = getReplicationFactor(keyspace.replication) > 1 && keyspace.replicas.length > 0 && one !== undefined;
+      return isCopied && computeLevelTolerance(now, keyspace, one, "node", member).tolerates < 0;
     });
-    if (now.ring === null) return sentence("cassandra/no-ring");
+    if (now.ring === null) return createMessage("cassandra/no-ring");
     return lost.length === 0
       ? null
-      : sentence("cassandra/no-other-copy", { member, keyspaces: lost.map(({ name }) => name).join(", ") });
+      : createMessage("cassandra/no-other-copy", { member, keyspaces: lost.map(({ name }) => name).join(", ") });
   },
   /** Passes when the node's data directories are empty, so that it cannot start with its old identity. */
-  emptied: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
-    const storage = nodeIn(now, member)?.readings.storage;
-    if (storage?.kind !== "value") return storage?.reason ?? sentence("cassandra/data-there", { member });
+  emptied: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
+    const storage = findNode(now, member)?.readings.storage;
+    if (storage?.kind !== "value") return storage?.reason ?? createMessage("cassandra/data-there", { member });
     const closed = storage.value.directories.find(({ holds }) => holds === "closed");
-    if (closed !== undefined) return sentence("cassandra/directory-closed", { member, path: closed.path });
+    if (closed !== undefined) return createMessage("cassandra/directory-closed", { member, path: closed.path });
     return storage.value.directories.every(({ holds }) => holds === "nothing")
       ? null
-      : sentence("cassandra/data-there", { member });
+      : createMessage("cassandra/data-there", { member });
   },
-  hasData: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
-    const storage = nodeIn(now, member)?.readings.storage;
+  hasData: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
+    const storage = findNode(now, member)?.readings.storage;
     return storage?.kind === "value" && storage.value.directories[0]?.holds === "files"
       ? null
-      : sentence("cassandra/data-not-back", { member });
+      : createMessage("cassandra/data-not-back", { member });
   },
   /** Passes when the node's configuration prevents it from starting with its old data. */
-  barred: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
-    const storage = nodeIn(now, member)?.readings.storage;
-    return storage?.kind === "value" && storage.value.isBarred ? null : sentence("cassandra/may-start", { member });
+  barred: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
+    const storage = findNode(now, member)?.readings.storage;
+    return storage?.kind === "value" && storage.value.isBarred ? null : createMessage("cassandra/may-start", { member });
   },
-  notBarred: (now: CassandraSnapshot, { member }: OfMember): Sentence | null => {
-    const storage = nodeIn(now, member)?.readings.storage;
-    return storage?.kind === "value" && !storage.value.isBarred ? null : sentence("cassandra/is-barred", { member });
+  notBarred: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
+    const storage = findNode(now, member)?.readings.storage;
+    return storage?.kind === "value" && !storage.value.isBarred ? null : createMessage("cassandra/is-barred", { member });
   },
-  seedsAre: (now: CassandraSnapshot, { member, line }: OfMember & { readonly line: string }): Sentence | null => {
-    const storage = nodeIn(now, member)?.readings.storage;
+  seedsAre: (now: CassandraSnapshot, { member, line }: MemberParams & { readonly line: string }): Message | null => {
+    const storage = findNode(now, member)?.readings.storage;
     return storage?.kind === "value" && storage.value.seeds?.line === line
       ? null
-      : sentence("cassandra/seeds-differ", { member });
+      : createMessage("cassandra/seeds-differ", { member });
   },
-  cleaned: (now: CassandraSnapshot, { member, after, newestTableAt }: OfCleanup): Sentence | null => {
-    const cleanups = nodeIn(now, member)?.readings.cleanups;
+  cleaned: (now: CassandraSnapshot, { member, after, newestTableAt }: CleanupParams): Message | null => {
+    const cleanups = findNode(now, member)?.readings.cleanups;
     if (cleanups?.kind !== "value")
-      return cleanups?.reason ?? sentence("cassandra/not-cleaned", { member, tables: "" });
-    const own = new Set(servedKeyspaces(now).map(({ name }) => name));
+      return cleanups?.reason ?? createMessage("cassandra/not-cleaned", { member, tables: "" });
+    const own = new Set(listClientKeyspaces(now).map(({ name }) => name));
     const open = now.tables
       .filter(({ keyspace, createdAt }) => own.has(keyspace) && (createdAt ?? 0) <= newestTableAt)
       .map(({ keyspace, table }) => `${keyspace}.${table}`)
       .filter((table) => (cleanups.value.get(table) ?? "") <= after);
-    return open.length === 0 ? null : sentence("cassandra/not-cleaned", { member, tables: open.join(", ") });
+    return open.length === 0 ? null : createMessage("cassandra/not-cleaned", { member, tables: open.join(", ") });
   },
 };

@@ -1,12 +1,12 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { controlObjections, layout } from "../../shared/member-process";
-import { byRack, namesIn, turnOf } from "../../shared/one-after-the-other";
-import type { CassandraSnapshot, Node } from "../snapshot";
+import { listControlBlockers, listRoleAssumptions } from "../../shared/member-process";
+import { groupMembersByRack, toMemberListParams, tagMemberSteps } from "../../shared/one-after-the-other";
+import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 import { checks, holds } from "./judges";
-import { sparingOf, thinKeyspaces } from "./sparing";
-import { restartSteps, servesWithinMs } from "./steps";
-import { leftOut, nodesInRing } from "./whole-ring";
+import { getLevelTolerances, describeIntolerantKeyspaces } from "./sparing";
+import { buildRestartSteps, startupTimeoutMs } from "./steps";
+import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
 
 /**
  * Drains and restarts the nodes one at a time. The target is the consistency level that clients use: a node is stopped
@@ -16,15 +16,15 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/rolling-restart",
   risk: "R2",
   answers: [],
-  verifyWithinMs: servesWithinMs,
+  verifyWithinMs: startupTimeoutMs,
 
   objections: (snapshot) => {
-    const away = checks.allUp(snapshot);
-    if (away !== null) return [away];
-    return nodesInRing(snapshot).flatMap((node) => controlObjections("cassandra", node));
+    const notUpReason = checks.allUp(snapshot);
+    if (notUpReason !== null) return [notUpReason];
+    return listRingNodes(snapshot).flatMap((node) => listControlBlockers("cassandra", node));
   },
   targets: (snapshot) => {
-    const isSpread = sparingOf(snapshot).some(({ level }) => level.name === "LOCAL_QUORUM");
+    const isSpread = getLevelTolerances(snapshot).some(({ level }) => level.name === "LOCAL_QUORUM");
     return [...(isSpread ? ["LOCAL_QUORUM"] : []), "QUORUM", "ONE"].map((level) => ({
       target: level,
       objections: snapshot.nodes
@@ -34,12 +34,12 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   },
 
   plan: (snapshot, level) => {
-    const thin = thinKeyspaces(snapshot);
+    const thin = describeIntolerantKeyspaces(snapshot);
     return {
-      steps: nodesInRing(snapshot).flatMap((node) =>
-        turnOf(
+      steps: listRingNodes(snapshot).flatMap((node) =>
+        tagMemberSteps(
           node.member,
-          restartSteps(
+          buildRestartSteps(
             node,
             [holds.allUp(), holds.levelWithout({ member: node.member, level })],
             [holds.serves(node.member)],
@@ -47,10 +47,10 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
         ),
       ),
       warnings: [
-        ...(thin === "" ? [] : [sentence("cassandra/warning.few-copies-each", { keyspaces: thin })]),
-        ...leftOut(snapshot),
+        ...(thin === "" ? [] : [createMessage("cassandra/warning.few-copies-each", { keyspaces: thin })]),
+        ...listSkippedNodeWarnings(snapshot),
       ],
-      assumptions: layout("cassandra", snapshot.nodes),
+      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
       goal: [holds.allUp()],
     };
   },
@@ -61,34 +61,34 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
   ...rollingRestart,
   action: "cassandra/rolling-restart-by-rack",
   objections: (snapshot) =>
-    racksIn(snapshot).some(({ length }) => length > 1)
+    groupNodesByRack(snapshot).some(({ length }) => length > 1)
       ? rollingRestart.objections(snapshot)
-      : [sentence("cassandra/no-shared-rack")],
+      : [createMessage("cassandra/no-shared-rack")],
   plan: (snapshot, level) => {
-    const [racks, plan] = [racksIn(snapshot), rollingRestart.plan(snapshot, level)];
+    const [racks, plan] = [groupNodesByRack(snapshot), rollingRestart.plan(snapshot, level)];
     const steps = racks.flatMap((rack) =>
       rack.flatMap((node, at) => {
         const earlier = rack.slice(0, at).map(({ member }) => holds.runs(member));
         // Also wait for the very first node to serve, so that a startup problem does not spread to other nodes.
-        const back =
+        const recoveredConditions =
           node === rack.at(-1) || node === racks[0]?.[0]
             ? [...rack.map(({ member }) => holds.serves(member)), holds.allUp()]
             : [holds.runs(node.member)];
-        return turnOf(
+        return tagMemberSteps(
           node.member,
-          restartSteps(node, [holds.rackSpared({ ...namesIn(rack), level }), ...earlier], back),
+          buildRestartSteps(node, [holds.rackSpared({ ...toMemberListParams(rack), level }), ...earlier], recoveredConditions),
         );
       }),
     );
     // Check this only when planning and not on every poll, because it scans the whole ring for each rack.
-    const objections = racks.flatMap((rack) => checks.rackSpared(snapshot, { ...namesIn(rack), level }) ?? []);
-    return { ...plan, steps, objections, warnings: [sentence("cassandra/warning.whole-rack"), ...plan.warnings] };
+    const objections = racks.flatMap((rack) => checks.rackSpared(snapshot, { ...toMemberListParams(rack), level }) ?? []);
+    return { ...plan, steps, objections, warnings: [createMessage("cassandra/warning.whole-rack"), ...plan.warnings] };
   },
 };
 
-function racksIn(snapshot: CassandraSnapshot): readonly (readonly Node[])[] {
+function groupNodesByRack(snapshot: CassandraSnapshot): readonly (readonly CassandraNode[])[] {
   const racks = new Map(
     snapshot.places.map(({ node, told }) => [node?.member, JSON.stringify([told.dataCentre, told.rack])]),
   );
-  return byRack(nodesInRing(snapshot), ({ member }) => racks.get(member) ?? null);
+  return groupMembersByRack(listRingNodes(snapshot), ({ member }) => racks.get(member) ?? null);
 }

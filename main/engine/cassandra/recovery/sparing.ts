@@ -1,11 +1,11 @@
-import { countedReplicas, levelsOf, levelText, quorumsOf, sidesOf, type Level } from "../availability";
-import { copiesOf } from "../ring";
-import { servedKeyspaces, type CassandraSnapshot, type Spread } from "../snapshot";
+import { getReplicasForLevel, listConsistencyLevels, formatConsistencyLevel, listQuorumLevels, getNetworkSides, type ConsistencyLevel } from "../availability";
+import { getReplicationFactor } from "../ring";
+import { listClientKeyspaces, type CassandraSnapshot, type DistributedKeyspace } from "../snapshot";
 
 /** Describes which nodes a keyspace can lose and still satisfy one consistency level. */
-export interface Sparing {
-  readonly keyspace: Spread;
-  readonly level: Level;
+export interface LevelTolerance {
+  readonly keyspace: DistributedKeyspace;
+  readonly level: ConsistencyLevel;
   /** True for a quorum level, which most clients use. */
   readonly isMajority: boolean;
   /** True if any single node can be lost when all nodes are up. */
@@ -17,28 +17,28 @@ export interface Sparing {
 /**
  * Caches the result per snapshot, because it is needed for every node on every poll and requires a scan of the ring.
  */
-const known = new WeakMap<CassandraSnapshot, readonly Sparing[]>();
+const toleranceCache = new WeakMap<CassandraSnapshot, readonly LevelTolerance[]>();
 
-export function sparingOf(now: CassandraSnapshot): readonly Sparing[] {
+export function getLevelTolerances(now: CassandraSnapshot): readonly LevelTolerance[] {
   const all =
-    known.get(now) ??
-    servedKeyspaces(now)
+    toleranceCache.get(now) ??
+    listClientKeyspaces(now)
       .filter(({ replicas }) => replicas.length > 0)
-      .flatMap((keyspace) => levelsOf(keyspace.replication).map((level) => sparingAt(now, keyspace, level)));
-  known.set(now, all);
+      .flatMap((keyspace) => listConsistencyLevels(keyspace.replication).map((level) => buildLevelTolerance(now, keyspace, level)));
+  toleranceCache.set(now, all);
   return all;
 }
 
-function sparingAt(now: CassandraSnapshot, keyspace: Spread, level: Level): Sparing {
-  const [side] = sidesOf(now);
-  const counted = countedReplicas(now, keyspace, level);
+function buildLevelTolerance(now: CassandraSnapshot, keyspace: DistributedKeyspace, level: ConsistencyLevel): LevelTolerance {
+  const [side] = getNetworkSides(now);
+  const counted = getReplicasForLevel(now, keyspace, level);
   const live = counted.map((nodes) => nodes.filter((at) => side?.reaches[at] === true));
   const isRefused = live.some(({ length }) => length < level.needs);
   const needed = new Set(live.filter(({ length }) => length === level.needs).flat());
   return {
     keyspace,
     level,
-    isMajority: quorumsOf(keyspace.replication).some(({ name }) => name === level.name),
+    isMajority: listQuorumLevels(keyspace.replication).some(({ name }) => name === level.name),
     maySpare: counted.every(({ length }) => length > level.needs),
     refusesWithout: (member) => isRefused || needed.has(now.places.findIndex(({ node }) => node?.member === member)),
   };
@@ -48,18 +48,18 @@ function sparingAt(now: CassandraSnapshot, keyspace: Spread, level: Level): Spar
  * Returns the tolerances at the consistency level that the operator chose. Keyspaces with a single replica are skipped
  * and get a warning instead, because they cannot satisfy any level during a restart.
  */
-export function sparingAtChosen(now: CassandraSnapshot, chosen: string): readonly Sparing[] {
-  return sparingOf(now).filter(
+export function listTolerancesAtLevel(now: CassandraSnapshot, chosen: string): readonly LevelTolerance[] {
+  return getLevelTolerances(now).filter(
     ({ keyspace, level, isMajority }) =>
-      copiesOf(keyspace.replication) > 1 && (chosen === "LOCAL_QUORUM" ? isMajority : level.name === chosen),
+      getReplicationFactor(keyspace.replication) > 1 && (chosen === "LOCAL_QUORUM" ? isMajority : level.name === chosen),
   );
 }
 
-export function sparingText(levels: readonly Sparing[]): string {
-  return levels.map(({ keyspace, level }) => `${keyspace.name} ${levelText(level)}`).join(", ");
+export function formatKeyspaceLevels(levels: readonly LevelTolerance[]): string {
+  return levels.map(({ keyspace, level }) => `${keyspace.name} ${formatConsistencyLevel(level)}`).join(", ");
 }
 
 /** Describes the keyspaces that have so few replicas that some rows lose quorum whenever any node is down. */
-export function thinKeyspaces(now: CassandraSnapshot): string {
-  return sparingText(sparingOf(now).filter(({ isMajority, maySpare }) => isMajority && !maySpare));
+export function describeIntolerantKeyspaces(now: CassandraSnapshot): string {
+  return formatKeyspaceLevels(getLevelTolerances(now).filter(({ isMajority, maySpare }) => isMajority && !maySpare));
 }

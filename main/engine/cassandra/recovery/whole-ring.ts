@@ -1,26 +1,26 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import { isServing, ringChangeOf, type CassandraSnapshot, type Node } from "../snapshot";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { isServing, parseRingChange, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 
 /**
  * Lists the nodes that cluster-wide actions apply to. A removed node may still be in the inventory and must not be
  * started with the others.
  */
-export function nodesInRing({ nodes, places }: CassandraSnapshot): readonly Node[] {
+export function listRingNodes({ nodes, places }: CassandraSnapshot): readonly CassandraNode[] {
   const placed = new Set(places.map(({ node }) => node));
   return nodes.filter((node) => placed.has(node));
 }
 
 /** Warns about the nodes that a cluster-wide action skips. */
-export function leftOut(snapshot: CassandraSnapshot): readonly Sentence[] {
-  const inRing = new Set(nodesInRing(snapshot));
+export function listSkippedNodeWarnings(snapshot: CassandraSnapshot): readonly Message[] {
+  const inRing = new Set(listRingNodes(snapshot));
   const members = [
     ...snapshot.nodes.filter((node) => !inRing.has(node)).map(({ member }) => member),
     ...snapshot.places.filter(({ node }) => node === null).map(({ name }) => name),
   ];
-  return members.length === 0 ? [] : [sentence("cassandra/warning.left-out", { members: members.join(", ") })];
+  return members.length === 0 ? [] : [createMessage("cassandra/warning.left-out", { members: members.join(", ") })];
 }
 
-interface Changing {
+interface TopologyChange {
   readonly member: string;
   /** The message code of the node's role. */
   readonly standing: string;
@@ -30,21 +30,21 @@ interface Changing {
  * Caches the result per snapshot, because it is needed for every node on every poll and scans every node's gossip
  * state.
  */
-const known = new WeakMap<CassandraSnapshot, Changing | null>();
+const topologyChangeCache = new WeakMap<CassandraSnapshot, TopologyChange | null>();
 
 /**
  * Returns a live node that is joining, leaving or moving. A joining node is visible only in gossip, because it accepts
  * no clients and is not listed as a peer until it has bootstrapped.
  */
-export function changingPlace(snapshot: CassandraSnapshot): Changing | null {
-  if (!known.has(snapshot)) known.set(snapshot, changingAmong(snapshot.nodes));
-  return known.get(snapshot) ?? null;
+export function getTopologyChange(snapshot: CassandraSnapshot): TopologyChange | null {
+  if (!topologyChangeCache.has(snapshot)) topologyChangeCache.set(snapshot, findTopologyChange(snapshot.nodes));
+  return topologyChangeCache.get(snapshot) ?? null;
 }
 
-function changingAmong(nodes: readonly Node[]): Changing | null {
+function findTopologyChange(nodes: readonly CassandraNode[]): TopologyChange | null {
   for (const { readings, views } of nodes.filter(isServing))
     for (const { address, status } of readings.gossip.kind === "value" ? readings.gossip.value : []) {
-      const change = ringChangeOf(status);
+      const change = parseRingChange(status);
       if (change === null || change === "left" || views.get(address) === "down") continue;
       const member = nodes.find((node) => node.address === address)?.member ?? address;
       return { member, standing: `cassandra/role.${change}` };
@@ -53,7 +53,7 @@ function changingAmong(nodes: readonly Node[]): Changing | null {
 }
 
 /** Returns a blocker while a node is joining, leaving or moving, and null otherwise. */
-export function whileRingChanges(snapshot: CassandraSnapshot): Sentence | null {
-  const changing = changingPlace(snapshot);
-  return changing === null ? null : sentence("cassandra/ring-changes", { ...changing });
+export function checkRingStable(snapshot: CassandraSnapshot): Message | null {
+  const changing = getTopologyChange(snapshot);
+  return changing === null ? null : createMessage("cassandra/ring-changes", { ...changing });
 }

@@ -1,13 +1,13 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
-import { turnOf } from "../../shared/one-after-the-other";
-import { leaderOf, type EtcdMember, type EtcdSnapshot } from "../snapshot";
-import { checks, controlObjections, holds, layoutOf, transferTarget } from "./judges";
-import { memberSteps, moveLeader } from "./steps";
+import { emptyPlannedSteps } from "../../shared/member-process";
+import { tagMemberSteps } from "../../shared/one-after-the-other";
+import { findEtcdLeader, type EtcdMember, type EtcdSnapshot } from "../snapshot";
+import { checks, listEtcdControlBlockers, holds, listLayoutAssumptions, chooseNextLeader } from "./judges";
+import { memberSteps, buildMoveLeaderStep } from "./steps";
 
 /** This recovery has a single target: all members. */
-const everyone = "all";
+const allMembersTarget = "all";
 
 /**
  * Restarts the members one at a time, each only while all are in sync. The leader transfers leadership and restarts
@@ -20,8 +20,8 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
   verifyWithinMs: 60_000,
 
   objections: (snapshot) => {
-    const leader = leaderOf(snapshot);
-    if (leader === null) return [sentence("etcd/no-sole-leader")];
+    const leader = findEtcdLeader(snapshot);
+    if (leader === null) return [createMessage("etcd/no-sole-leader")];
     const risks = [
       checks.allInSync(snapshot),
       checks.majorityWithout(snapshot, { member: leader.member }),
@@ -29,14 +29,14 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
       // down.
       ...snapshot.members.map(({ member }) => checks.soundKeys(snapshot, { member })),
     ];
-    return [...risks.filter((one) => one !== null), ...snapshot.members.flatMap(controlObjections)];
+    return [...risks.filter((one) => one !== null), ...snapshot.members.flatMap(listEtcdControlBlockers)];
   },
-  targets: () => [{ target: everyone, objections: [] }],
+  targets: () => [{ target: allMembersTarget, objections: [] }],
 
   plan: (snapshot) => {
-    const leader = leaderOf(snapshot);
-    const heir = transferTarget(snapshot);
-    if (leader === null || heir === null) return nothingToDo;
+    const leader = findEtcdLeader(snapshot);
+    const candidate = chooseNextLeader(snapshot);
+    if (leader === null || candidate === null) return emptyPlannedSteps;
     const restart = (target: EtcdMember): readonly Step[] => [
       memberSteps.stop(target, [
         holds.allInSync(),
@@ -50,11 +50,11 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
       steps: [
         ...snapshot.members
           .filter(({ member }) => member !== leader.member)
-          .flatMap((one) => turnOf(one.member, restart(one))),
-        ...turnOf(leader.member, [moveLeader(leader, heir, [holds.allInSync()]), ...restart(leader)]),
+          .flatMap((one) => tagMemberSteps(one.member, restart(one))),
+        ...tagMemberSteps(leader.member, [buildMoveLeaderStep(leader, candidate, [holds.allInSync()]), ...restart(leader)]),
       ],
-      warnings: [sentence("etcd/warning.each-moves")],
-      assumptions: layoutOf(snapshot),
+      warnings: [createMessage("etcd/warning.each-moves")],
+      assumptions: listLayoutAssumptions(snapshot),
       goal: [holds.allInSync(), ...snapshot.members.map(({ member }) => holds.inSync(member))],
     };
   },

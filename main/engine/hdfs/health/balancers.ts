@@ -1,18 +1,18 @@
-import { balancersOf, diskPlanOf, leftToMoveBytes } from "../fullness";
-import { activeOf } from "../snapshot";
-import { each, type Rule } from "./rules";
+import { listRunningBalancers, getDiskPlan, estimateBytesToMove } from "../fullness";
+import { findActiveNameNode } from "../snapshot";
+import { each, type HdfsRule } from "./rules";
 
 /**
  * Rules that report the progress of running balancers. A balancer outlives the run that started it, and may have been
  * started outside Evenkeel.
  */
-export const balancerRules: readonly Rule[] = [
+export const balancerRules: readonly HdfsRule[] = [
   {
     code: "hdfs/BalancerRunning",
     level: "watch",
     find: (snapshot) => {
-      const [balancers, active] = [balancersOf(snapshot), activeOf(snapshot)];
-      const leftBytes = balancers.length === 0 ? null : leftToMoveBytes(snapshot);
+      const [balancers, active] = [listRunningBalancers(snapshot), findActiveNameNode(snapshot)];
+      const leftBytes = balancers.length === 0 ? null : estimateBytesToMove(snapshot);
       if (leftBytes === null || active === null) return [];
       return balancers.map(({ beside: { member, node, balancer } }) => ({
         subject: { kind: "object", object: node, member },
@@ -22,7 +22,7 @@ export const balancerRules: readonly Rule[] = [
     },
   },
   each("hdfs/DiskBalancerRunning", "watch", (daemon) => {
-    const plan = diskPlanOf(daemon);
+    const plan = getDiskPlan(daemon);
     return plan?.isRunning === true ? { facts: { movedBytes: plan.movedBytes, totalBytes: plan.totalBytes } } : null;
   }),
 ];

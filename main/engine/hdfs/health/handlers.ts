@@ -12,7 +12,7 @@ const waitingDegradedPerHandler = 50;
  * Checks only the client RPC port, because `dfs.namenode.handler.count` does not apply to the service ports for
  * DataNodes and failover controllers.
  */
-export const handlersBusy = each("hdfs/HandlersBusy", "watch", (daemon) => {
+export const handlersBusyRule = each("hdfs/HandlersBusy", "watch", (daemon) => {
   if (daemon.kind !== "namenode" || daemon.answer.kind !== "value" || daemon.fencing.kind !== "value") return null;
   const { handlers } = daemon.fencing.value;
   const calls = daemon.answer.value.ports.find(({ port }) => port === daemon.site.settings.port);

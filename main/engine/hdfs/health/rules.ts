@@ -1,66 +1,66 @@
-import type { FindingCode, Subject } from "../../../../contract/model/health";
+import type { FindingCode, FindingSubject } from "../../../../contract/model/health";
 import type { Detection, HealthRule } from "../../engine";
-import { daemonRules } from "../../shared/hadoop/health";
+import { createDaemonRules } from "../../shared/hadoop/health";
 import type { ListedDataNode, NameNodeView } from "../name-node";
 import { serviceNames } from "../settings";
 import {
-  activeOf,
-  daemonIn,
-  dataNodeMember,
-  fileSystemOf,
-  type AnyDaemon,
+  findActiveNameNode,
+  findDaemon,
+  findDataNodeMember,
+  getFileSystemView,
+  type HdfsDaemon,
   type HdfsSnapshot,
   type NameNode,
 } from "../snapshot";
 
-export type Rule = HealthRule<HdfsSnapshot>;
+export type HdfsRule = HealthRule<HdfsSnapshot>;
 
-export const cluster: Subject = { kind: "cluster" };
-export const names = (daemons: readonly AnyDaemon[]): string => daemons.map(({ member }) => member).join(", ");
+export const clusterSubject: FindingSubject = { kind: "cluster" };
+export const joinMemberNames = (daemons: readonly HdfsDaemon[]): string => daemons.map(({ member }) => member).join(", ");
 
-export const { each, hung, notRead, keepsRestarting } = daemonRules<HdfsSnapshot, AnyDaemon>(
+export const { each, hung, notRead, keepsRestarting } = createDaemonRules<HdfsSnapshot, HdfsDaemon>(
   "hdfs",
   ({ daemons }) => daemons,
   ({ kind }) => serviceNames[kind],
 );
 
 /** Creates a rule that checks the file system status reported by the active NameNode. */
-export function ofFileSystem(
+export function createFileSystemRule(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,
-  see: (view: NameNodeView, takenAt: number) => Pick<Detection, "facts" | "level"> | null,
+  detect: (view: NameNodeView, takenAt: number) => Pick<Detection, "facts" | "level"> | null,
   explains: readonly FindingCode[] = [],
-): Rule {
+): HdfsRule {
   return {
     code,
     level,
     explains,
     find: (snapshot) => {
-      const active = activeOf(snapshot);
-      const view = fileSystemOf(snapshot);
+      const active = findActiveNameNode(snapshot);
+      const view = getFileSystemView(snapshot);
       if (active === null || view === null) return [];
-      const seen = see(view, active.answer.evidence.takenAt);
-      return seen === null ? [] : [{ subject: cluster, evidence: [active.answer.evidence.id], ...seen }];
+      const seen = detect(view, active.answer.evidence.takenAt);
+      return seen === null ? [] : [{ subject: clusterSubject, evidence: [active.answer.evidence.id], ...seen }];
     },
   };
 }
 
 /** Creates a rule that checks every DataNode listed by the active NameNode, whether or not Evenkeel can reach it. */
-export function ofDataNodes(
+export function createDataNodeRule(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,
-  see: (node: ListedDataNode, isGone: boolean, active: NameNode, snapshot: HdfsSnapshot) => Detection["facts"] | null,
-): Rule {
+  detect: (node: ListedDataNode, isDown: boolean, active: NameNode, snapshot: HdfsSnapshot) => Detection["facts"] | null,
+): HdfsRule {
   return {
     code,
     level,
     find: (snapshot) => {
-      const active = activeOf(snapshot);
+      const active = findActiveNameNode(snapshot);
       if (active === null) return [];
-      return (fileSystemOf(snapshot)?.dataNodes ?? []).flatMap((node): readonly Detection[] => {
-        const member = dataNodeMember(snapshot, node);
-        const standing = member === null ? null : daemonIn(snapshot, member)?.standing.kind;
-        const facts = see(node, standing === "stopped" || standing === "hung", active, snapshot);
+      return (getFileSystemView(snapshot)?.dataNodes ?? []).flatMap((node): readonly Detection[] => {
+        const member = findDataNodeMember(snapshot, node);
+        const standing = member === null ? null : findDaemon(snapshot, member)?.standing.kind;
+        const facts = detect(node, standing === "stopped" || standing === "hung", active, snapshot);
         if (facts === null) return [];
         return [
           {

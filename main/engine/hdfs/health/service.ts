@@ -1,10 +1,10 @@
-import { sentence } from "../../../../contract/i18n/message";
-import { addressIn } from "../../shared/hadoop/configuration";
+import { createMessage } from "../../../../contract/i18n/message";
+import { parseAddress } from "../../shared/hadoop/configuration";
 import { isLoopback } from "../../shared/loopback";
 import { createUnmonitoredRule } from "../../shared/unmonitored";
-import { dataNodesAway, findForeignClusterId, listServingDataNodes } from "../away";
-import { activeOf, dataNodeMember, fileSystemOf, replicationOf, type HdfsSnapshot } from "../snapshot";
-import { cluster, each, ofFileSystem, type Rule, ofDataNodes } from "./rules";
+import { getOfflineDataNodes, findForeignClusterId, listServingDataNodes } from "../away";
+import { findActiveNameNode, findDataNodeMember, getFileSystemView, getDefaultReplication, type HdfsSnapshot } from "../snapshot";
+import { clusterSubject, each, createFileSystemRule, type HdfsRule, createDataNodeRule } from "./rules";
 
 /** Five times the default of dfs.namenode.checkpoint.txns, after which a checkpoint is due. */
 const maxUncheckpointedTransactions = 5_000_000;
@@ -13,20 +13,20 @@ const maxUncheckpointedTransactions = 5_000_000;
  * Returns the number of transactions that a starting NameNode must replay, if it is far above normal; otherwise null.
  */
 export function findEditsBacklog(snapshot: HdfsSnapshot): number | null {
-  const count = fileSystemOf(snapshot)?.uncheckpointedTransactions ?? null;
+  const count = getFileSystemView(snapshot)?.uncheckpointedTransactions ?? null;
   return count !== null && count >= maxUncheckpointedTransactions ? count : null;
 }
 
 /** Rules that check whether clients can read and write, and whether checkpoints are being written. */
-export const serviceRules: readonly Rule[] = [
+export const serviceRules: readonly HdfsRule[] = [
   {
     code: "hdfs/NoDataNode",
     level: "critical",
     find: (snapshot) => {
-      const active = activeOf(snapshot);
-      if (active === null || fileSystemOf(snapshot) === null) return [];
+      const active = findActiveNameNode(snapshot);
+      if (active === null || getFileSystemView(snapshot) === null) return [];
       if (listServingDataNodes(snapshot).some(({ state }) => state === "In Service")) return [];
-      return [{ subject: cluster, facts: { member: active.member }, evidence: [active.answer.evidence.id] }];
+      return [{ subject: clusterSubject, facts: { member: active.member }, evidence: [active.answer.evidence.id] }];
     },
   },
   {
@@ -34,33 +34,33 @@ export const serviceRules: readonly Rule[] = [
     code: "hdfs/BlocksUnavailable",
     level: "critical",
     find: (snapshot) => {
-      const [active, view, serving] = [activeOf(snapshot), fileSystemOf(snapshot), listServingDataNodes(snapshot)];
+      const [active, view, serving] = [findActiveNameNode(snapshot), getFileSystemView(snapshot), listServingDataNodes(snapshot)];
       if (active === null || view === null || serving.length === 0) return [];
-      const away = dataNodesAway(snapshot).counted;
+      const offline = getOfflineDataNodes(snapshot).counted;
       const { total, missing, unreported } = view.blocks;
-      const replication = replicationOf(snapshot);
-      if (total === 0 || missing + unreported > 0 || away.length < replication) return [];
-      const facts = { members: away.join(", "), replication };
-      const seen = { subject: cluster, facts, evidence: [active.answer.evidence.id] };
+      const replication = getDefaultReplication(snapshot);
+      if (total === 0 || missing + unreported > 0 || offline.length < replication) return [];
+      const facts = { members: offline.join(", "), replication };
+      const seen = { subject: clusterSubject, facts, evidence: [active.answer.evidence.id] };
       const isProven = serving.reduce((sum, { blocks }) => sum + (blocks ?? Infinity), 0) < total;
-      return [isProven ? seen : { ...seen, cannotTell: sentence("hdfs/replicas-not-recounted") }];
+      return [isProven ? seen : { ...seen, cannotTell: createMessage("hdfs/replicas-not-recounted") }];
     },
   },
   each("hdfs/DataNodeOfOtherCluster", "degraded", (daemon, snapshot) => {
     const stored = daemon.kind === "datanode" ? findForeignClusterId(snapshot, daemon) : null;
     return stored === null
       ? null
-      : { of: "liveness", facts: { stored, clusterId: fileSystemOf(snapshot)?.clusterId ?? "" } };
+      : { of: "liveness", facts: { stored, clusterId: getFileSystemView(snapshot)?.clusterId ?? "" } };
   }),
-  ofDataNodes("hdfs/AdvertisesLoopback", "degraded", ({ address, isDead }, _isGone, _active, { daemons }) =>
-    !isDead && isLoopback(addressIn(address, 0).host) && daemons.some(({ node }) => node !== daemons[0]?.node)
+  createDataNodeRule("hdfs/AdvertisesLoopback", "degraded", ({ address, isDead }, _isGone, _active, { daemons }) =>
+    !isDead && isLoopback(parseAddress(address, 0).host) && daemons.some(({ node }) => node !== daemons[0]?.node)
       ? { address }
       : null,
   ),
   each("hdfs/SecondaryStopped", "degraded", ({ kind, standing }) =>
     kind === "secondarynamenode" && standing.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  ofFileSystem(
+  createFileSystemRule(
     "hdfs/EditsPileUp",
     "degraded",
     ({ uncheckpointedTransactions: count, checkpointAt }, takenAt) =>
@@ -70,8 +70,8 @@ export const serviceRules: readonly Rule[] = [
     ["hdfs/CheckpointOld"],
   ),
   createUnmonitoredRule((snapshot: HdfsSnapshot) => {
-    const listed = (fileSystemOf(snapshot)?.dataNodes ?? []).filter(({ isDead }) => !isDead);
-    const unmatched = listed.filter((one) => dataNodeMember(snapshot, one) === null);
+    const listed = (getFileSystemView(snapshot)?.dataNodes ?? []).filter(({ isDead }) => !isDead);
+    const unmatched = listed.filter((one) => findDataNodeMember(snapshot, one) === null);
     // A DataNode that did not answer at discovery may be in the inventory under another name.
     const unread = snapshot.dataNodes.filter(
       ({ answer, site }) => answer.kind !== "value" && !listed.some(({ name }) => name === site.settings.name),

@@ -1,23 +1,23 @@
 import type { HadoopCall } from "../../../probe/probe";
-import type { Effect } from "../../engine";
-import { callOrTool, withTickets } from "../../shared/hadoop/command-line";
-import { kindOf, rpcLogin, type HdfsSite } from "../settings";
+import type { StepEffect } from "../../engine";
+import { buildRpcOrCliEffect, createKerberosWrapper } from "../../shared/hadoop/command-line";
+import { getDaemonKind, buildRpcLogin, type HdfsMemberConfig } from "../settings";
 import type { HdfsSnapshot } from "../snapshot";
 
 /** Builds the equivalent of `hdfs dfsadmin` with these arguments, directed at this NameNode only. */
-export function dfsAdmin(
-  site: HdfsSite,
+export function buildDfsAdminEffect(
+  site: HdfsMemberConfig,
   call: Pick<HadoopCall, "method" | "request">,
-  ...words: readonly string[]
-): Effect {
+  ...args: readonly string[]
+): StepEffect {
   const protocol = "org.apache.hadoop.hdfs.protocol.ClientProtocol";
-  return callOrTool(site, { kind: "hadoop", login: rpcLogin(site), protocol, ...call }, [...askedOf(site), ...words]);
+  return buildRpcOrCliEffect(site, { kind: "hadoop", login: buildRpcLogin(site), protocol, ...call }, [...buildDfsAdminArgs(site), ...args]);
 }
 
-const askedOf = ({ settings }: HdfsSite): readonly string[] => ["dfsadmin", "-fs", `hdfs://${settings.name}`];
+const buildDfsAdminArgs = ({ settings }: HdfsMemberConfig): readonly string[] => ["dfsadmin", "-fs", `hdfs://${settings.name}`];
 
-export const ticketsFirst = withTickets<HdfsSnapshot, HdfsSite>(
+export const addKerberosCheck = createKerberosWrapper<HdfsSnapshot, HdfsMemberConfig>(
   "hdfs",
   ({ nameNodes, dataNodes }) => [...nameNodes, ...dataNodes].map(({ site }) => site),
-  (site) => (kindOf(site) === "namenode" ? [...askedOf(site), "-safemode", "get"] : ["dfs", "-df", "/"]),
+  (site) => (getDaemonKind(site) === "namenode" ? [...buildDfsAdminArgs(site), "-safemode", "get"] : ["dfs", "-df", "/"]),
 );

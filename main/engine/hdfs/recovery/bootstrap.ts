@@ -1,12 +1,12 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { findContainer } from "../../shared/control/container";
-import { toolObjections } from "../../shared/hadoop/command-line";
-import { listOf } from "../../shared/hadoop/configuration";
-import { keepDown } from "../../shared/keep-down";
-import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
-import { controlOf } from "../../shared/service-control";
-import { activeOf, hasNoImage, nameNodeIn, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { listCliBlockers } from "../../shared/hadoop/command-line";
+import { splitCommaList } from "../../shared/hadoop/configuration";
+import { planMemberFencing } from "../../shared/keep-down";
+import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { parseServiceControl } from "../../shared/service-control";
+import { findActiveNameNode, hasNoImage, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { holds } from "./conditions";
 import { daemonSteps } from "./restart";
 
@@ -17,7 +17,7 @@ import { daemonSteps } from "./restart";
  * checkpoint, because of the unfinished segment left behind. This is safe because the NameNode reads only finalized
  * segments and refuses to start if one is missing.
  */
-const copyAndStart = `account=$1 configuration=$2 tool=$3 now=$(date +%Y%m%d-%H%M%S); shift 3
+const bootstrapScript = `account=$1 configuration=$2 tool=$3 now=$(date +%Y%m%d-%H%M%S); shift 3
 while [ "$1" != -- ]; do
  [ -z "$(ls -A "$1" 2>/dev/null)" ] || mv -T "$1" "$1.kept-$now" || exit 1
  install -d -m 700 -o "$account" "$1" || exit 1
@@ -39,53 +39,53 @@ export const bootstrapStandby: RecoveryAction<HdfsSnapshot> = {
 
   // The metadata is copied from the active NameNode. Without one, the stopped NameNode's data may be the only copy
   // left.
-  objections: (snapshot) => (activeOf(snapshot) === null ? [sentence("hdfs/no-one-active")] : []),
+  objections: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
   targets: (snapshot) =>
     snapshot.nameNodes
       .filter(({ standing }) => standing.kind === "stopped")
-      .map((one) => ({ target: one.member, objections: objectionsTo(one) })),
+      .map((one) => ({ target: one.member, objections: listBootstrapBlockers(one) })),
 
   plan: (snapshot, target) => {
-    const [active, nameNode] = [activeOf(snapshot), nameNodeIn(snapshot, target)];
-    if (active === null || nameNode === null) return nothingToDo;
-    const step = copyStep(nameNode, active);
+    const [active, nameNode] = [findActiveNameNode(snapshot), findNameNode(snapshot, target)];
+    if (active === null || nameNode === null) return emptyPlannedSteps;
+    const step = buildBootstrapStep(nameNode, active);
     return {
-      steps: [...keepDown("hdfs", nameNode).steps, step],
-      warnings: hasNoImage(nameNode) ? [] : [sentence("hdfs/warning.has-image", { member: target })],
-      assumptions: layout("hdfs", snapshot.nameNodes),
+      steps: [...planMemberFencing("hdfs", nameNode).steps, step],
+      warnings: hasNoImage(nameNode) ? [] : [createMessage("hdfs/warning.has-image", { member: target })],
+      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
 };
 
-function objectionsTo(nameNode: NameNode): readonly Sentence[] {
+function listBootstrapBlockers(nameNode: NameNode): readonly Message[] {
   const { member, site } = nameNode;
   const { nameDirectories, configurationDirectory } = site.settings;
   return [
-    ...controlObjections("hdfs", nameNode),
-    ...toolObjections("hdfs", site),
-    ...(findContainer(controlOf(site.settings.control)) === null
+    ...listControlBlockers("hdfs", nameNode),
+    ...listCliBlockers("hdfs", site),
+    ...(findContainer(parseServiceControl(site.settings.control)) === null
       ? []
-      : [sentence("hdfs/not-in-container", { member })]),
+      : [createMessage("hdfs/not-in-container", { member })]),
     ...(nameDirectories === "" || configurationDirectory === ""
-      ? [sentence("hdfs/no-name-directories", { member })]
+      ? [createMessage("hdfs/no-name-directories", { member })]
       : []),
   ];
 }
 
-function copyStep(nameNode: NameNode, active: NameNode): Step {
+function buildBootstrapStep(nameNode: NameNode, active: NameNode): Step {
   const { member, site } = nameNode;
   const { account, configurationDirectory, tool, nameDirectories } = site.settings;
   const start = daemonSteps.start(nameNode, [holds.standby(member)]);
   if (start.effect.kind !== "run") return start;
   const { argv, runAs } = start.effect.command;
-  const started = runAs === "root" || runAs === undefined ? argv : ["runuser", "-u", runAs, "--", ...argv];
-  const words = [account, configurationDirectory, tool, ...listOf(nameDirectories), "--", ...started];
+  const startArgv = runAs === "root" || runAs === undefined ? argv : ["runuser", "-u", runAs, "--", ...argv];
+  const args = [account, configurationDirectory, tool, ...splitCommaList(nameDirectories), "--", ...startArgv];
   return {
     ...start,
-    title: sentence("hdfs/step.bootstrap", { member, active: active.member }),
-    effect: { ...start.effect, command: { argv: ["/bin/sh", "-c", copyAndStart, "sh", ...words], runAs: "root" } },
+    title: createMessage("hdfs/step.bootstrap", { member, active: active.member }),
+    effect: { ...start.effect, command: { argv: ["/bin/sh", "-c", bootstrapScript, "sh", ...args], runAs: "root" } },
     preconditions: [holds.stopped(member), holds.active(active.member)],
-    undo: { kind: "none", reason: sentence("hdfs/no-undo.bootstrapped", { member }) },
+    undo: { kind: "none", reason: createMessage("hdfs/no-undo.bootstrapped", { member }) },
   };
 }

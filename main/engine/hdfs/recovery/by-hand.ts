@@ -1,11 +1,11 @@
-import { sentence } from "../../../../contract/i18n/message";
-import type { Effect, Operation, RecoveryAction, Step } from "../../engine";
-import { byTool } from "../../shared/hadoop/command-line";
-import { keepDown } from "../../shared/keep-down";
-import { layout, nothingToDo } from "../../shared/member-process";
-import { rpcLogin } from "../settings";
-import { activeAmong, nameNodeIn, type HdfsSnapshot, type NameNode } from "../snapshot";
-import { isAutomatic } from "../takeover";
+import { createMessage } from "../../../../contract/i18n/message";
+import type { StepEffect, Operation, RecoveryAction, Step } from "../../engine";
+import { buildCliEffect } from "../../shared/hadoop/command-line";
+import { planMemberFencing } from "../../shared/keep-down";
+import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRpcLogin } from "../settings";
+import { listActiveNameNodes, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { isAutoFailoverEnabled } from "../takeover";
 import { checks, holds } from "./conditions";
 
 const deadlineMs = 60_000;
@@ -21,12 +21,12 @@ export const makeActive: RecoveryAction<HdfsSnapshot> = {
   verifyWithinMs: 60_000,
 
   objections: (snapshot) => {
-    if (activeAmong(snapshot).length > 0) return [sentence("hdfs/one-is-active")];
-    const unseen = checks.noneActive(snapshot);
+    if (listActiveNameNodes(snapshot).length > 0) return [createMessage("hdfs/one-is-active")];
+    const unreadableBlocker = checks.noneActive(snapshot);
     // With automatic failover, the ZooKeeper lock determines the active NameNode. A manual transition could conflict
     // with it.
-    const isDecided = isAutomatic(snapshot) === false ? null : sentence("hdfs/controllers-decide");
-    return [unseen, isDecided].filter((one) => one !== null);
+    const automaticBlocker = isAutoFailoverEnabled(snapshot) === false ? null : createMessage("hdfs/controllers-decide");
+    return [unreadableBlocker, automaticBlocker].filter((one) => one !== null);
   },
   targets: (snapshot) =>
     snapshot.nameNodes
@@ -37,10 +37,10 @@ export const makeActive: RecoveryAction<HdfsSnapshot> = {
       }),
 
   plan: (snapshot, target) => {
-    const nameNode = nameNodeIn(snapshot, target);
-    if (nameNode === null) return nothingToDo;
-    const step: Step = { ...toActive(nameNode), changes: true, undo: { kind: "by", ...toStandby(nameNode) } };
-    return { steps: [step], warnings: [], assumptions: layout("hdfs", snapshot.nameNodes), goal: step.postconditions };
+    const nameNode = findNameNode(snapshot, target);
+    if (nameNode === null) return emptyPlannedSteps;
+    const step: Step = { ...buildTransitionToActive(nameNode), changes: true, undo: { kind: "by", ...buildTransitionToStandby(nameNode) } };
+    return { steps: [step], warnings: [], assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes), goal: step.postconditions };
   },
 };
 
@@ -58,69 +58,69 @@ export const forceActive: RecoveryAction<HdfsSnapshot> = {
   objections: (snapshot) => {
     const reason =
       checks.noneActive(snapshot) ??
-      (isAutomatic(snapshot) === true ? checks.uncontrolled(snapshot) : sentence("hdfs/not-automatic"));
+      (isAutoFailoverEnabled(snapshot) === true ? checks.uncontrolled(snapshot) : createMessage("hdfs/not-automatic"));
     return reason === null ? [] : [reason];
   },
   targets: (snapshot) => makeActive.targets(snapshot),
 
   plan: (snapshot, target) => {
-    const nameNode = nameNodeIn(snapshot, target);
-    if (nameNode === null) return nothingToDo;
-    const forced = (operation: Operation, method: Transition): Operation => ({
+    const nameNode = findNameNode(snapshot, target);
+    if (nameNode === null) return emptyPlannedSteps;
+    const forceOperation = (operation: Operation, method: Transition): Operation => ({
       ...operation,
-      effect: transition(nameNode, method, true),
+      effect: buildTransitionEffect(nameNode, method, true),
       preconditions: [...operation.preconditions, holds.uncontrolled()],
     });
     const step: Step = {
-      ...forced(toActive(nameNode), "transitionToActive"),
+      ...forceOperation(buildTransitionToActive(nameNode), "transitionToActive"),
       changes: true,
-      undo: { kind: "by", ...forced(toStandby(nameNode), "transitionToStandby") },
+      undo: { kind: "by", ...forceOperation(buildTransitionToStandby(nameNode), "transitionToStandby") },
     };
     // Keeps the failover controllers stopped. A controller in a restart loop because ZooKeeper is down appears stopped
     // most of the time.
-    const down = snapshot.daemons.filter(({ kind }) => kind === "zkfc").map((one) => keepDown("hdfs", one));
+    const fencePlans = snapshot.daemons.filter(({ kind }) => kind === "zkfc").map((one) => planMemberFencing("hdfs", one));
     return {
-      steps: [...down.flatMap(({ steps }) => steps), step],
-      warnings: [sentence("hdfs/warning.forced", { member: target })],
-      assumptions: layout("hdfs", snapshot.nameNodes),
+      steps: [...fencePlans.flatMap(({ steps }) => steps), step],
+      warnings: [createMessage("hdfs/warning.forced", { member: target })],
+      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
 };
 
 /** Demotes the active NameNode first and then promotes the standby. No NameNode serves clients in between. */
-export function handOverByHand(from: NameNode, to: NameNode): readonly Step[] {
-  const given = toStandby(from);
+export function buildManualFailoverSteps(from: NameNode, to: NameNode): readonly Step[] {
+  const demotion = buildTransitionToStandby(from);
   return [
     {
-      ...given,
-      preconditions: [...given.preconditions, holds.ready(to.member), holds.rolesTold()],
+      ...demotion,
+      preconditions: [...demotion.preconditions, holds.ready(to.member), holds.rolesTold()],
       changes: true,
       takesBack: true,
-      undo: { kind: "by", ...toActive(from) },
+      undo: { kind: "by", ...buildTransitionToActive(from) },
     },
-    { ...toActive(to), changes: true, undo: { kind: "by", ...toStandby(to) } },
+    { ...buildTransitionToActive(to), changes: true, undo: { kind: "by", ...buildTransitionToStandby(to) } },
   ];
 }
 
-export function toActive(nameNode: NameNode): Operation {
+export function buildTransitionToActive(nameNode: NameNode): Operation {
   const { member, node } = nameNode;
   return {
-    title: sentence("hdfs/step.makeActive", { member }),
+    title: createMessage("hdfs/step.makeActive", { member }),
     node,
-    effect: transition(nameNode, "transitionToActive"),
+    effect: buildTransitionEffect(nameNode, "transitionToActive"),
     deadlineMs,
     preconditions: [holds.noneActive(), holds.ready(member)],
     postconditions: [holds.active(member)],
   };
 }
 
-function toStandby(nameNode: NameNode): Operation {
+function buildTransitionToStandby(nameNode: NameNode): Operation {
   const { member, node } = nameNode;
   return {
-    title: sentence("hdfs/step.makeStandby", { member }),
+    title: createMessage("hdfs/step.makeStandby", { member }),
     node,
-    effect: transition(nameNode, "transitionToStandby"),
+    effect: buildTransitionEffect(nameNode, "transitionToStandby"),
     deadlineMs,
     preconditions: [holds.active(member)],
     postconditions: [holds.standby(member)],
@@ -129,15 +129,15 @@ function toStandby(nameNode: NameNode): Operation {
 
 type Transition = "transitionToActive" | "transitionToStandby";
 
-function transition({ site }: NameNode, method: Transition, isForced = false): Effect {
+function buildTransitionEffect({ site }: NameNode, method: Transition, isForced = false): StepEffect {
   const { kerberos, nameservice, nameNodeId } = site.settings;
-  const words = ["haadmin", "-ns", nameservice, `-${method}`];
+  const args = ["haadmin", "-ns", nameservice, `-${method}`];
   // With `--forcemanual` the command prompts for confirmation.
-  if (kerberos && isForced) return byTool(site, [...words, "--forcemanual", nameNodeId], 'echo Y | "$0" "$@"');
-  if (kerberos) return byTool(site, [...words, nameNodeId]);
+  if (kerberos && isForced) return buildCliEffect(site, [...args, "--forcemanual", nameNodeId], 'echo Y | "$0" "$@"');
+  if (kerberos) return buildCliEffect(site, [...args, nameNodeId]);
   return {
     kind: "hadoop",
-    login: rpcLogin(site),
+    login: buildRpcLogin(site),
     protocol: "org.apache.hadoop.ha.HAServiceProtocol",
     method,
     // The request source is USER (0) or USER_FORCED (1). With automatic failover enabled, a NameNode rejects an

@@ -1,262 +1,262 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import { conditionsOf, type OfMember } from "../../shared/conditions";
-import { addressIn } from "../../shared/hadoop/configuration";
-import { excludeFileChecks, readList, type ListRead, type OfListed } from "../../shared/hadoop/exclude-file";
-import { isUnknown, processChecks } from "../../shared/member-process";
-import { dataNodesAway } from "../away";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { parseAddress } from "../../shared/hadoop/configuration";
+import { createExcludeFileChecks, partitionExcludeEntries, type ExcludeFileEntries, type ExcludeEntryParams } from "../../shared/hadoop/exclude-file";
+import { isUnknownState, createProcessChecks } from "../../shared/member-process";
+import { getOfflineDataNodes } from "../away";
 import type { ListedDataNode } from "../name-node";
-import { strangeNameNodes } from "../not-found";
+import { listUnmonitoredNameNodes } from "../not-found";
 import {
-  activeAmong,
-  activeOf,
-  controllerOf,
-  daemonIn,
-  fileSystemOf,
-  isEmptied,
-  journalQuorum,
-  journalsInSync,
-  journalsWritten,
-  nameNodeIn,
-  silentWatchMs,
-  unheard,
-  whyNotReady,
+  listActiveNameNodes,
+  findActiveNameNode,
+  findFailoverController,
+  findDaemon,
+  getFileSystemView,
+  isJournalUnformatted,
+  getJournalQuorumSize,
+  listInSyncJournalNodes,
+  countWritableJournals,
+  findNameNode,
+  heartbeatWarningMs,
+  findContactLoss,
+  listReadinessBlockers,
   type HdfsSnapshot,
 } from "../snapshot";
-import { hasNoZooKeeper } from "../takeover";
+import { lacksZooKeeperSession } from "../takeover";
 import { balancerChecks } from "./balancer-checks";
 import { takeOverChecks } from "./take-over-checks";
 
-function stateTold(now: HdfsSnapshot, member: string, name: string): string | undefined {
-  const answer = nameNodeIn(now, member)?.answer;
+function getDataNodeAdminState(now: HdfsSnapshot, member: string, name: string): string | undefined {
+  const answer = findNameNode(now, member)?.answer;
   return answer?.kind === "value" ? answer.value.dataNodes.find((one) => one.name === name)?.state : undefined;
 }
 
 /** Lists the forms in which an exclude file may name a DataNode: host name or IP address, with or without the port. */
-export function waysToName({ name, address }: Pick<ListedDataNode, "name" | "address">): readonly string[] {
-  return [name, address].flatMap((one) => [one, addressIn(one, 0).host]);
+export function listDataNodeAliases({ name, address }: Pick<ListedDataNode, "name" | "address">): readonly string[] {
+  return [name, address].flatMap((one) => [one, parseAddress(one, 0).host]);
 }
 
 /**
  * Returns the entries of a NameNode's exclude file for this DataNode and for the others; null if the file could not be
  * read.
  */
-export function listOf(now: HdfsSnapshot, { member, name }: OfListed): ListRead | null {
-  const dataNode = fileSystemOf(now)?.dataNodes.find((one) => one.name === name) ?? { name, address: name };
-  return readList(nameNodeIn(now, member)?.excluded ?? null, waysToName(dataNode));
+export function readDataNodeExclusion(now: HdfsSnapshot, { member, name }: ExcludeEntryParams): ExcludeFileEntries | null {
+  const dataNode = getFileSystemView(now)?.dataNodes.find((one) => one.name === name) ?? { name, address: name };
+  return partitionExcludeEntries(findNameNode(now, member)?.excluded ?? null, listDataNodeAliases(dataNode));
 }
 
 /** Fails if any NameNode could not be read, because it may be active. */
-function unseenAmong({ nameNodes }: HdfsSnapshot): Sentence | null {
-  const unseen = nameNodes.filter(({ standing }) => isUnknown(standing)).map(({ member }) => member);
-  return unseen.length === 0 ? null : sentence("hdfs/not-all-seen", { members: unseen.join(", ") });
+function checkNameNodesReadable({ nameNodes }: HdfsSnapshot): Message | null {
+  const unreadable = nameNodes.filter(({ standing }) => isUnknownState(standing)).map(({ member }) => member);
+  return unreadable.length === 0 ? null : createMessage("hdfs/not-all-seen", { members: unreadable.join(", ") });
 }
 
 /**
  * A manual transition does no fencing, so this check also fails for a hung or unmonitored NameNode, which may be
  * active.
  */
-function whyRoleUntold(now: HdfsSnapshot): Sentence | null {
+function checkRolesKnown(now: HdfsSnapshot): Message | null {
   const hung = now.nameNodes.find(({ standing }) => standing.kind === "hung");
-  if (hung !== undefined) return sentence("hdfs/may-wake", { member: hung.member });
-  const members = strangeNameNodes(now, false).join(", ");
-  return unseenAmong(now) ?? (members === "" ? null : sentence("hdfs/not-all-seen", { members }));
+  if (hung !== undefined) return createMessage("hdfs/may-wake", { member: hung.member });
+  const members = listUnmonitoredNameNodes(now, false).join(", ");
+  return checkNameNodesReadable(now) ?? (members === "" ? null : createMessage("hdfs/not-all-seen", { members }));
 }
 
 /** The preconditions and postconditions that HDFS recoveries use. */
 export const {
   holds,
   checks,
-  judges: hdfsJudges,
-} = conditionsOf<HdfsSnapshot>("hdfs")({
-  ...processChecks("hdfs", daemonIn),
+  judges: hdfsEvaluators,
+} = defineConditions<HdfsSnapshot>("hdfs")({
+  ...createProcessChecks("hdfs", findDaemon),
   ...balancerChecks,
   ...takeOverChecks,
   /**
    * Passes if the member is the only active NameNode. All other NameNodes must be readable, because an unreadable one
    * may also be active.
    */
-  active: (now, { member }: OfMember): Sentence | null => {
-    const unseen = unseenAmong(now);
-    if (unseen !== null) return unseen;
-    const active = activeAmong(now).map((one) => one.member);
-    return activeOf(now)?.member === member
+  active: (now, { member }: MemberParams): Message | null => {
+    const unreadable = checkNameNodesReadable(now);
+    if (unreadable !== null) return unreadable;
+    const active = listActiveNameNodes(now).map((one) => one.member);
+    return findActiveNameNode(now)?.member === member
       ? null
-      : sentence("hdfs/not-the-one-active", { member, active: active.join(", ") });
+      : createMessage("hdfs/not-the-one-active", { member, active: active.join(", ") });
   },
   /** Passes if every NameNode was read and none is active. */
-  noneActive: (now): Sentence | null =>
-    activeAmong(now).length === 0 ? whyRoleUntold(now) : sentence("hdfs/one-is-active"),
-  rolesTold: whyRoleUntold,
-  standby: (now, { member }: OfMember) =>
-    daemonIn(now, member)?.standing.kind === "standby" ? null : sentence("hdfs/not-standby", { member }),
-  observer: (now, { member }: OfMember) =>
-    daemonIn(now, member)?.standing.kind === "observer" ? null : sentence("hdfs/not-observer", { member }),
+  noneActive: (now): Message | null =>
+    listActiveNameNodes(now).length === 0 ? checkRolesKnown(now) : createMessage("hdfs/one-is-active"),
+  rolesTold: checkRolesKnown,
+  standby: (now, { member }: MemberParams) =>
+    findDaemon(now, member)?.standing.kind === "standby" ? null : createMessage("hdfs/not-standby", { member }),
+  observer: (now, { member }: MemberParams) =>
+    findDaemon(now, member)?.standing.kind === "observer" ? null : createMessage("hdfs/not-observer", { member }),
   /** A NameNode that starts with missing blocks stays in safe mode. */
-  noneMissing: (now): Sentence | null => {
-    const view = fileSystemOf(now);
-    if (view === null) return sentence("hdfs/no-one-active");
-    const [missing, away] = [view.blocks.missing + view.blocks.unreported, dataNodesAway(now).counted.length];
-    return missing + away === 0 ? null : sentence("hdfs/would-stay-in-safe-mode", { missing, away });
+  noneMissing: (now): Message | null => {
+    const view = getFileSystemView(now);
+    if (view === null) return createMessage("hdfs/no-one-active");
+    const [missing, away] = [view.blocks.missing + view.blocks.unreported, getOfflineDataNodes(now).counted.length];
+    return missing + away === 0 ? null : createMessage("hdfs/would-stay-in-safe-mode", { missing, away });
   },
   /**
    * Passes if the NameNode reports that it is ready to become active and a quorum of JournalNodes has the latest
    * transactions.
    */
-  ready: (now, { member }: OfMember): Sentence | null => {
-    const nameNode = nameNodeIn(now, member);
-    if (nameNode === null) return sentence("hdfs/not-standby", { member });
-    const active = activeOf(now);
+  ready: (now, { member }: MemberParams): Message | null => {
+    const nameNode = findNameNode(now, member);
+    if (nameNode === null) return createMessage("hdfs/not-standby", { member });
+    const active = findActiveNameNode(now);
     const [own, theirs] = [nameNode, active].map((one) =>
       one?.answer.kind === "value" ? one.answer.value.clusterId : null,
     );
-    if (own !== theirs && own !== null && theirs !== null) return sentence("hdfs/of-another-cluster", { member });
-    const [reason] = whyNotReady(now, nameNode);
+    if (own !== theirs && own !== null && theirs !== null) return createMessage("hdfs/of-another-cluster", { member });
+    const [reason] = listReadinessBlockers(now, nameNode);
     if (reason !== undefined || active === null) return reason ?? null;
     // The two hosts must reach each other, because the standby's failover controller asks the active NameNode's
     // controller to step down.
-    const silence = unheard(now, nameNode, active);
-    return silence === null ? null : sentence("hdfs/unheard", { ...silence });
+    const silence = findContactLoss(now, nameNode, active);
+    return silence === null ? null : createMessage("hdfs/unheard", { ...silence });
   },
   /** Passes if the NameNode's failover controller is running and has a ZooKeeper session. */
-  controlled: (now, { member }: OfMember): Sentence | null => {
-    const nameNode = nameNodeIn(now, member);
-    const controller = nameNode === null ? null : controllerOf(now, nameNode);
-    if (controller?.standing.kind !== "running") return sentence("hdfs/not-controlled", { member });
-    return hasNoZooKeeper(now, controller) ? sentence("hdfs/no-session", { member: controller.member }) : null;
+  controlled: (now, { member }: MemberParams): Message | null => {
+    const nameNode = findNameNode(now, member);
+    const controller = nameNode === null ? null : findFailoverController(now, nameNode);
+    if (controller?.standing.kind !== "running") return createMessage("hdfs/not-controlled", { member });
+    return lacksZooKeeperSession(now, controller) ? createMessage("hdfs/no-session", { member: controller.member }) : null;
   },
   /**
    * Passes if the failover controller is confirmed stopped on every NameNode host, so none can make a second NameNode
    * active.
    */
-  uncontrolled: (now): Sentence | null => {
-    const left = now.nameNodes.filter((one) => controllerOf(now, one)?.standing.kind !== "stopped");
-    const members = [...left.map(({ member }) => member), ...strangeNameNodes(now, false)].join(", ");
-    return members === "" ? null : sentence("hdfs/may-be-controlled", { members });
+  uncontrolled: (now): Message | null => {
+    const left = now.nameNodes.filter((one) => findFailoverController(now, one)?.standing.kind !== "stopped");
+    const members = [...left.map(({ member }) => member), ...listUnmonitoredNameNodes(now, false)].join(", ");
+    return members === "" ? null : createMessage("hdfs/may-be-controlled", { members });
   },
-  runs: (now, { member }: OfMember): Sentence | null => {
-    const daemon = daemonIn(now, member);
+  runs: (now, { member }: MemberParams): Message | null => {
+    const daemon = findDaemon(now, member);
     const kind = daemon?.standing.kind;
     const isRunning = kind === "running" || kind === "active" || kind === "standby" || kind === "observer";
     // A JournalNode has no metrics until a NameNode writes to it. It counts as running, because that NameNode may be
     // the next daemon to start.
     const isWaiting = daemon?.kind === "journalnode" && kind === "starting";
-    return isRunning || isWaiting ? null : sentence("hdfs/does-not-run", { member });
+    return isRunning || isWaiting ? null : createMessage("hdfs/does-not-run", { member });
   },
   /**
    * Passes if every block is fully replicated and no counted replica is on an offline DataNode, so one DataNode can
    * safely be stopped.
    */
-  blocksWhole: (now): Sentence | null => {
-    const view = fileSystemOf(now);
-    if (view === null) return sentence("hdfs/no-one-active");
+  blocksWhole: (now): Message | null => {
+    const view = getFileSystemView(now);
+    if (view === null) return createMessage("hdfs/no-one-active");
     const lowRedundancy = view.blocks.lowRedundancy + view.blocks.pending;
     const missing = view.blocks.missing + view.blocks.unreported;
     // The NameNode keeps counting the replicas of an offline DataNode for ten minutes or more.
-    const away = dataNodesAway(now).counted;
+    const away = getOfflineDataNodes(now).counted;
     return missing + lowRedundancy + away.length === 0
       ? null
-      : sentence("hdfs/blocks-not-whole", { missing, lowRedundancy, away: away.length });
+      : createMessage("hdfs/blocks-not-whole", { missing, lowRedundancy, away: away.length });
   },
   /**
    * Passes if the active NameNode has had a recent heartbeat from the DataNode. Being listed is not enough, because a
    * stopped DataNode stays listed for ten minutes or more.
    */
-  heard: (now, { member }: OfMember): Sentence | null => {
-    const dataNode = daemonIn(now, member);
+  heard: (now, { member }: MemberParams): Message | null => {
+    const dataNode = findDaemon(now, member);
     const name = dataNode?.kind === "datanode" && dataNode.answer.kind === "value" ? dataNode.answer.value.name : null;
-    const isListed = fileSystemOf(now)?.dataNodes.some(
-      (one) => one.name === name && !one.isDead && one.silentMs < silentWatchMs,
+    const isListed = getFileSystemView(now)?.dataNodes.some(
+      (one) => one.name === name && !one.isDead && one.silentMs < heartbeatWarningMs,
     );
-    return isListed === true ? null : sentence("hdfs/not-heard", { member });
+    return isListed === true ? null : createMessage("hdfs/not-heard", { member });
   },
-  ...excludeFileChecks<HdfsSnapshot>("hdfs", (now, member) => nameNodeIn(now, member)?.excluded ?? null, listOf),
+  ...createExcludeFileChecks<HdfsSnapshot>("hdfs", (now, member) => findNameNode(now, member)?.excluded ?? null, readDataNodeExclusion),
   /** Passes if the NameNode reports the DataNode as decommissioning or decommissioned. */
-  emptying: (now, { member, name }: OfListed): Sentence | null =>
-    stateTold(now, member, name)?.startsWith("Decommission") === true
+  emptying: (now, { member, name }: ExcludeEntryParams): Message | null =>
+    getDataNodeAdminState(now, member, name)?.startsWith("Decommission") === true
       ? null
-      : sentence("hdfs/not-emptying", { member, name }),
-  inService: (now, { member, name }: OfListed): Sentence | null =>
-    stateTold(now, member, name) === "In Service" ? null : sentence("hdfs/not-in-service", { member, name }),
+      : createMessage("hdfs/not-emptying", { member, name }),
+  inService: (now, { member, name }: ExcludeEntryParams): Message | null =>
+    getDataNodeAdminState(now, member, name) === "In Service" ? null : createMessage("hdfs/not-in-service", { member, name }),
   /** Passes if the other JournalNodes that have the latest transactions form a quorum without this one. */
-  journalsWithout: (now, { member }: OfMember): Sentence | null => {
-    const has = journalsInSync(now).filter((one) => one.member !== member).length;
-    const needs = journalQuorum(now) ?? 0;
-    return has < needs ? sentence("hdfs/journals-short", { has, needs }) : null;
+  journalsWithout: (now, { member }: MemberParams): Message | null => {
+    const has = listInSyncJournalNodes(now).filter((one) => one.member !== member).length;
+    const needs = getJournalQuorumSize(now) ?? 0;
+    return has < needs ? createMessage("hdfs/journals-short", { has, needs }) : null;
   },
   /** Without a JournalNode quorum, the active NameNode would shut down at its next write. */
-  journalMajority: (now): Sentence | null => {
-    const has = Math.min(journalsInSync(now).length, journalsWritten(now) ?? Infinity);
-    const needs = journalQuorum(now) ?? 0;
-    return has < needs ? sentence("hdfs/journals-short", { has, needs }) : null;
+  journalMajority: (now): Message | null => {
+    const has = Math.min(listInSyncJournalNodes(now).length, countWritableJournals(now) ?? Infinity);
+    const needs = getJournalQuorumSize(now) ?? 0;
+    return has < needs ? createMessage("hdfs/journals-short", { has, needs }) : null;
   },
   /**
    * Checks the NameNode's count of `rollEdits` calls. The segment number is unsuitable because it also advances
    * automatically, even between planning and approval.
    */
-  rolled: (now, { member, after }: OfMember & { readonly after: number }): Sentence | null => {
-    const answer = nameNodeIn(now, member)?.answer;
-    if (answer?.kind !== "value") return sentence("hdfs/not-read", { member });
-    return answer.value.rollsAsked > after ? null : sentence("hdfs/not-rolled", { member });
+  rolled: (now, { member, after }: MemberParams & { readonly after: number }): Message | null => {
+    const answer = findNameNode(now, member)?.answer;
+    if (answer?.kind !== "value") return createMessage("hdfs/not-read", { member });
+    return answer.value.rollsAsked > after ? null : createMessage("hdfs/not-rolled", { member });
   },
   /** Passes if the JournalNode has received transactions since it started. */
-  takesWrites: (now, { member }: OfMember): Sentence | null => {
+  takesWrites: (now, { member }: MemberParams): Message | null => {
     const answer = now.journalNodes.find((one) => one.member === member)?.answer;
     const taken = answer?.kind === "value" ? answer.value.taken : 0;
-    return taken > 0 ? null : sentence("hdfs/takes-nothing", { member });
+    return taken > 0 ? null : createMessage("hdfs/takes-nothing", { member });
   },
-  emptied: (now, { member }: OfMember): Sentence | null =>
-    now.journalNodes.some((one) => one.member === member && isEmptied(one))
+  emptied: (now, { member }: MemberParams): Message | null =>
+    now.journalNodes.some((one) => one.member === member && isJournalUnformatted(one))
       ? null
-      : sentence("hdfs/has-journal", { member }),
-  formatted: (now, { member }: OfMember): Sentence | null => {
+      : createMessage("hdfs/has-journal", { member }),
+  formatted: (now, { member }: MemberParams): Message | null => {
     const answer = now.journalNodes.find((one) => one.member === member)?.answer;
-    return answer?.kind === "value" ? null : (answer?.reason ?? sentence("hdfs/does-not-run", { member }));
+    return answer?.kind === "value" ? null : (answer?.reason ?? createMessage("hdfs/does-not-run", { member }));
   },
   /** Passes if the DataNode has sent a block report to every reachable NameNode since it started. */
-  reported: (now, { member }: OfMember): Sentence | null => {
-    const dataNode = daemonIn(now, member);
+  reported: (now, { member }: MemberParams): Message | null => {
+    const dataNode = findDaemon(now, member);
     const answer = dataNode?.kind === "datanode" ? dataNode.answer : null;
-    if (answer?.kind !== "value") return sentence("hdfs/not-reported", { member });
+    if (answer?.kind !== "value") return createMessage("hdfs/not-reported", { member });
     const { blockReports, nameNodes } = answer.value;
     // A NameNode that is down has no state and receives the block report when it returns. Before Hadoop 3.3.5 a
     // DataNode reports no NameNode states, so the states reported by the NameNodes are used.
     const reported = nameNodes.map(({ state }) => state).filter((state) => state !== "");
     const states = reported.length > 0 ? reported : now.nameNodes.map(({ standing }) => standing.kind);
     const reached = states.filter((state) => ["active", "standby", "observer"].includes(state)).length;
-    return reached > 0 && blockReports >= reached ? null : sentence("hdfs/not-reported", { member });
+    return reached > 0 && blockReports >= reached ? null : createMessage("hdfs/not-reported", { member });
   },
   /**
    * Passes if any single daemon can be stopped safely: all are running, a standby can take over, and every block is
    * fully replicated.
    */
-  allWell: (now): Sentence | null => whyNotWell(now),
+  allWell: (now): Message | null => checkClusterHealthy(now),
   /** Passes if the NameNode has written a checkpoint later than `after`. */
-  checkpointed: (now, { member, after }: OfMember & { readonly after: number }): Sentence | null => {
-    const answer = nameNodeIn(now, member)?.answer;
-    if (answer?.kind !== "value") return sentence("hdfs/not-read", { member });
-    return answer.value.checkpointAt > after ? null : sentence("hdfs/not-checkpointed", { member });
+  checkpointed: (now, { member, after }: MemberParams & { readonly after: number }): Message | null => {
+    const answer = findNameNode(now, member)?.answer;
+    if (answer?.kind !== "value") return createMessage("hdfs/not-read", { member });
+    return answer.value.checkpointAt > after ? null : createMessage("hdfs/not-checkpointed", { member });
   },
-  safeModeOn: (now, { member }: OfMember): Sentence | null => {
-    const answer = nameNodeIn(now, member)?.answer;
-    if (answer?.kind !== "value") return sentence("hdfs/not-read", { member });
-    return answer.value.safeMode === "" ? sentence("hdfs/no-safe-mode", { member }) : null;
+  safeModeOn: (now, { member }: MemberParams): Message | null => {
+    const answer = findNameNode(now, member)?.answer;
+    if (answer?.kind !== "value") return createMessage("hdfs/not-read", { member });
+    return answer.value.safeMode === "" ? createMessage("hdfs/no-safe-mode", { member }) : null;
   },
-  safeModeOff: (now, { member }: OfMember): Sentence | null => {
-    const answer = nameNodeIn(now, member)?.answer;
-    if (answer?.kind !== "value") return sentence("hdfs/not-read", { member });
-    return answer.value.safeMode === "" ? null : sentence("hdfs/in-safe-mode", { member });
+  safeModeOff: (now, { member }: MemberParams): Message | null => {
+    const answer = findNameNode(now, member)?.answer;
+    if (answer?.kind !== "value") return createMessage("hdfs/not-read", { member });
+    return answer.value.safeMode === "" ? null : createMessage("hdfs/in-safe-mode", { member });
   },
 });
 
-function whyNotWell(now: HdfsSnapshot): Sentence | null {
-  const active = activeOf(now);
-  if (active === null) return sentence("hdfs/no-one-active");
+function checkClusterHealthy(now: HdfsSnapshot): Message | null {
+  const active = findActiveNameNode(now);
+  if (active === null) return createMessage("hdfs/no-one-active");
   const reasons = [
     ...now.daemons.map((one) => checks.runs(now, one)),
     ...now.nameNodes.flatMap((one) => [
       checks.safeModeOff(now, one),
       one === active || one.standing.kind === "observer" ? null : checks.ready(now, one),
-      controllerOf(now, one) === null || one.standing.kind === "observer" ? null : checks.controlled(now, one),
+      findFailoverController(now, one) === null || one.standing.kind === "observer" ? null : checks.controlled(now, one),
     ]),
     ...now.journalNodes.map((one) => checks.journalsWithout(now, one)),
     ...now.dataNodes.map((one) => checks.reported(now, one)),

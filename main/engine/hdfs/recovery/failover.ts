@@ -1,11 +1,11 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import type { Effect, RecoveryAction } from "../../engine";
-import { callOrTool } from "../../shared/hadoop/command-line";
-import { layout, nothingToDo } from "../../shared/member-process";
-import { rpcLogin } from "../settings";
-import { activeOf, controllerOf, nameNodeIn, type Controller, type HdfsSnapshot, type NameNode } from "../snapshot";
-import { isAutomatic } from "../takeover";
-import { handOverByHand } from "./by-hand";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { StepEffect, RecoveryAction } from "../../engine";
+import { buildRpcOrCliEffect } from "../../shared/hadoop/command-line";
+import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRpcLogin } from "../settings";
+import { findActiveNameNode, findFailoverController, findNameNode, type FailoverController, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { isAutoFailoverEnabled } from "../takeover";
+import { buildManualFailoverSteps } from "./by-hand";
 import { checks, holds } from "./conditions";
 
 /** Allows for the ten-second timeouts between the two failover controllers and for a ZooKeeper session to expire. */
@@ -22,13 +22,13 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
   verifyWithinMs: 90_000,
 
   objections: (snapshot) => {
-    const active = activeOf(snapshot);
-    if (active === null) return [sentence("hdfs/no-one-active")];
-    const how = isAutomatic(snapshot);
-    return shown(
-      how === null ? sentence("hdfs/fencing-closed") : null,
-      checks.active(snapshot, active) ?? (how === false ? checks.rolesTold(snapshot) : null),
-      how === true ? checks.controlled(snapshot, active) : null,
+    const active = findActiveNameNode(snapshot);
+    if (active === null) return [createMessage("hdfs/no-one-active")];
+    const automatic = isAutoFailoverEnabled(snapshot);
+    return collectBlockers(
+      automatic === null ? createMessage("hdfs/fencing-closed") : null,
+      checks.active(snapshot, active) ?? (automatic === false ? checks.rolesTold(snapshot) : null),
+      automatic === true ? checks.controlled(snapshot, active) : null,
     );
   },
   targets: (snapshot) =>
@@ -36,53 +36,53 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
       .filter(({ standing }) => standing.kind !== "active")
       .map((one) => ({
         target: one.member,
-        objections: shown(
+        objections: collectBlockers(
           checks.ready(snapshot, one),
-          isAutomatic(snapshot) === true ? checks.controlled(snapshot, one) : null,
+          isAutoFailoverEnabled(snapshot) === true ? checks.controlled(snapshot, one) : null,
         ),
-        relieves: activeOf(snapshot)?.member,
+        relieves: findActiveNameNode(snapshot)?.member,
       })),
 
   plan: (snapshot, target) => {
-    const [from, to] = [activeOf(snapshot), nameNodeIn(snapshot, target)];
-    if (from === null || to === null) return nothingToDo;
+    const [from, to] = [findActiveNameNode(snapshot), findNameNode(snapshot, target)];
+    if (from === null || to === null) return emptyPlannedSteps;
     const plan = {
-      warnings: [sentence("hdfs/warning.clients-wait", { member: target })],
-      assumptions: layout("hdfs", snapshot.nameNodes),
+      warnings: [createMessage("hdfs/warning.clients-wait", { member: target })],
+      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
       goal: [holds.active(to.member), holds.standby(from.member)],
     };
-    if (isAutomatic(snapshot) === false) return { ...plan, steps: handOverByHand(from, to) };
-    const [back, forth] = [controllerOf(snapshot, from), controllerOf(snapshot, to)];
-    if (back === null || forth === null) return nothingToDo;
-    const handOver = (by: Controller, giver: NameNode, taker: NameNode) => ({
-      title: sentence("hdfs/step.failover", { from: giver.member, to: taker.member }),
+    if (isAutoFailoverEnabled(snapshot) === false) return { ...plan, steps: buildManualFailoverSteps(from, to) };
+    const [fromController, toController] = [findFailoverController(snapshot, from), findFailoverController(snapshot, to)];
+    if (fromController === null || toController === null) return emptyPlannedSteps;
+    const buildFailover = (by: FailoverController, source: NameNode, candidate: NameNode) => ({
+      title: createMessage("hdfs/step.failover", { from: source.member, to: candidate.member }),
       node: by.node,
-      effect: gracefulFailover(by, giver, taker),
+      effect: buildGracefulFailover(by, source, candidate),
       deadlineMs,
       preconditions: [
-        holds.active(giver.member),
-        holds.ready(taker.member),
-        holds.controlled(giver.member),
-        holds.controlled(taker.member),
+        holds.active(source.member),
+        holds.ready(candidate.member),
+        holds.controlled(source.member),
+        holds.controlled(candidate.member),
       ],
-      postconditions: [holds.active(taker.member), holds.standby(giver.member)],
+      postconditions: [holds.active(candidate.member), holds.standby(source.member)],
     });
-    const step = handOver(forth, from, to);
-    return { ...plan, steps: [{ ...step, changes: true, undo: { kind: "by", ...handOver(back, to, from) } }] };
+    const step = buildFailover(toController, from, to);
+    return { ...plan, steps: [{ ...step, changes: true, undo: { kind: "by", ...buildFailover(fromController, to, from) } }] };
   },
 };
 
-function gracefulFailover({ site }: Controller, giver: NameNode, taker: NameNode): Effect {
+function buildGracefulFailover({ site }: FailoverController, source: NameNode, candidate: NameNode): StepEffect {
   const call = {
     kind: "hadoop",
-    login: rpcLogin(site),
+    login: buildRpcLogin(site),
     protocol: "org.apache.hadoop.ha.ZKFCProtocol",
     method: "gracefulFailover",
   } as const;
-  const ids = [giver, taker].map((one) => one.site.settings.nameNodeId);
-  return callOrTool(taker.site, call, ["haadmin", "-ns", site.settings.nameservice, "-failover", ...ids]);
+  const ids = [source, candidate].map((one) => one.site.settings.nameNodeId);
+  return buildRpcOrCliEffect(candidate.site, call, ["haadmin", "-ns", site.settings.nameservice, "-failover", ...ids]);
 }
 
-function shown(...reasons: readonly (Sentence | null)[]): readonly Sentence[] {
+function collectBlockers(...reasons: readonly (Message | null)[]): readonly Message[] {
   return reasons.filter((one) => one !== null);
 }

@@ -1,9 +1,9 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { daemonIn, type HdfsSnapshot } from "../snapshot";
+import { findDaemon, type HdfsSnapshot } from "../snapshot";
 
 /** Actions that affect only the NameNodes of one nameservice. */
-const withinNameservice = [
+const nameserviceLocalActions = [
   "failover",
   "make-active",
   "force-active",
@@ -20,14 +20,14 @@ const withinNameservice = [
  * serve nameservices outside this snapshot.
  */
 export function limitInFederation(recovery: RecoveryAction<HdfsSnapshot>): RecoveryAction<HdfsSnapshot> {
-  if (withinNameservice.includes(recovery.action)) return recovery;
+  if (nameserviceLocalActions.includes(recovery.action)) return recovery;
   const isFederated = ({ daemons }: HdfsSnapshot): boolean =>
     daemons.some(({ site }) => site.settings.otherNameNodes !== "");
-  const refusal = sentence("hdfs/shared-with-nameservices");
+  const refusal = createMessage("hdfs/shared-with-nameservices");
   if (recovery.action !== "hdfs/restart-daemon")
     return { ...recovery, objections: (now) => (isFederated(now) ? [refusal] : recovery.objections(now)) };
   const isSharedAndRunning = (now: HdfsSnapshot, member: string): boolean => {
-    const daemon = daemonIn(now, member);
+    const daemon = findDaemon(now, member);
     return (
       (daemon?.kind === "datanode" || daemon?.kind === "journalnode") &&
       daemon.site.settings.otherNameNodes !== "" &&

@@ -1,14 +1,14 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
-import { listText } from "../../shared/hadoop/exclude-file";
-import { refreshOf } from "../../shared/hadoop/refresh";
-import { layout, nothingToDo } from "../../shared/member-process";
-import { activeOf, fileSystemOf, replicationOf, type HdfsSnapshot } from "../snapshot";
-import { dfsAdmin } from "./admin";
+import { formatExcludeList } from "../../shared/hadoop/exclude-file";
+import { previewNodeRefresh } from "../../shared/hadoop/refresh";
+import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { findActiveNameNode, getFileSystemView, getDefaultReplication, type HdfsSnapshot } from "../snapshot";
+import { buildDfsAdminEffect } from "./admin";
 import { checks, holds } from "./conditions";
-import { objectionsTo, whyNoPlace, workersOf } from "./decommission";
+import { listRefreshBlockers, listCapacityBlockers, listDataNodeWorkers } from "./decommission";
 
-const turnedAwayMs = 10_000;
+const rejectionWatchMs = 10_000;
 
 /**
  * Makes every NameNode reload include and exclude files that were edited outside Evenkeel. The plan shows the effect
@@ -19,66 +19,66 @@ export const refreshNodes: RecoveryAction<HdfsSnapshot> = {
   risk: "R2",
   answers: [],
   verifyWithinMs: 60_000,
-  objections: objectionsTo,
+  objections: listRefreshBlockers,
   targets: () => [{ target: "all", objections: [] }],
-  plan: planned,
+  plan: planRefreshNodes,
 };
 
-function planned(snapshot: HdfsSnapshot): PlannedSteps {
+function planRefreshNodes(snapshot: HdfsSnapshot): PlannedSteps {
   const { nameNodes } = snapshot;
-  const excluded = activeOf(snapshot)?.excluded ?? null;
-  if (excluded === null) return nothingToDo;
-  if (excluded.kind !== "value") return { ...nothingToDo, objections: [excluded.reason] };
-  const { leaving, returning, warnings } = refreshOf("hdfs", excluded.value, workersOf(snapshot));
-  const lists = nameNodes.map(({ member }) => ({ member, names: listText(excluded.value) }));
-  const same = lists.map((one) => holds.listIs(one));
+  const excluded = findActiveNameNode(snapshot)?.excluded ?? null;
+  if (excluded === null) return emptyPlannedSteps;
+  if (excluded.kind !== "value") return { ...emptyPlannedSteps, objections: [excluded.reason] };
+  const { leaving, returning, warnings } = previewNodeRefresh("hdfs", excluded.value, listDataNodeWorkers(snapshot));
+  const lists = nameNodes.map(({ member }) => ({ member, names: formatExcludeList(excluded.value) }));
+  const listsMatch = lists.map((one) => holds.listIs(one));
   const steps = nameNodes.map(({ member, node, site }): Step => ({
-    title: sentence("hdfs/step.readLists", { member }),
+    title: createMessage("hdfs/step.readLists", { member }),
     node,
-    effect: dfsAdmin(site, { method: "refreshNodes" }, "-refreshNodes"),
+    effect: buildDfsAdminEffect(site, { method: "refreshNodes" }, "-refreshNodes"),
     changes: leaving.length + returning.length > 0,
     deadlineMs: 30_000,
-    preconditions: [holds.runs(member), ...same],
+    preconditions: [holds.runs(member), ...listsMatch],
     postconditions: [
       ...leaving.map((name) => holds.emptying({ member, name })),
       ...returning.map((name) => holds.inService({ member, name })),
     ],
     undo: {
       kind: "none",
-      reason: sentence("hdfs/no-undo.lists"),
+      reason: createMessage("hdfs/no-undo.lists"),
     },
   }));
   // A DataNode that was removed from the include file is rejected at its next heartbeat and shuts down.
-  const stay = snapshot.dataNodes
+  const stillRunning = snapshot.dataNodes
     .filter((one) => checks.runs(snapshot, one) === null)
     .map(({ member }) => holds.runs(member));
   return {
     steps,
-    watchMs: turnedAwayMs,
+    watchMs: rejectionWatchMs,
     warnings,
     objections: [
       ...lists.flatMap((one) => checks.listIs(snapshot, one) ?? []),
-      ...whyNeverEmpty(snapshot, leaving, returning),
+      ...listDecommissionBlockers(snapshot, leaving, returning),
     ],
-    assumptions: layout("hdfs", nameNodes),
-    goal: [...steps.flatMap(({ postconditions }) => postconditions), ...same, ...stay],
+    assumptions: listRoleAssumptions("hdfs", nameNodes),
+    goal: [...steps.flatMap(({ postconditions }) => postconditions), ...listsMatch, ...stillRunning],
   };
 }
 
-function whyNeverEmpty(
+function listDecommissionBlockers(
   snapshot: HdfsSnapshot,
   leaving: readonly string[],
   returning: readonly string[],
-): readonly Sentence[] {
+): readonly Message[] {
   if (leaving.length === 0) return [];
-  const all = fileSystemOf(snapshot)?.dataNodes ?? [];
+  const all = getFileSystemView(snapshot)?.dataNodes ?? [];
   const staying = all.filter(
     ({ name, isDead, state }) =>
       returning.includes(name) || (!isDead && state === "In Service" && !leaving.includes(name)),
   );
-  return whyNoPlace({
+  return listCapacityBlockers({
     left: staying.length,
-    replication: replicationOf(snapshot),
+    replication: getDefaultReplication(snapshot),
     roomBytes: staying.reduce((sum, { space }) => sum + (space?.remainingBytes ?? 0), 0),
     neededBytes: all
       .filter(({ name }) => leaving.includes(name))

@@ -1,24 +1,24 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../engine";
-import { controlObjections, hungPid, isUnknown, layout, nothingToDo, processSteps } from "../../shared/member-process";
+import { listControlBlockers, getHungPid, isUnknownState, listRoleAssumptions, emptyPlannedSteps, createProcessSteps } from "../../shared/member-process";
 import { findForeignClusterId } from "../away";
 import { findEditsBacklog } from "../health/service";
 import {
-  activeOf,
-  controllerOf,
-  daemonIn,
-  journalCount,
-  journalQuorum,
-  journalsGone,
-  type AnyDaemon,
+  findActiveNameNode,
+  findFailoverController,
+  findDaemon,
+  countJournalNodes,
+  getJournalQuorumSize,
+  listFailedJournalNodes,
+  type HdfsDaemon,
   type HdfsSnapshot,
   hasSingleNameNode,
 } from "../snapshot";
 import { checks, holds } from "./conditions";
-import { beginSegment, whyNoSegment } from "./journals";
+import { buildNewSegmentStep, findRollEditsBlocker } from "./journals";
 
 /** A NameNode loads its entire fsimage before it responds, which takes minutes on a large file system. */
-export const daemonSteps = processSteps("hdfs", holds, { stopMs: 100_000, startMs: 600_000 });
+export const daemonSteps = createProcessSteps("hdfs", holds, { stopMs: 100_000, startMs: 600_000 });
 
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
@@ -49,56 +49,56 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
   objections: () => [],
   targets: (snapshot) =>
     snapshot.daemons
-      .toSorted((one, other) => turnOf(one) - turnOf(other))
+      .toSorted((one, other) => getStartPriority(one) - getStartPriority(other))
       .map((daemon) => ({
         target: daemon.member,
-        objections: [...objectionsTo(snapshot, daemon), ...whyNotFirst(snapshot, daemon)],
+        objections: [...listRestartBlockers(snapshot, daemon), ...listStartOrderBlockers(snapshot, daemon)],
       })),
 
   plan: (snapshot, target) => {
-    const daemon = daemonIn(snapshot, target);
-    if (daemon === null) return nothingToDo;
-    const isThere = daemon.standing.kind !== "stopped" && hungPid(daemon) === null;
-    const active = activeOf(snapshot);
-    const back = [
+    const daemon = findDaemon(snapshot, target);
+    if (daemon === null) return emptyPlannedSteps;
+    const isRunning = daemon.standing.kind !== "stopped" && getHungPid(daemon) === null;
+    const active = findActiveNameNode(snapshot);
+    const recovered = [
       holds.runs(target),
       ...(daemon.kind === "datanode" && active !== null ? [holds.heard(target)] : []),
-      ...(isThere && daemon === active ? [holds.safeModeOff(target)] : []),
+      ...(isRunning && daemon === active ? [holds.safeModeOff(target)] : []),
     ];
     // Rolls the edit log, or the JournalNode would receive no writes for up to two minutes. With Kerberos this is
     // skipped for a JournalNode that is down, so that starting it does not depend on a ticket.
     const segment =
       daemon.kind === "journalnode" &&
       active !== null &&
-      whyNoSegment(snapshot, target) === null &&
-      (isThere || !active.site.settings.kerberos)
-        ? [beginSegment(active, target)]
+      findRollEditsBlocker(snapshot, target) === null &&
+      (isRunning || !active.site.settings.kerberos)
+        ? [buildNewSegmentStep(active, target)]
         : [];
-    const goal = [...back, ...segment.flatMap(({ postconditions }) => postconditions)];
-    const unread = unreadBeside(snapshot, daemon);
+    const goal = [...recovered, ...segment.flatMap(({ postconditions }) => postconditions)];
+    const peerWarnings = listUnreadablePeerWarnings(snapshot, daemon);
     return {
-      steps: [...daemonSteps.restart(daemon, isThere ? safeTo(snapshot, daemon) : [], back), ...segment],
-      warnings: daemon.kind === "namenode" ? listNameNodeWarnings(snapshot, daemon) : unread,
-      ...(unread.length > 0 && { risk: "R3" }),
-      assumptions: layout("hdfs", snapshot.nameNodes),
+      steps: [...daemonSteps.restart(daemon, isRunning ? listStopPreconditions(snapshot, daemon) : [], recovered), ...segment],
+      warnings: daemon.kind === "namenode" ? listNameNodeWarnings(snapshot, daemon) : peerWarnings,
+      ...(peerWarnings.length > 0 && { risk: "R3" }),
+      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
       goal,
     };
   },
 };
 
 /** Lists the warnings shown before a NameNode is stopped or started. */
-export function listNameNodeWarnings(snapshot: HdfsSnapshot, { member, standing }: AnyDaemon): readonly Sentence[] {
+export function listNameNodeWarnings(snapshot: HdfsSnapshot, { member, standing }: HdfsDaemon): readonly Message[] {
   const count = findEditsBacklog(snapshot);
-  const slowStart = count === null ? [] : [sentence("hdfs/warning.slow-start", { member, count })];
+  const slowStart = count === null ? [] : [createMessage("hdfs/warning.slow-start", { member, count })];
   if (standing.kind === "stopped" || standing.kind === "hung") return slowStart;
-  if (hasSingleNameNode(snapshot)) return [sentence("hdfs/warning.only-namenode", { member }), ...slowStart];
+  if (hasSingleNameNode(snapshot)) return [createMessage("hdfs/warning.only-namenode", { member }), ...slowStart];
   const code = standing.kind === "observer" ? "hdfs/warning.observer" : "hdfs/warning.no-standby";
-  return [sentence(code, { member }), ...slowStart];
+  return [createMessage(code, { member }), ...slowStart];
 }
 
 /** Lists the conditions that must be true immediately before a running daemon is stopped. */
-function safeTo(snapshot: HdfsSnapshot, { kind, member, standing }: AnyDaemon): readonly Condition[] {
-  const active = activeOf(snapshot);
+function listStopPreconditions(snapshot: HdfsSnapshot, { kind, member, standing }: HdfsDaemon): readonly Condition[] {
+  const active = findActiveNameNode(snapshot);
   switch (kind) {
     case "namenode":
       if (hasSingleNameNode(snapshot)) return [holds.active(member), holds.safeModeOff(member), holds.noneMissing()];
@@ -116,41 +116,41 @@ function safeTo(snapshot: HdfsSnapshot, { kind, member, standing }: AnyDaemon): 
   }
 }
 
-function objectionsTo(snapshot: HdfsSnapshot, daemon: AnyDaemon): readonly Sentence[] {
+function listRestartBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
   const { member, standing } = daemon;
-  const always = controlObjections("hdfs", daemon);
-  if (isUnknown(standing)) return [...always, sentence("hdfs/not-read", { member })];
+  const controlBlockers = listControlBlockers("hdfs", daemon);
+  if (isUnknownState(standing)) return [...controlBlockers, createMessage("hdfs/not-read", { member })];
   if (daemon.kind === "datanode" && findForeignClusterId(snapshot, daemon) !== null)
-    return [...always, sentence("hdfs/of-another-cluster", { member })];
-  const needs = journalQuorum(snapshot) ?? 0;
-  const has = journalCount(snapshot) - journalsGone(snapshot).length;
+    return [...controlBlockers, createMessage("hdfs/of-another-cluster", { member })];
+  const needs = getJournalQuorumSize(snapshot) ?? 0;
+  const has = countJournalNodes(snapshot) - listFailedJournalNodes(snapshot).length;
   // Without a JournalNode quorum, the NameNode would shut down again.
-  if (daemon.kind === "namenode" && has < needs) return [...always, sentence("hdfs/journals-short", { has, needs })];
-  if (standing.kind === "stopped" || standing.kind === "hung") return always;
-  const reason = whyNotStopped(snapshot, daemon);
-  return reason === null ? always : [...always, reason];
+  if (daemon.kind === "namenode" && has < needs) return [...controlBlockers, createMessage("hdfs/journals-short", { has, needs })];
+  if (standing.kind === "stopped" || standing.kind === "hung") return controlBlockers;
+  const reason = findStopBlocker(snapshot, daemon);
+  return reason === null ? controlBlockers : [...controlBlockers, reason];
 }
 
-function whyNotStopped(snapshot: HdfsSnapshot, daemon: AnyDaemon): Sentence | null {
+function findStopBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message | null {
   const { member } = daemon;
-  const active = activeOf(snapshot);
+  const active = findActiveNameNode(snapshot);
   switch (daemon.kind) {
     case "namenode":
-      if (active === null) return sentence("hdfs/no-one-active");
+      if (active === null) return createMessage("hdfs/no-one-active");
       if (hasSingleNameNode(snapshot)) return checks.safeModeOff(snapshot, { member }) ?? checks.noneMissing(snapshot);
       if (daemon.standing.kind === "observer") return null;
-      return active === daemon ? sentence("hdfs/is-active", { member }) : checks.standby(snapshot, { member });
+      return active === daemon ? createMessage("hdfs/is-active", { member }) : checks.standby(snapshot, { member });
     case "secondarynamenode":
       return null;
     case "zkfc":
       // Stopping the active NameNode's failover controller makes that NameNode lose the active role.
-      if (active === null) return sentence("hdfs/no-one-active");
-      return controllerOf(snapshot, active) === daemon
-        ? sentence("hdfs/controls-active", { member, active: active.member })
+      if (active === null) return createMessage("hdfs/no-one-active");
+      return findFailoverController(snapshot, active) === daemon
+        ? createMessage("hdfs/controls-active", { member, active: active.member })
         : null;
     case "journalnode":
       // The edit log must be rolled so that this JournalNode is in sync before the next one is restarted.
-      return whyNoSegment(snapshot, member);
+      return findRollEditsBlocker(snapshot, member);
     case "datanode":
       return checks.blocksWhole(snapshot);
   }
@@ -159,7 +159,7 @@ function whyNotStopped(snapshot: HdfsSnapshot, daemon: AnyDaemon): Sentence | nu
 const startOrder = ["journalnode", "namenode", "zkfc", "datanode", "secondarynamenode"];
 
 /** Sorts daemons that are down first, in dependency order, because a cluster-wide finding suggests the first target. */
-function turnOf({ kind, standing }: AnyDaemon): number {
+function getStartPriority({ kind, standing }: HdfsDaemon): number {
   return standing.kind === "stopped" || standing.kind === "hung" ? startOrder.indexOf(kind) : startOrder.length;
 }
 
@@ -167,11 +167,11 @@ function turnOf({ kind, standing }: AnyDaemon): number {
  * The active NameNode's failover controller must start first. The first controller to run activates its own NameNode,
  * unaware of any NameNode that was forced active.
  */
-function whyNotFirst(snapshot: HdfsSnapshot, daemon: AnyDaemon): readonly Sentence[] {
-  const active = daemon.kind === "zkfc" ? activeOf(snapshot) : null;
-  const first = active === null ? null : controllerOf(snapshot, active);
+function listStartOrderBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
+  const active = daemon.kind === "zkfc" ? findActiveNameNode(snapshot) : null;
+  const first = active === null ? null : findFailoverController(snapshot, active);
   if (active === null || first === null || first === daemon || daemon.standing.kind === "running") return [];
-  if (first.standing.kind === "stopped") return [sentence("hdfs/controller-first", { member: first.member })];
+  if (first.standing.kind === "stopped") return [createMessage("hdfs/controller-first", { member: first.member })];
   return [checks.controlled(snapshot, active)].filter((one) => one !== null);
 }
 
@@ -179,9 +179,9 @@ function whyNotFirst(snapshot: HdfsSnapshot, daemon: AnyDaemon): readonly Senten
  * Warns about other NameNodes that are unreadable or hung. One of them may have been forced active, so the operator
  * must decide.
  */
-function unreadBeside(snapshot: HdfsSnapshot, daemon: AnyDaemon): readonly Sentence[] {
-  if (daemon.kind !== "zkfc" || activeOf(snapshot) !== null) return [];
+function listUnreadablePeerWarnings(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
+  if (daemon.kind !== "zkfc" || findActiveNameNode(snapshot) !== null) return [];
   return snapshot.nameNodes
-    .filter((one) => controllerOf(snapshot, one) !== daemon && (isUnknown(one.standing) || hungPid(one) !== null))
-    .map(({ member }) => sentence("hdfs/warning.may-be-forced", { member }));
+    .filter((one) => findFailoverController(snapshot, one) !== daemon && (isUnknownState(one.standing) || getHungPid(one) !== null))
+    .map(({ member }) => createMessage("hdfs/warning.may-be-forced", { member }));
 }

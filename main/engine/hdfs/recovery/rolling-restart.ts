@@ -1,14 +1,14 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
-import { leadersTurn, oneAfterTheOther, turnOf, turnsBy, type Turn } from "../../shared/one-after-the-other";
-import { activeOf, controllerOf, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
+import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildLeaderTurn, createRollingRecovery, tagMemberSteps, buildRollingTurns, type RollingTurn } from "../../shared/one-after-the-other";
+import { findActiveNameNode, findFailoverController, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
 import { checks, holds } from "./conditions";
 import { failover } from "./failover";
 import { daemonSteps, restartDaemon, listNameNodeWarnings } from "./restart";
 
 /** The action has a single target: all DataNodes. */
-const everyone = "all";
+const allDataNodesTarget = "all";
 
 /**
  * Restarts the DataNodes one at a time, for example after a configuration change. The next one is stopped only after
@@ -22,18 +22,18 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
 
   objections: (snapshot) => {
     const { dataNodes } = snapshot;
-    if (activeOf(snapshot) === null) return [sentence("hdfs/no-one-active")];
+    if (findActiveNameNode(snapshot) === null) return [createMessage("hdfs/no-one-active")];
     const reasons = [
       checks.blocksWhole(snapshot),
       ...dataNodes.map(({ member }) => checks.runs(snapshot, { member }) ?? checks.reported(snapshot, { member })),
     ];
-    return [...reasons.filter((one) => one !== null), ...dataNodes.flatMap((one) => controlObjections("hdfs", one))];
+    return [...reasons.filter((one) => one !== null), ...dataNodes.flatMap((one) => listControlBlockers("hdfs", one))];
   },
-  targets: () => [{ target: everyone, objections: [] }],
+  targets: () => [{ target: allDataNodesTarget, objections: [] }],
 
   plan: (snapshot) => {
     const steps = snapshot.dataNodes.flatMap((one) =>
-      turnOf(
+      tagMemberSteps(
         one.member,
         daemonSteps.restart(
           one,
@@ -44,8 +44,8 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
     );
     return {
       steps,
-      warnings: [sentence("hdfs/warning.one-replica")],
-      assumptions: layout("hdfs", snapshot.nameNodes),
+      warnings: [createMessage("hdfs/warning.one-replica")],
+      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
       goal: [holds.blocksWhole(), ...snapshot.dataNodes.map(({ member }) => holds.reported(member))],
     };
   },
@@ -54,22 +54,22 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
 /**
  * Restarts every daemon. The active NameNode fails over and is restarted last, together with its failover controller.
  */
-export const rollingRestart = oneAfterTheOther<HdfsSnapshot>({
+export const rollingRestart = createRollingRecovery<HdfsSnapshot>({
   action: "hdfs/rolling-restart",
   between: { holds: holds.allWell, check: checks.allWell },
   turns: (snapshot) => {
-    const active = activeOf(snapshot);
+    const active = findActiveNameNode(snapshot);
     if (active === null) return [];
     if (hasSingleNameNode(snapshot))
-      return turnsBy(restartDaemon, snapshot, [...snapshot.daemons.filter((one) => one !== active), active]);
+      return buildRollingTurns(restartDaemon, snapshot, [...snapshot.daemons.filter((one) => one !== active), active]);
     const others = snapshot.nameNodes.filter((one) => one !== active);
     const standbys = others.filter(({ standing }) => standing.kind !== "observer");
-    const last = standbysTurn(snapshot, active);
+    const last = buildStandbyTurn(snapshot, active);
     return [
-      ...turnsBy(restartDaemon, snapshot, snapshot.journalNodes),
-      ...others.map((one) => standbysTurn(snapshot, one)),
-      ...turnsBy(restartDaemon, snapshot, snapshot.dataNodes),
-      leadersTurn(active.member, turnsBy(failover, snapshot, standbys), last.objections, ({ steps }) => [
+      ...buildRollingTurns(restartDaemon, snapshot, snapshot.journalNodes),
+      ...others.map((one) => buildStandbyTurn(snapshot, one)),
+      ...buildRollingTurns(restartDaemon, snapshot, snapshot.dataNodes),
+      buildLeaderTurn(active.member, buildRollingTurns(failover, snapshot, standbys), last.objections, ({ steps }) => [
         ...steps,
         ...last.plan().steps,
       ]),
@@ -81,16 +81,16 @@ export const rollingRestart = oneAfterTheOther<HdfsSnapshot>({
  * Restarts a NameNode together with its failover controller, so that a resumed run never has to restart the controller
  * of an active NameNode.
  */
-function standbysTurn(snapshot: HdfsSnapshot, nameNode: NameNode): Turn {
+function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): RollingTurn {
   const { member, standing } = nameNode;
   const isObserver = standing.kind === "observer";
   const role = isObserver ? holds.observer(member) : holds.standby(member);
-  const both = [nameNode, controllerOf(snapshot, nameNode)].filter((one) => one !== null);
+  const both = [nameNode, findFailoverController(snapshot, nameNode)].filter((one) => one !== null);
   return {
     member,
-    objections: both.flatMap((one) => controlObjections("hdfs", one)),
+    objections: both.flatMap((one) => listControlBlockers("hdfs", one)),
     plan: () => ({
-      ...nothingToDo,
+      ...emptyPlannedSteps,
       steps: (isObserver ? both.toReversed() : both).flatMap((one) =>
         // An observer restarts as a standby unless configured otherwise, so its failover controller is restarted first.
         daemonSteps.restart(one, [role], [holds.runs(one.member)]),

@@ -1,14 +1,14 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import type { Effect, RecoveryAction, Step } from "../../engine";
-import { layout } from "../../shared/member-process";
-import { whyUnfit } from "../probes";
-import { activeOf, fileSystemOf, type HdfsSnapshot, type NameNode } from "../snapshot";
-import { dfsAdmin } from "./admin";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { StepEffect, RecoveryAction, Step } from "../../engine";
+import { listRoleAssumptions } from "../../shared/member-process";
+import { getHealthCheckError } from "../probes";
+import { findActiveNameNode, getFileSystemView, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { buildDfsAdminEffect } from "./admin";
 import { checks, holds } from "./conditions";
 
 const deadlineMs = 30_000;
 /** The values of SafeModeAction in the client protocol. */
-const actions = { leave: 1, enter: 2 } as const;
+const safeModeActions = { leave: 1, enter: 2 } as const;
 
 /**
  * Runs the equivalent of `hdfs dfsadmin -safemode leave` on every NameNode whose safe mode must be left manually,
@@ -21,24 +21,24 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/SafeModeOn", "hdfs/StandbyNotReady"],
   verifyWithinMs: 30_000,
 
-  objections: (snapshot) => (activeOf(snapshot) === null ? [sentence("hdfs/no-one-active")] : []),
+  objections: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
   targets: (snapshot) => {
-    const active = activeOf(snapshot);
-    const [standby] = snapshot.nameNodes.filter((one) => one !== active && endsByHand(one));
-    const first = active !== null && !endsByHand(active) && standby !== undefined ? standby : active;
-    return first === null ? [] : [{ target: first.member, objections: objectionsTo(snapshot, first) }];
+    const active = findActiveNameNode(snapshot);
+    const [standby] = snapshot.nameNodes.filter((one) => one !== active && needsManualLeave(one));
+    const first = active !== null && !needsManualLeave(active) && standby !== undefined ? standby : active;
+    return first === null ? [] : [{ target: first.member, objections: listLeaveBlockers(snapshot, first) }];
   },
 
   plan: (snapshot, target) => {
-    const inIt = snapshot.nameNodes.filter(endsByHand);
+    const inSafeMode = snapshot.nameNodes.filter(needsManualLeave);
     // The active NameNode goes first, because it accepts the writes.
-    const members = [...inIt.filter((one) => one.member === target), ...inIt.filter((one) => one.member !== target)];
+    const members = [...inSafeMode.filter((one) => one.member === target), ...inSafeMode.filter((one) => one.member !== target)];
     return {
-      steps: members.map(leave),
+      steps: members.map(buildLeaveStep),
       warnings: members
-        .filter((one) => isInIt(one, reasons.bySomebody))
-        .map(({ member }) => sentence("hdfs/warning.safe-mode", { member })),
-      assumptions: layout("hdfs", snapshot.nameNodes),
+        .filter((one) => isInSafeModeFor(one, safeModeReasons.bySomebody))
+        .map(({ member }) => createMessage("hdfs/warning.safe-mode", { member })),
+      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
       goal: members.map(({ member }) => holds.safeModeOff(member)),
     };
   },
@@ -51,31 +51,31 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
  * Resources are low on NN. Please add or free up more resourcesthen turn off safe mode manually. …
  * ```
  */
-const reasons = { bySomebody: /turned on manually/, forWantOfRoom: /Resources are low/ };
+const safeModeReasons = { bySomebody: /turned on manually/, forWantOfRoom: /Resources are low/ };
 
-function isInIt({ standing, answer }: NameNode, reason: RegExp): boolean {
+function isInSafeModeFor({ standing, answer }: NameNode, reason: RegExp): boolean {
   const isServing = standing.kind === "active" || standing.kind === "standby";
   return isServing && answer.kind === "value" && reason.test(answer.value.safeMode);
 }
 
-const endsByHand = (nameNode: NameNode): boolean => Object.values(reasons).some((reason) => isInIt(nameNode, reason));
+const needsManualLeave = (nameNode: NameNode): boolean => Object.values(safeModeReasons).some((reason) => isInSafeModeFor(nameNode, reason));
 
-function leave(nameNode: NameNode): Step {
+function buildLeaveStep(nameNode: NameNode): Step {
   const { member, node, standing } = nameNode;
   const role = standing.kind === "active" ? holds.active(member) : holds.standby(member);
   return {
-    title: sentence("hdfs/step.leaveSafeMode", { member }),
+    title: createMessage("hdfs/step.leaveSafeMode", { member }),
     node,
-    effect: setSafeMode(nameNode, "leave"),
+    effect: buildSafeModeEffect(nameNode, "leave"),
     changes: true,
     deadlineMs,
     preconditions: [role, holds.safeModeOn(member)],
     postconditions: [holds.safeModeOff(member)],
     undo: {
       kind: "by",
-      title: sentence("hdfs/step.enterSafeMode", { member }),
+      title: createMessage("hdfs/step.enterSafeMode", { member }),
       node,
-      effect: setSafeMode(nameNode, "enter"),
+      effect: buildSafeModeEffect(nameNode, "enter"),
       deadlineMs,
       preconditions: [role, holds.safeModeOff(member)],
       postconditions: [holds.safeModeOn(member)],
@@ -83,18 +83,18 @@ function leave(nameNode: NameNode): Step {
   };
 }
 
-function objectionsTo(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Sentence[] {
+function listLeaveBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Message[] {
   const { member, answer } = nameNode;
   const isOff = checks.safeModeOn(snapshot, { member });
-  if (isOff !== null || answer.kind !== "value") return [isOff ?? sentence("hdfs/not-read", { member })];
-  const missing = (fileSystemOf(snapshot)?.blocks.missing ?? 0) + answer.value.blocks.unreported;
-  const unfit = whyUnfit(nameNode.health);
+  if (isOff !== null || answer.kind !== "value") return [isOff ?? createMessage("hdfs/not-read", { member })];
+  const missing = (getFileSystemView(snapshot)?.blocks.missing ?? 0) + answer.value.blocks.unreported;
+  const unfit = getHealthCheckError(nameNode.health);
   return [
     // A NameNode that fails its health check would re-enter safe mode immediately.
-    ...(unfit === null ? [] : [sentence("hdfs/says-not-ready", { member, said: unfit })]),
+    ...(unfit === null ? [] : [createMessage("hdfs/says-not-ready", { member, said: unfit })]),
     ...snapshot.nameNodes.flatMap((one) => checkFreeSpace(one) ?? []),
-    ...(endsByHand(nameNode) ? [] : [sentence("hdfs/safe-mode-has-reason", { member, said: answer.value.safeMode })]),
-    ...(missing > 0 ? [sentence("hdfs/blocks-missing", { count: missing })] : []),
+    ...(needsManualLeave(nameNode) ? [] : [createMessage("hdfs/safe-mode-has-reason", { member, said: answer.value.safeMode })]),
+    ...(missing > 0 ? [createMessage("hdfs/blocks-missing", { count: missing })] : []),
   ];
 }
 
@@ -102,17 +102,17 @@ function objectionsTo(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Sent
  * A NameNode that is low on disk space re-enters safe mode within seconds. Uses the HA health check if it is available,
  * and otherwise the measured free space.
  */
-function checkFreeSpace(nameNode: NameNode): Sentence | null {
+function checkFreeSpace(nameNode: NameNode): Message | null {
   const { member, health, freeBytes, site } = nameNode;
-  if (!isInIt(nameNode, reasons.forWantOfRoom) || health?.kind === "value" || whyUnfit(health) !== null) return null;
-  if (freeBytes === null) return sentence("hdfs/no-name-directories", { member });
-  if (freeBytes.kind !== "value") return sentence("hdfs/free-space-unread", { member });
+  if (!isInSafeModeFor(nameNode, safeModeReasons.forWantOfRoom) || health?.kind === "value" || getHealthCheckError(health) !== null) return null;
+  if (freeBytes === null) return createMessage("hdfs/no-name-directories", { member });
+  if (freeBytes.kind !== "value") return createMessage("hdfs/free-space-unread", { member });
   const { reservedBytes } = site.settings;
   return freeBytes.value >= reservedBytes
     ? null
-    : sentence("hdfs/disk-still-low", { member, freeBytes: freeBytes.value, reservedBytes });
+    : createMessage("hdfs/disk-still-low", { member, freeBytes: freeBytes.value, reservedBytes });
 }
 
-export function setSafeMode({ site }: NameNode, action: keyof typeof actions): Effect {
-  return dfsAdmin(site, { method: "setSafeMode", request: { 1: actions[action], 2: 0 } }, "-safemode", action);
+export function buildSafeModeEffect({ site }: NameNode, action: keyof typeof safeModeActions): StepEffect {
+  return buildDfsAdminEffect(site, { method: "setSafeMode", request: { 1: safeModeActions[action], 2: 0 } }, "-safemode", action);
 }

@@ -1,10 +1,10 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { layout, nothingToDo } from "../../shared/member-process";
-import { activeOf, nameNodeIn, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
-import { dfsAdmin } from "./admin";
+import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { findActiveNameNode, findNameNode, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
+import { buildDfsAdminEffect } from "./admin";
 import { checks, holds } from "./conditions";
-import { setSafeMode } from "./safe-mode";
+import { buildSafeModeEffect } from "./safe-mode";
 
 const deadlineMs = 30_000;
 /** Saving a large namespace takes minutes. */
@@ -20,78 +20,78 @@ export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/CheckpointOld", "hdfs/EditsPileUp"],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => (activeOf(snapshot) === null ? [sentence("hdfs/no-one-active")] : []),
+  objections: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
   targets: (snapshot) =>
     snapshot.nameNodes
       .filter(({ standing: { kind } }) => kind === "active" || kind === "standby")
       .map(({ member }) => {
-        const isInIt = checks.safeModeOff(snapshot, { member });
-        return { target: member, objections: isInIt === null ? [] : [isInIt] };
+        const safeModeBlocker = checks.safeModeOff(snapshot, { member });
+        return { target: member, objections: safeModeBlocker === null ? [] : [safeModeBlocker] };
       }),
 
   plan: (snapshot, target) => {
-    const nameNode = nameNodeIn(snapshot, target);
-    if (nameNode?.answer.kind !== "value") return nothingToDo;
+    const nameNode = findNameNode(snapshot, target);
+    if (nameNode?.answer.kind !== "value") return emptyPlannedSteps;
     const saved = holds.checkpointed({ member: target, after: nameNode.answer.value.checkpointAt });
     const isActive = nameNode.standing.kind === "active";
     return {
-      steps: [enter(nameNode), save(nameNode, [saved]), leave(nameNode)],
+      steps: [buildEnterStep(nameNode), buildSaveStep(nameNode, [saved]), buildLeaveStep(nameNode)],
       warnings: [
         isActive
-          ? sentence(hasSingleNameNode(snapshot) ? "hdfs/warning.writes-fail" : "hdfs/warning.no-writes", {
+          ? createMessage(hasSingleNameNode(snapshot) ? "hdfs/warning.writes-fail" : "hdfs/warning.no-writes", {
               member: target,
             })
-          : sentence("hdfs/warning.no-takeover", { member: target }),
+          : createMessage("hdfs/warning.no-takeover", { member: target }),
       ],
-      assumptions: layout("hdfs", snapshot.nameNodes),
+      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
       goal: [saved, holds.safeModeOff(target)],
       ...(isActive && { risk: "R2" as const }),
     };
   },
 };
 
-const roleOf = ({ member, standing }: NameNode) =>
+const buildRoleCondition = ({ member, standing }: NameNode) =>
   standing.kind === "active" ? holds.active(member) : holds.standby(member);
 
-function leave(nameNode: NameNode): Step {
+function buildLeaveStep(nameNode: NameNode): Step {
   const { member, node } = nameNode;
   return {
-    title: sentence("hdfs/step.leaveSafeMode", { member }),
+    title: createMessage("hdfs/step.leaveSafeMode", { member }),
     node,
-    effect: setSafeMode(nameNode, "leave"),
+    effect: buildSafeModeEffect(nameNode, "leave"),
     changes: true,
     deadlineMs,
     preconditions: [],
     postconditions: [holds.safeModeOff(member)],
-    undo: { kind: "needless", reason: sentence("hdfs/no-undo.saved") },
+    undo: { kind: "needless", reason: createMessage("hdfs/no-undo.saved") },
   };
 }
 
-function enter(nameNode: NameNode): Step {
+function buildEnterStep(nameNode: NameNode): Step {
   const { member, node } = nameNode;
-  const { title, effect, preconditions, postconditions } = leave(nameNode);
+  const { title, effect, preconditions, postconditions } = buildLeaveStep(nameNode);
   return {
-    title: sentence("hdfs/step.holdWrites", { member }),
+    title: createMessage("hdfs/step.holdWrites", { member }),
     node,
-    effect: setSafeMode(nameNode, "enter"),
+    effect: buildSafeModeEffect(nameNode, "enter"),
     changes: true,
     deadlineMs,
-    preconditions: [roleOf(nameNode), holds.safeModeOff(member)],
+    preconditions: [buildRoleCondition(nameNode), holds.safeModeOff(member)],
     postconditions: [holds.safeModeOn(member)],
     takesBack: true,
     undo: { kind: "by", title, node, effect, deadlineMs, preconditions, postconditions },
   };
 }
 
-function save({ member, node, site }: NameNode, postconditions: Step["postconditions"]): Step {
+function buildSaveStep({ member, node, site }: NameNode, postconditions: Step["postconditions"]): Step {
   return {
-    title: sentence("hdfs/step.saveNamespace", { member }),
+    title: createMessage("hdfs/step.saveNamespace", { member }),
     node,
-    effect: dfsAdmin(site, { method: "saveNamespace" }, "-saveNamespace"),
+    effect: buildDfsAdminEffect(site, { method: "saveNamespace" }, "-saveNamespace"),
     changes: true,
     deadlineMs: saveMs,
     preconditions: [holds.safeModeOn(member)],
     postconditions,
-    undo: { kind: "needless", reason: sentence("hdfs/no-undo.saved") },
+    undo: { kind: "needless", reason: createMessage("hdfs/no-undo.saved") },
   };
 }

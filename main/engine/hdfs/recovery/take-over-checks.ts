@@ -1,31 +1,31 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import type { OfMember } from "../../shared/conditions";
-import { lostNameNode } from "../lost";
-import { activeOf, nameNodeIn, type HdfsSnapshot } from "../snapshot";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { MemberParams } from "../../shared/conditions";
+import { findLostNameNode } from "../lost";
+import { findActiveNameNode, findNameNode, type HdfsSnapshot } from "../snapshot";
 
 /** The conditions for taking over from an unreachable NameNode. */
 export const takeOverChecks = {
-  lost: (now: HdfsSnapshot, { member }: OfMember): Sentence | null =>
-    lostNameNode(now)?.nameNode.member === member ? null : sentence("hdfs/none-lost"),
+  lost: (now: HdfsSnapshot, { member }: MemberParams): Message | null =>
+    findLostNameNode(now)?.nameNode.member === member ? null : createMessage("hdfs/none-lost"),
   /** If the NameNode still holds the lock, it is alive and its failover controller considers it healthy. */
-  lockLeft: (now: HdfsSnapshot, { member }: OfMember): Sentence | null => {
-    const id = nameNodeIn(now, member)?.site.settings.nameNodeId;
+  lockLeft: (now: HdfsSnapshot, { member }: MemberParams): Message | null => {
+    const id = findNameNode(now, member)?.site.settings.nameNodeId;
     const holders = now.controllers.flatMap(({ servers }) =>
       servers.flatMap(({ lock }) => (lock.kind === "value" ? [lock.value] : [])),
     );
-    if (holders.length === 0) return sentence("hdfs/lock-unread");
-    return holders.includes(id) ? sentence("hdfs/holds-lock", { member }) : null;
+    if (holders.length === 0) return createMessage("hdfs/lock-unread");
+    return holders.includes(id) ? createMessage("hdfs/holds-lock", { member }) : null;
   },
   /**
    * Passes if ZooKeeper records no last active NameNode. The record is read from this failover controller's host, and
    * only while the controller is stopped.
    */
-  nobodyToFence: (now: HdfsSnapshot, { member }: OfMember): Sentence | null => {
+  nobodyToFence: (now: HdfsSnapshot, { member }: MemberParams): Message | null => {
     const servers = now.controllers.find((one) => one.member === member)?.servers ?? [];
-    const told = servers.flatMap(({ lastActive }) => (lastActive.kind === "value" ? [lastActive.value] : []));
-    return told.length > 0 && told.every((id) => id === "") ? null : sentence("hdfs/still-noted");
+    const lastActiveIds = servers.flatMap(({ lastActive }) => (lastActive.kind === "value" ? [lastActive.value] : []));
+    return lastActiveIds.length > 0 && lastActiveIds.every((id) => id === "") ? null : createMessage("hdfs/still-noted");
   },
   /** Passes if the member is the only active NameNode among those that could be read. */
-  tookOver: (now: HdfsSnapshot, { member }: OfMember): Sentence | null =>
-    activeOf(now)?.member === member ? null : sentence("hdfs/not-taken-over", { member }),
+  tookOver: (now: HdfsSnapshot, { member }: MemberParams): Message | null =>
+    findActiveNameNode(now)?.member === member ? null : createMessage("hdfs/not-taken-over", { member }),
 };

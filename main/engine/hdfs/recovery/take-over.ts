@@ -1,12 +1,12 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { byTool, toolObjections } from "../../shared/hadoop/command-line";
-import { controlObjections, isUnknown, layout, nothingToDo } from "../../shared/member-process";
-import { worksWithoutSsh } from "../fencing";
-import { lostNameNode, type Lost } from "../lost";
-import { strangeNameNodes } from "../not-found";
-import { controllerOf, nameNodeIn, type Controller, type HdfsSnapshot, type NameNode } from "../snapshot";
-import { toActive } from "./by-hand";
+import { buildCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
+import { listControlBlockers, isUnknownState, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { canFenceWithoutSsh } from "../fencing";
+import { findLostNameNode, type LostNameNode } from "../lost";
+import { listUnmonitoredNameNodes } from "../not-found";
+import { findFailoverController, findNameNode, type FailoverController, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { buildTransitionToActive } from "./by-hand";
 import { checks, holds } from "./conditions";
 import { daemonSteps } from "./restart";
 
@@ -25,60 +25,60 @@ export const takeOver: RecoveryAction<HdfsSnapshot> = {
   verifyWithinMs: 90_000,
 
   objections: (snapshot) => {
-    if (lostNameNode(snapshot) === null) return [sentence("hdfs/none-lost")];
-    const members = strangeNameNodes(snapshot, false).join(", ");
-    return members === "" ? [] : [sentence("hdfs/not-all-seen", { members })];
+    if (findLostNameNode(snapshot) === null) return [createMessage("hdfs/none-lost")];
+    const members = listUnmonitoredNameNodes(snapshot, false).join(", ");
+    return members === "" ? [] : [createMessage("hdfs/not-all-seen", { members })];
   },
   targets: (snapshot) => {
-    const lost = lostNameNode(snapshot);
+    const lost = findLostNameNode(snapshot);
     if (lost === null) return [];
     return snapshot.nameNodes
       .filter(({ standing }) => standing.kind === "standby")
       .map((one) => ({
         target: one.member,
-        objections: [checks.ready(snapshot, one), ...objectionsTo(snapshot, lost, one)].filter((why) => why !== null),
+        objections: [checks.ready(snapshot, one), ...listTakeoverBlockers(snapshot, lost, one)].filter((why) => why !== null),
       }));
   },
 
   plan: (snapshot, target) => {
-    const [lost, taker] = [lostNameNode(snapshot)?.nameNode, nameNodeIn(snapshot, target)];
-    if (lost === undefined || taker?.fencing.kind !== "value") return nothingToDo;
+    const [lost, candidate] = [findLostNameNode(snapshot)?.nameNode, findNameNode(snapshot, target)];
+    if (lost === undefined || candidate?.fencing.kind !== "value") return emptyPlannedSteps;
     const goal = [holds.tookOver(target)];
-    const byHand: Step = {
-      ...toActive(taker),
+    const manualStep: Step = {
+      ...buildTransitionToActive(candidate),
       changes: true,
       preconditions: [holds.lost(lost.member), holds.ready(target)],
       postconditions: goal,
-      undo: { kind: "none", reason: sentence("hdfs/no-undo.taken-over") },
+      undo: { kind: "none", reason: createMessage("hdfs/no-undo.taken-over") },
     };
-    const { isAutomatic } = taker.fencing.value;
+    const { isAutomatic } = candidate.fencing.value;
     return {
-      steps: isAutomatic ? electAnew(snapshot, lost, taker) : [byHand],
-      warnings: [sentence("hdfs/warning.unfenced", { member: lost.member, node: lost.node })],
-      assumptions: layout("hdfs", snapshot.nameNodes),
+      steps: isAutomatic ? buildReelectionSteps(snapshot, lost, candidate) : [manualStep],
+      warnings: [createMessage("hdfs/warning.unfenced", { member: lost.member, node: lost.node })],
+      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
       goal,
     };
   },
 };
 
-function objectionsTo(snapshot: HdfsSnapshot, lost: Lost, taker: NameNode): readonly (Sentence | null)[] {
-  const { member, fencing } = taker;
+function listTakeoverBlockers(snapshot: HdfsSnapshot, lost: LostNameNode, candidate: NameNode): readonly (Message | null)[] {
+  const { member, fencing } = candidate;
   if (fencing.kind !== "value") return [fencing.reason];
   if (!fencing.value.isAutomatic) return [];
-  const own = controllerOf(snapshot, taker);
-  if (own === null) return [sentence("hdfs/not-controlled", { member })];
-  const mayYetFence = worksWithoutSsh(fencing.value) && lost.silentMs < fencedWithinMs;
+  const own = findFailoverController(snapshot, candidate);
+  if (own === null) return [createMessage("hdfs/not-controlled", { member })];
+  const mayYetFence = canFenceWithoutSsh(fencing.value) && lost.silentMs < fencedWithinMs;
   return [
-    mayYetFence ? sentence("hdfs/may-yet-fence", { member, fencedWithinMs }) : null,
+    mayYetFence ? createMessage("hdfs/may-yet-fence", { member, fencedWithinMs }) : null,
     checks.lockLeft(snapshot, lost.nameNode),
-    ...toolObjections("hdfs", own.site),
-    ...controllersLeft(snapshot, lost.nameNode).flatMap((one) =>
-      isUnknown(one.standing) ? [sentence("hdfs/not-read", { member: one.member })] : controlObjections("hdfs", one),
+    ...listCliBlockers("hdfs", own.site),
+    ...listSurvivingControllers(snapshot, lost.nameNode).flatMap((one) =>
+      isUnknownState(one.standing) ? [createMessage("hdfs/not-read", { member: one.member })] : listControlBlockers("hdfs", one),
     ),
   ];
 }
 
-function controllersLeft({ controllers }: HdfsSnapshot, lost: NameNode): readonly Controller[] {
+function listSurvivingControllers({ controllers }: HdfsSnapshot, lost: NameNode): readonly FailoverController[] {
   return controllers.filter(({ node }) => node !== lost.node);
 }
 
@@ -87,26 +87,26 @@ function controllersLeft({ controllers }: HdfsSnapshot, lost: NameNode): readonl
  * normal election follows, and the lost NameNode later rejoins as a standby. Forcing the standby active instead would
  * let the returning NameNode take the role back.
  */
-function electAnew(snapshot: HdfsSnapshot, lost: NameNode, taker: NameNode): readonly Step[] {
-  const own = controllerOf(snapshot, taker);
+function buildReelectionSteps(snapshot: HdfsSnapshot, lost: NameNode, candidate: NameNode): readonly Step[] {
+  const own = findFailoverController(snapshot, candidate);
   if (own === null) return [];
-  const left = controllersLeft(snapshot, lost);
-  const isSafe = [holds.lost(lost.member), holds.lockLeft(lost.member), holds.ready(taker.member)];
-  const forget: Step = {
-    title: sentence("hdfs/step.forgetActive", { member: lost.member }),
+  const left = listSurvivingControllers(snapshot, lost);
+  const safetyConditions = [holds.lost(lost.member), holds.lockLeft(lost.member), holds.ready(candidate.member)];
+  const formatZkStep: Step = {
+    title: createMessage("hdfs/step.forgetActive", { member: lost.member }),
     node: own.node,
-    effect: byTool(own.site, ["zkfc", "-formatZK", "-force"]),
+    effect: buildCliEffect(own.site, ["zkfc", "-formatZK", "-force"]),
     changes: true,
     deadlineMs: 120_000,
-    preconditions: [...isSafe, ...left.map(({ member }) => holds.stopped(member))],
+    preconditions: [...safetyConditions, ...left.map(({ member }) => holds.stopped(member))],
     postconditions: [holds.nobodyToFence(own.member)],
-    undo: { kind: "needless", reason: sentence("hdfs/no-undo.forgotten") },
+    undo: { kind: "needless", reason: createMessage("hdfs/no-undo.forgotten") },
   };
   return [
-    ...left.flatMap((one) => daemonSteps.restart(one, isSafe, []).slice(0, -1)),
-    forget,
+    ...left.flatMap((one) => daemonSteps.restart(one, safetyConditions, []).slice(0, -1)),
+    formatZkStep,
     // The first failover controller to start makes its own NameNode active.
-    daemonSteps.start(own, [holds.runs(own.member), holds.tookOver(taker.member)], "hdfs/no-undo.taken-over"),
+    daemonSteps.start(own, [holds.runs(own.member), holds.tookOver(candidate.member)], "hdfs/no-undo.taken-over"),
     ...left.filter((one) => one !== own).map((one) => daemonSteps.start(one, [holds.runs(one.member)])),
   ];
 }

@@ -1,57 +1,57 @@
-import type { FindingCode, Subject } from "../../../../contract/model/health";
-import type { Fact } from "../../../../contract/i18n/message";
+import type { FindingCode, FindingSubject } from "../../../../contract/model/health";
+import type { MessageParam } from "../../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../../engine";
-import { behindMs, isLeftAlone, progressOf, standingStill, type Group, type Read } from "../groups";
+import { estimateLagMs, isGroupAbandoned, computeGroupProgress, listStalledPartitions, type ConsumerGroup, type PartitionProgress } from "../groups";
 import type { KafkaSnapshot } from "../snapshot";
-import { firstOf } from "../told";
-import { hangingByPartition, mayHang, type OpenTransaction } from "../transactions";
+import { formatShortList } from "../told";
+import { groupHangingTransactions, listPossiblyHangingTransactions, type OpenTransaction } from "../transactions";
 
 type Rule = HealthRule<KafkaSnapshot>;
-type Facts = Readonly<Record<string, Fact>>;
+type FindingParams = Readonly<Record<string, MessageParam>>;
 
-const behindWatchMs = 300_000;
+const lagWatchMs = 300_000;
 /**
  * The minimum time without commits before a group counts as stalled. Consumers commit every five seconds by default.
  */
-const stillSeconds = 30;
+const minStallSeconds = 30;
 
 /** Health rules that detect stalled, blocked or lagging consumers. */
-export const groupRules: readonly Rule[] = [
+export const consumerGroupRules: readonly Rule[] = [
   {
     code: "kafka/TransactionHangs",
     level: "degraded",
     explains: ["kafka/GroupHeldBack"],
     find: ({ transactions }) => [
-      ...[...hangingByPartition(transactions).values()].map(([first]) => seenOf(first, first.name)),
-      ...mayHang(transactions).map(([one, cannotTell]) => ({ ...seenOf(one, String(one.producerId)), cannotTell })),
+      ...[...groupHangingTransactions(transactions).values()].map(([first]) => buildTransactionDetection(first, first.name)),
+      ...listPossiblyHangingTransactions(transactions).map(([one, cannotTell]) => ({ ...buildTransactionDetection(one, String(one.producerId)), cannotTell })),
     ],
   },
-  ofGroups("kafka/GroupHeldBack", (group, snapshot) =>
-    stillFacts(
+  defineGroupRule("kafka/GroupHeldBack", (group, snapshot) =>
+    buildStallParams(
       group,
-      standingStill(group).filter((one) => isHeldBack(snapshot, one)),
+      listStalledPartitions(group).filter((one) => isBlockedByTransaction(snapshot, one)),
     ),
   ),
-  ofGroups("kafka/GroupStandsStill", (group, snapshot) =>
-    stillFacts(
+  defineGroupRule("kafka/GroupStandsStill", (group, snapshot) =>
+    buildStallParams(
       group,
-      standingStill(group).filter((one) => !isHeldBack(snapshot, one)),
+      listStalledPartitions(group).filter((one) => !isBlockedByTransaction(snapshot, one)),
     ),
   ),
-  ofGroups("kafka/GroupLeftAlone", (group) => {
-    if (!isLeftAlone(group) || group.since === null || group.since.seconds < stillSeconds) return null;
-    return { waiting: progressOf(group)?.waiting ?? 0, forMs: Math.round(group.since.seconds * 1000) };
+  defineGroupRule("kafka/GroupLeftAlone", (group) => {
+    if (!isGroupAbandoned(group) || group.since === null || group.since.seconds < minStallSeconds) return null;
+    return { waiting: computeGroupProgress(group)?.waiting ?? 0, forMs: Math.round(group.since.seconds * 1000) };
   }),
-  ofGroups("kafka/GroupFallsBehind", (group) => {
-    const progress = progressOf(group);
-    const behind = behindMs(group);
-    if (progress === null || behind === null || behind < behindWatchMs) return null;
+  defineGroupRule("kafka/GroupFallsBehind", (group) => {
+    const progress = computeGroupProgress(group);
+    const behind = estimateLagMs(group);
+    if (progress === null || behind === null || behind < lagWatchMs) return null;
     const { read, waiting, waitingBefore } = progress;
     return read > 0 && waiting > waitingBefore ? { waiting, behindMs: Math.round(behind) } : null;
   }),
 ];
 
-function seenOf({ partition, leader, startOffset, evidence }: OpenTransaction, name: string): Detection {
+function buildTransactionDetection({ partition, leader, startOffset, evidence }: OpenTransaction, name: string): Detection {
   return {
     subject: { kind: "object", object: partition, member: leader },
     facts: { partition, name, startOffset },
@@ -59,24 +59,24 @@ function seenOf({ partition, leader, startOffset, evidence }: OpenTransaction, n
   };
 }
 
-function ofGroups(code: FindingCode, judge: (group: Group, snapshot: KafkaSnapshot) => Facts | null): Rule {
+function defineGroupRule(code: FindingCode, evaluate: (group: ConsumerGroup, snapshot: KafkaSnapshot) => FindingParams | null): Rule {
   return {
     code,
     level: "watch",
     find: (snapshot) =>
       snapshot.groups.flatMap((group) => {
-        const facts = judge(group, snapshot);
-        const subject: Subject = { kind: "object", object: group.name, member: group.keptBy };
+        const facts = evaluate(group, snapshot);
+        const subject: FindingSubject = { kind: "object", object: group.name, member: group.keptBy };
         return facts === null ? [] : [{ subject, facts: { group: group.name, ...facts }, evidence: [group.evidence] }];
       }),
   };
 }
 
-function stillFacts({ since }: Group, still: readonly Read[]): Facts | null {
-  if (still.length === 0 || since === null || since.seconds < stillSeconds) return null;
+function buildStallParams({ since }: ConsumerGroup, stalled: readonly PartitionProgress[]): FindingParams | null {
+  if (stalled.length === 0 || since === null || since.seconds < minStallSeconds) return null;
   return {
-    partitions: firstOf(still.map(({ partition }) => partition)),
-    waiting: still.reduce((sum, { waiting }) => sum + waiting, 0),
+    partitions: formatShortList(stalled.map(({ partition }) => partition)),
+    waiting: stalled.reduce((sum, { waiting }) => sum + waiting, 0),
     forMs: Math.round(since.seconds * 1000),
   };
 }
@@ -85,6 +85,6 @@ function stillFacts({ since }: Group, still: readonly Read[]): Facts | null {
  * Returns true if the group has consumed up to the start of an open transaction, which is where a `read_committed`
  * consumer stops.
  */
-function isHeldBack({ transactions }: KafkaSnapshot, { partition, at }: Read): boolean {
+function isBlockedByTransaction({ transactions }: KafkaSnapshot, { partition, at }: PartitionProgress): boolean {
   return transactions.some((one) => one.partition === partition && one.startOffset === at);
 }

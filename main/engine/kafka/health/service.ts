@@ -1,8 +1,8 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../../engine";
 import { isLoopback } from "../../shared/loopback";
-import { unwatchedBrokers, type KafkaSnapshot } from "../snapshot";
-import { firstOf } from "../told";
+import { listUnmonitoredBrokers, type KafkaSnapshot } from "../snapshot";
+import { formatShortList } from "../told";
 
 type Rule = HealthRule<KafkaSnapshot>;
 
@@ -24,9 +24,9 @@ export const serviceRules: readonly Rule[] = [
     level: "critical",
     find: (snapshot) => {
       const brokers = snapshot.servers.filter(({ site }) => site.settings.isBroker);
-      if (brokers.length === 0 || unwatchedBrokers(snapshot).length > 0) return [];
+      if (brokers.length === 0 || listUnmonitoredBrokers(snapshot).length > 0) return [];
       if (!brokers.every(({ nodeId }) => snapshot.gone.has(nodeId))) return [];
-      const members = firstOf(brokers.map(({ member }) => member));
+      const members = formatShortList(brokers.map(({ member }) => member));
       return [{ subject: cluster, facts: { members }, evidence: brokers.map(({ liveness }) => liveness.evidence.id) }];
     },
   },
@@ -39,7 +39,7 @@ export const serviceRules: readonly Rule[] = [
       const views = servers.flatMap(({ zooKeepers }) => zooKeepers).filter(({ state }) => state !== "unknown");
       const facts = { servers: [...new Set(views.map(({ name }) => name))].join(", ") };
       const seen = { subject: cluster, facts, evidence: views.map(({ answer }) => answer.evidence.id) };
-      return [zooKeeperOutage === "lost" ? seen : { ...seen, cannotTell: sentence("kafka/zookeeper-unreached") }];
+      return [zooKeeperOutage === "lost" ? seen : { ...seen, cannotTell: createMessage("kafka/zookeeper-unreached") }];
     },
   },
   {
@@ -70,7 +70,7 @@ export const serviceRules: readonly Rule[] = [
     find: ({ layout }) => {
       const moving = layout?.from.moving;
       if (moving?.kind !== "value" || moving.value.size === 0) return [];
-      const facts = { count: moving.value.size, partitions: firstOf([...moving.value.keys()].sort()) };
+      const facts = { count: moving.value.size, partitions: formatShortList([...moving.value.keys()].sort()) };
       return [{ subject: cluster, facts, evidence: [moving.evidence.id] }];
     },
   },

@@ -1,13 +1,13 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
-import { placedIn, placementText } from "../placement";
-import { heldBy, serverIn, speakerIn, type KafkaSnapshot } from "../snapshot";
-import { demoted } from "../spread";
-import { toldOf } from "../told";
+import { emptyPlannedSteps } from "../../shared/member-process";
+import { listPartitionPlacements, formatPlacement } from "../placement";
+import { getPartitionCounts, findServer, findAdminBroker, type KafkaSnapshot } from "../snapshot";
+import { planBrokerDemotion } from "../spread";
+import { summarizePartitions } from "../told";
 import { checks, holds } from "./judges";
-import { movePlan } from "./moves";
-import { electStep } from "./steps";
+import { buildReassignmentPlan } from "./moves";
+import { buildElectionStep } from "./steps";
 
 /**
  * Moves partition leadership off a broker, for example while it is slow. The broker keeps its replicas and no data is
@@ -24,28 +24,28 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
     snapshot.servers
       .filter(({ site }) => site.settings.isBroker)
       .map(({ member, nodeId }) => {
-        const isIdle = snapshot.layout !== null && heldBy(snapshot, nodeId).leaders === 0;
-        return { target: member, objections: isIdle ? [sentence("kafka/leads-nothing", { member })] : [] };
+        const isIdle = snapshot.layout !== null && getPartitionCounts(snapshot, nodeId).leaders === 0;
+        return { target: member, objections: isIdle ? [createMessage("kafka/leads-nothing", { member })] : [] };
       }),
 
   plan: (snapshot, member) => {
-    const [server, speaker] = [serverIn(snapshot, member), speakerIn(snapshot)];
-    if (server === null || speaker === null || snapshot.layout === null) return nothingToDo;
+    const [server, adminBroker] = [findServer(snapshot, member), findAdminBroker(snapshot)];
+    if (server === null || adminBroker === null || snapshot.layout === null) return emptyPlannedSteps;
     const alone = snapshot.partitions.filter(({ leader, inSync }) => leader === server.nodeId && inSync.length === 1);
-    const stays = alone.length === 0 ? [] : [sentence("kafka/warning.leads-alone", { member, ...toldOf(alone) })];
-    const all = demoted(snapshot.partitions, server.nodeId);
-    if (all.length === 0) return { ...nothingToDo, objections: stays };
+    const stays = alone.length === 0 ? [] : [createMessage("kafka/warning.leads-alone", { member, ...summarizePartitions(alone) })];
+    const all = planBrokerDemotion(snapshot.partitions, server.nodeId);
+    if (all.length === 0) return { ...emptyPlannedSteps, objections: stays };
     const moves = all.filter(({ replicas, to }) => replicas[0] !== to[0]);
     const places = snapshot.layout.brokers.map(({ id, rack }) => ({ id, rack, roomBytes: 0 }));
     // If the broker is not the preferred leader of any affected partition, a preferred leader election is enough.
     const plan =
       moves.length === 0
-        ? { ...nothingToDo, steps: [electStep(speaker, null)] }
-        : movePlan(speaker, moves, placedIn(snapshot), places, holds.noneLackingElsewhere(member));
+        ? { ...emptyPlannedSteps, steps: [buildElectionStep(adminBroker, null)] }
+        : buildReassignmentPlan(adminBroker, moves, listPartitionPlacements(snapshot), places, holds.noneLackingElsewhere(member));
     return {
       ...plan,
-      warnings: [...plan.warnings, ...stays, sentence("kafka/warning.demoted", { member })],
-      goal: [...plan.goal, holds.handedOver({ member, count: all.length, placement: placementText(all) })],
+      warnings: [...plan.warnings, ...stays, createMessage("kafka/warning.demoted", { member })],
+      goal: [...plan.goal, holds.handedOver({ member, count: all.length, placement: formatPlacement(all) })],
     };
   },
 };

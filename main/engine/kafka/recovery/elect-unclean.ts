@@ -1,21 +1,21 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
-import type { Offline } from "../offline";
-import { placementText } from "../placement";
-import { nameOf, serverIn, speakerIn, type KafkaSnapshot } from "../snapshot";
-import { toldOf } from "../told";
+import { emptyPlannedSteps } from "../../shared/member-process";
+import type { OfflinePartition } from "../offline";
+import { formatPlacement } from "../placement";
+import { getServerName, findServer, findAdminBroker, type KafkaSnapshot } from "../snapshot";
+import { summarizePartitions } from "../told";
 import { checks, holds } from "./judges";
-import { electCall, electMs } from "./steps";
+import { buildElectionCall, electionTimeoutMs } from "./steps";
 
 /** The target that selects all topics. `*` is not a valid topic name. */
-const everyTopic = "*";
+const allTopicsTarget = "*";
 
 /**
  * Elects out-of-sync replicas as leaders of a topic's offline partitions. Messages that those replicas lack are lost
  * permanently, even if the old leader comes back.
  */
-export const electUnclean: RecoveryAction<KafkaSnapshot> = {
+export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/elect-unclean",
   risk: "R3",
   // This action is never suggested for a finding, because the operator must choose which topic may lose messages.
@@ -23,47 +23,47 @@ export const electUnclean: RecoveryAction<KafkaSnapshot> = {
   verifyWithinMs: 30_000,
 
   objections: ({ layout, offline }) => {
-    if (layout === null) return [sentence("kafka/partitions-untold")];
-    return offline.length === 0 ? [sentence("kafka/none-offline")] : [];
+    if (layout === null) return [createMessage("kafka/partitions-untold")];
+    return offline.length === 0 ? [createMessage("kafka/none-offline")] : [];
   },
   targets: (snapshot) => {
     const topics = [...new Set(snapshot.offline.map(({ topic }) => topic))];
-    return [...topics, ...(topics.length > 1 ? [everyTopic] : [])].map((target) => ({
+    return [...topics, ...(topics.length > 1 ? [allTopicsTarget] : [])].map((target) => ({
       target,
-      objections: objectionsTo(snapshot, offlineOf(snapshot, target).filter(hasCopy)),
+      objections: listBlockers(snapshot, filterOfflineByTarget(snapshot, target).filter(hasLiveReplica)),
     }));
   },
 
   plan: (snapshot, target) => {
-    const speaker = speakerIn(snapshot);
-    if (speaker === null) return nothingToDo;
-    const elected = offlineOf(snapshot, target).filter(hasCopy);
-    const left = offlineOf(snapshot, target).filter((one) => !hasCopy(one));
-    const heirs = elected.map((one) => ({ ...one, replicas: one.copies.slice(0, 1).map(({ id }) => id) }));
-    const facts = { count: elected.length, placement: placementText(heirs) };
-    const holders = holdersOf(snapshot, elected);
+    const adminBroker = findAdminBroker(snapshot);
+    if (adminBroker === null) return emptyPlannedSteps;
+    const elected = filterOfflineByTarget(snapshot, target).filter(hasLiveReplica);
+    const left = filterOfflineByTarget(snapshot, target).filter((one) => !hasLiveReplica(one));
+    const candidates = elected.map((one) => ({ ...one, replicas: one.copies.slice(0, 1).map(({ id }) => id) }));
+    const facts = { count: elected.length, placement: formatPlacement(candidates) };
+    const holders = listEligibleBrokerNames(snapshot, elected);
     const assumptions = [holds.wouldLead(facts), ...holders.map((member) => holds.notComingBack(member))];
     return {
       steps: [
         {
-          title: sentence("kafka/step.elect-unclean", toldOf(elected)),
-          node: speaker.node,
-          effect: electCall(speaker, elected, "unclean"),
+          title: createMessage("kafka/step.elect-unclean", summarizePartitions(elected)),
+          node: adminBroker.node,
+          effect: buildElectionCall(adminBroker, elected, "unclean"),
           changes: true,
-          deadlineMs: electMs,
+          deadlineMs: electionTimeoutMs,
           preconditions: assumptions,
           postconditions: [holds.online(facts)],
-          undo: { kind: "none", reason: sentence("kafka/no-undo.unclean") },
+          undo: { kind: "none", reason: createMessage("kafka/no-undo.unclean") },
         },
       ],
       warnings: [
         ...holders
-          .filter((member) => (serverIn(snapshot, member)?.standing.kind ?? "unseen") === "unseen")
-          .map((member) => sentence("kafka/warning.holder-unseen", { member })),
-        ...lossOf(elected),
-        ...(elected.some(({ topic }) => topic.startsWith("__")) ? [sentence("kafka/warning.internal-topics")] : []),
-        sentence("kafka/warning.start-instead", { members: holders.join(", ") }),
-        ...(left.length === 0 ? [] : [sentence("kafka/warning.stay-offline", toldOf(left))]),
+          .filter((member) => (findServer(snapshot, member)?.standing.kind ?? "unseen") === "unseen")
+          .map((member) => createMessage("kafka/warning.holder-unseen", { member })),
+        ...listDataLossWarnings(elected),
+        ...(elected.some(({ topic }) => topic.startsWith("__")) ? [createMessage("kafka/warning.internal-topics")] : []),
+        createMessage("kafka/warning.start-instead", { members: holders.join(", ") }),
+        ...(left.length === 0 ? [] : [createMessage("kafka/warning.stay-offline", summarizePartitions(left))]),
       ],
       assumptions,
       goal: [holds.online(facts)],
@@ -71,35 +71,35 @@ export const electUnclean: RecoveryAction<KafkaSnapshot> = {
   },
 };
 
-const hasCopy = ({ copies }: Offline): boolean => copies.length > 0;
+const hasLiveReplica = ({ copies }: OfflinePartition): boolean => copies.length > 0;
 
-const offlineOf = ({ offline }: KafkaSnapshot, target: string): readonly Offline[] =>
-  offline.filter(({ topic }) => target === everyTopic || topic === target);
+const filterOfflineByTarget = ({ offline }: KafkaSnapshot, target: string): readonly OfflinePartition[] =>
+  offline.filter(({ topic }) => target === allTopicsTarget || topic === target);
 
-function holdersOf(snapshot: KafkaSnapshot, offline: readonly Offline[]): readonly string[] {
-  return [...new Set(offline.flatMap(({ eligible }) => eligible))].map((id) => nameOf(snapshot, id));
+function listEligibleBrokerNames(snapshot: KafkaSnapshot, offline: readonly OfflinePartition[]): readonly string[] {
+  return [...new Set(offline.flatMap(({ eligible }) => eligible))].map((id) => getServerName(snapshot, id));
 }
 
-function objectionsTo(snapshot: KafkaSnapshot, elected: readonly Offline[]): readonly Sentence[] {
-  if (elected.length === 0) return [sentence("kafka/no-copy-runs")];
-  const untold = elected.filter(({ eligible }) => eligible.length === 0);
-  if (untold.length > 0) return [sentence("kafka/eligible-untold", toldOf(untold))];
-  return holdersOf(snapshot, elected).flatMap((member) => checks.notComingBack(snapshot, { member }) ?? []);
+function listBlockers(snapshot: KafkaSnapshot, elected: readonly OfflinePartition[]): readonly Message[] {
+  if (elected.length === 0) return [createMessage("kafka/no-copy-runs")];
+  const unknownEligibility = elected.filter(({ eligible }) => eligible.length === 0);
+  if (unknownEligibility.length > 0) return [createMessage("kafka/eligible-untold", summarizePartitions(unknownEligibility))];
+  return listEligibleBrokerNames(snapshot, elected).flatMap((member) => checks.notComingBack(snapshot, { member }) ?? []);
 }
 
 /**
  * Builds the data loss warnings. The count is a lower bound, because writes after the old leader's last known offset
  * are unknown. An election is therefore never described as lossless.
  */
-function lossOf(elected: readonly Offline[]): readonly Sentence[] {
-  const lostOf = ({ knownEnd, copies: [heir] }: Offline): number => Math.max(0, knownEnd - (heir?.end ?? Infinity));
-  const counted = elected.filter((one) => lostOf(one) > 0);
-  const uncounted = elected.filter((one) => lostOf(one) === 0);
-  const messages = counted.reduce((sum, one) => sum + lostOf(one), 0);
+function listDataLossWarnings(elected: readonly OfflinePartition[]): readonly Message[] {
+  const countLostMessages = ({ knownEnd, copies: [candidate] }: OfflinePartition): number => Math.max(0, knownEnd - (candidate?.end ?? Infinity));
+  const counted = elected.filter((one) => countLostMessages(one) > 0);
+  const uncounted = elected.filter((one) => countLostMessages(one) === 0);
+  const messages = counted.reduce((sum, one) => sum + countLostMessages(one), 0);
   const shorter = elected.filter(({ copies }) => copies.some(({ end }) => (end ?? 0) > (copies[0]?.end ?? Infinity)));
   return [
-    counted.length === 0 ? null : sentence("kafka/warning.loses", { messages, ...toldOf(counted) }),
-    uncounted.length === 0 ? null : sentence("kafka/warning.loses-unknown", toldOf(uncounted)),
-    shorter.length === 0 ? null : sentence("kafka/warning.shorter-copy", toldOf(shorter)),
+    counted.length === 0 ? null : createMessage("kafka/warning.loses", { messages, ...summarizePartitions(counted) }),
+    uncounted.length === 0 ? null : createMessage("kafka/warning.loses-unknown", summarizePartitions(uncounted)),
+    shorter.length === 0 ? null : createMessage("kafka/warning.shorter-copy", summarizePartitions(shorter)),
   ].filter((one) => one !== null);
 }

@@ -1,31 +1,31 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { keepDown } from "../../shared/keep-down";
-import { hungPid, layout, nothingToDo } from "../../shared/member-process";
-import { heldBy, serverIn, type KafkaSnapshot } from "../snapshot";
+import { planMemberFencing } from "../../shared/keep-down";
+import { getHungPid, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { getPartitionCounts, findServer, type KafkaSnapshot } from "../snapshot";
 import { checks } from "./judges";
 
 /**
  * Kills a hung server and leaves it stopped, for example if its disk is failing. Clients stop waiting for it
  * immediately.
  */
-export const endHungServer: RecoveryAction<KafkaSnapshot> = {
+export const killHungServer: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/end-hung-server",
   risk: "R2",
   answers: ["kafka/ServerHung"],
   verifyWithinMs: 60_000,
 
-  objections: ({ servers }) => (servers.some((one) => hungPid(one) !== null) ? [] : [sentence("kafka/none-hangs")]),
+  objections: ({ servers }) => (servers.some((one) => getHungPid(one) !== null) ? [] : [createMessage("kafka/none-hangs")]),
   targets: ({ servers }) =>
-    servers.filter((one) => hungPid(one) !== null).map(({ member }) => ({ target: member, objections: [] })),
+    servers.filter((one) => getHungPid(one) !== null).map(({ member }) => ({ target: member, objections: [] })),
 
   plan: (snapshot, target) => {
-    const server = serverIn(snapshot, target);
-    if (server === null) return nothingToDo;
-    const { warnings, ...kept } = keepDown("kafka", server);
+    const server = findServer(snapshot, target);
+    if (server === null) return emptyPlannedSteps;
+    const { warnings, ...fencePlan } = planMemberFencing("kafka", server);
     const isNeeded =
-      heldBy(snapshot, server.nodeId).dependent > 0 || checks.majorityWithout(snapshot, { member: target }) !== null;
-    const needed = isNeeded ? [sentence("kafka/warning.is-needed", { member: target })] : [];
-    return { ...kept, warnings: [...needed, ...warnings], assumptions: layout("kafka", [server]) };
+      getPartitionCounts(snapshot, server.nodeId).dependent > 0 || checks.majorityWithout(snapshot, { member: target }) !== null;
+    const needed = isNeeded ? [createMessage("kafka/warning.is-needed", { member: target })] : [];
+    return { ...fencePlan, warnings: [...needed, ...warnings], assumptions: listRoleAssumptions("kafka", [server]) };
   },
 };

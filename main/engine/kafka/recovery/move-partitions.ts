@@ -1,49 +1,49 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
-import { placedIn, placesIn } from "../placement";
-import { besideKafkasTool } from "../preview";
-import { heldBy, serverIn, speakerIn, type KafkaSnapshot, type Server } from "../snapshot";
-import { mostMoves, type Place, type Placed } from "../board";
-import { emptied, evened, isUneven, relieved, type Spread } from "../spread";
+import { emptyPlannedSteps } from "../../shared/member-process";
+import { listPartitionPlacements, listPlacementBrokers } from "../placement";
+import { compareWithReassignTool } from "../preview";
+import { getPartitionCounts, findServer, findAdminBroker, type KafkaSnapshot, type KafkaServer } from "../snapshot";
+import { maxMovesPerRun, type PlacementBroker, type PartitionPlacement } from "../board";
+import { planBrokerDrain, planRebalance, isUneven, planBrokerOffload, type RebalanceResult } from "../spread";
 import { checks, holds } from "./judges";
-import { movePlan } from "./moves";
+import { buildReassignmentPlan } from "./moves";
 
 /** The only target of a rebalance: all partitions. */
-export const everyPartition = "all";
+export const allPartitionsTarget = "all";
 
 /**
  * Moves all replicas off a broker before a long or permanent shutdown. If the broker is already dead, its replicas are
  * recreated from the other brokers.
  */
-export const emptyBroker: RecoveryAction<KafkaSnapshot> = {
+export const drainBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/empty-broker",
   risk: "R2",
   answers: [],
   verifyWithinMs: 60_000,
 
-  objections: mayNotMove,
+  objections: listReassignmentBlockers,
   targets: (snapshot) => {
     const lacking = snapshot.partitions.filter((one) => one.lacking.length > 0).length;
     return snapshot.servers
       .filter(({ site }) => site.settings.isBroker)
-      .map((server) => ({ target: server.member, objections: objectionsTo(snapshot, server, lacking) }));
+      .map((server) => ({ target: server.member, objections: listDrainBlockers(snapshot, server, lacking) }));
   },
 
   plan: (snapshot, target) => {
-    const server = serverIn(snapshot, target);
-    if (server === null) return nothingToDo;
-    const spread: Spreading = (partitions, places) => emptied(partitions, places, server.nodeId);
-    const plan = planOf(snapshot, spread, server);
-    return { ...plan, warnings: [...plan.warnings, sentence("kafka/warning.may-get-new", { member: target })] };
+    const server = findServer(snapshot, target);
+    if (server === null) return emptyPlannedSteps;
+    const spread: MovePlanner = (partitions, places) => planBrokerDrain(partitions, places, server.nodeId);
+    const plan = buildPlan(snapshot, spread, server);
+    return { ...plan, warnings: [...plan.warnings, createMessage("kafka/warning.may-get-new", { member: target })] };
   },
 };
 
 /** A broker is worth offloading if it holds more than this multiple of the mean data size. */
-const heavy = 1.2;
+const overloadFactor = 1.2;
 
 /** Moves data off a broker whose disk is filling up while other brokers have space. */
-export const relieveBroker: RecoveryAction<KafkaSnapshot> = {
+export const offloadBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/relieve-broker",
   risk: "R2",
   answers: ["kafka/LogDirectoryFull"],
@@ -51,24 +51,24 @@ export const relieveBroker: RecoveryAction<KafkaSnapshot> = {
 
   objections: (snapshot) => {
     const lacking = snapshot.layout === null ? null : checks.noneLacking(snapshot);
-    return [...mayNotMove(snapshot), ...(lacking === null ? [] : [lacking])];
+    return [...listReassignmentBlockers(snapshot), ...(lacking === null ? [] : [lacking])];
   },
   targets: ({ servers }) => {
     const brokers = servers.filter(({ site }) => site.settings.isBroker);
-    const dataOn = ({ directories }: Server): number =>
+    const getUsedBytes = ({ directories }: KafkaServer): number =>
       directories.kind === "value" ? directories.value.reduce((sum, { usedBytes }) => sum + usedBytes, 0) : 0;
-    const mean = brokers.reduce((sum, server) => sum + dataOn(server), 0) / brokers.length;
+    const mean = brokers.reduce((sum, server) => sum + getUsedBytes(server), 0) / brokers.length;
     return brokers.map((server) => ({
       target: server.member,
       objections:
-        dataOn(server) > heavy * mean ? [] : [sentence("kafka/not-heavier", { member: server.member, heavy })],
+        getUsedBytes(server) > overloadFactor * mean ? [] : [createMessage("kafka/not-heavier", { member: server.member, heavy: overloadFactor })],
     }));
   },
   plan: (snapshot, target) => {
-    const server = serverIn(snapshot, target);
+    const server = findServer(snapshot, target);
     return server === null
-      ? nothingToDo
-      : planOf(snapshot, (partitions, places) => relieved(partitions, places, server.nodeId));
+      ? emptyPlannedSteps
+      : buildPlan(snapshot, (partitions, places) => planBrokerOffload(partitions, places, server.nodeId));
   },
 };
 
@@ -76,67 +76,67 @@ export const relieveBroker: RecoveryAction<KafkaSnapshot> = {
  * Balances replicas and leaders across all brokers. Kafka does not move existing partitions to a new broker
  * automatically.
  */
-export const spreadPartitions: RecoveryAction<KafkaSnapshot> = {
+export const rebalancePartitions: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/spread-partitions",
   risk: "R2",
   answers: ["kafka/BrokerEmpty", "kafka/PartitionsShareRack"],
   verifyWithinMs: 60_000,
 
   objections: (snapshot) => {
-    const places = placesIn(snapshot);
+    const places = listPlacementBrokers(snapshot);
     const sharesRacks = (snapshot.racks?.crowded.length ?? 0) > 0;
     const isEven = !("code" in places) && !sharesRacks && !isUneven(snapshot.partitions, places);
     const lacking = snapshot.layout === null ? null : checks.noneLacking(snapshot);
-    const even = isEven ? sentence("kafka/even-already") : null;
-    return [...mayNotMove(snapshot), ...[lacking, even].filter((one) => one !== null)];
+    const even = isEven ? createMessage("kafka/even-already") : null;
+    return [...listReassignmentBlockers(snapshot), ...[lacking, even].filter((one) => one !== null)];
   },
-  targets: () => [{ target: everyPartition, objections: [] }],
-  plan: (snapshot) => planOf(snapshot, evened),
+  targets: () => [{ target: allPartitionsTarget, objections: [] }],
+  plan: (snapshot) => buildPlan(snapshot, planRebalance),
 };
 
 /** Lists the blockers that prevent any partition reassignment. */
-function mayNotMove(snapshot: KafkaSnapshot): readonly Sentence[] {
-  if (snapshot.layout === null) return [sentence("kafka/partitions-untold")];
-  const places = placesIn(snapshot);
+function listReassignmentBlockers(snapshot: KafkaSnapshot): readonly Message[] {
+  if (snapshot.layout === null) return [createMessage("kafka/partitions-untold")];
+  const places = listPlacementBrokers(snapshot);
   return [
     checks.noneMoving(snapshot),
     checks.noThrottle(snapshot),
     "code" in places ? places : null,
-    snapshot.quorum?.isBefore39 === true ? sentence("kafka/throttles-not-all") : null,
+    snapshot.quorum?.isBefore39 === true ? createMessage("kafka/throttles-not-all") : null,
   ].filter((one) => one !== null);
 }
 
 /**
  * Lists only the blockers that are cheap to check. Rack and disk space constraints are checked when the plan is built.
  */
-function objectionsTo(snapshot: KafkaSnapshot, { member, nodeId }: Server, lacking: number): readonly Sentence[] {
-  const { replicas, everywhere, lackingAlone, leaderless } = heldBy(snapshot, nodeId);
-  if (snapshot.layout !== null && replicas === 0) return [sentence("kafka/empty-already", { member })];
+function listDrainBlockers(snapshot: KafkaSnapshot, { member, nodeId }: KafkaServer, lacking: number): readonly Message[] {
+  const { replicas, everywhere, lackingAlone, leaderless } = getPartitionCounts(snapshot, nodeId);
+  if (snapshot.layout !== null && replicas === 0) return [createMessage("kafka/empty-already", { member })];
   const lackingElse = lacking - lackingAlone;
   return [
-    everywhere === 0 ? null : sentence("kafka/on-all-others", { member, count: everywhere }),
-    leaderless === 0 ? null : sentence("kafka/nobody-sends", { count: leaderless }),
-    lackingElse === 0 ? null : sentence("kafka/some-lacking", { count: lackingElse }),
+    everywhere === 0 ? null : createMessage("kafka/on-all-others", { member, count: everywhere }),
+    leaderless === 0 ? null : createMessage("kafka/nobody-sends", { count: leaderless }),
+    lackingElse === 0 ? null : createMessage("kafka/some-lacking", { count: lackingElse }),
   ].filter((one) => one !== null);
 }
 
-type Spreading = (partitions: readonly Placed[], places: readonly Place[]) => Spread;
+type MovePlanner = (partitions: readonly PartitionPlacement[], places: readonly PlacementBroker[]) => RebalanceResult;
 
-function planOf(snapshot: KafkaSnapshot, spread: Spreading, leaving: Server | null = null): PlannedSteps {
-  const places = placesIn(snapshot);
-  const speaker = speakerIn(snapshot);
-  if (speaker === null || "code" in places) return nothingToDo;
-  const partitions = placedIn(snapshot);
+function buildPlan(snapshot: KafkaSnapshot, spread: MovePlanner, leaving: KafkaServer | null = null): PlannedSteps {
+  const places = listPlacementBrokers(snapshot);
+  const adminBroker = findAdminBroker(snapshot);
+  if (adminBroker === null || "code" in places) return emptyPlannedSteps;
+  const partitions = listPartitionPlacements(snapshot);
   const { moves, stuck } = spread(partitions, places);
   const [first] = stuck;
   if (first !== undefined) {
     const facts = { count: stuck.length, partition: `${first.topic}-${first.index}` };
-    return { ...nothingToDo, objections: [sentence("kafka/no-place", facts)] };
+    return { ...emptyPlannedSteps, objections: [createMessage("kafka/no-place", facts)] };
   }
-  if (moves.length === 0) return nothingToDo;
+  if (moves.length === 0) return emptyPlannedSteps;
   const complete = leaving === null ? holds.noneLacking() : holds.noneLackingElsewhere(leaving.member);
   const staying = places.map(({ id }) => id).filter((id) => id !== leaving?.nodeId);
-  const plan = movePlan(speaker, moves, partitions, places, complete);
-  const more = moves.length < mostMoves ? [] : [sentence("kafka/warning.more-moves", { count: moves.length })];
-  return { ...plan, warnings: [...plan.warnings, besideKafkasTool(partitions, staying), ...more] };
+  const plan = buildReassignmentPlan(adminBroker, moves, partitions, places, complete);
+  const more = moves.length < maxMovesPerRun ? [] : [createMessage("kafka/warning.more-moves", { count: moves.length })];
+  return { ...plan, warnings: [...plan.warnings, compareWithReassignTool(partitions, staying), ...more] };
 }

@@ -1,72 +1,72 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { KafkaCall } from "../../../probe/probe";
 import type { Condition, Operation, PlannedSteps, Step } from "../../engine";
-import { placementText } from "../placement";
-import { addedBy, copiedBytes, previewOf } from "../preview";
-import { callOf } from "../settings";
-import type { Server } from "../snapshot";
-import type { Move, Place, Placed } from "../board";
+import { formatPlacement } from "../placement";
+import { listAddedReplicas, sumBytesToCopy, previewMoves } from "../preview";
+import { buildKafkaCall } from "../settings";
+import type { KafkaServer } from "../snapshot";
+import type { PartitionMove, PlacementBroker, PartitionPlacement } from "../board";
 import { holds } from "./judges";
-import { electCall, electStep } from "./steps";
-import { removeThrottles, setThrottles, throttlesFor } from "./throttles";
+import { buildElectionCall, buildElectionStep } from "./steps";
+import { buildRemoveThrottlesCall, buildSetThrottlesCall, buildThrottles } from "./throttles";
 
 /** The replication throttle per broker and direction: less than half of a 1 Gbit/s link. */
 const copyBytesPerSecond = 50 << 20;
 /** The number of moves per batch. A run can be reviewed and stopped after each batch. */
-const partMoves = 50;
-const tellMs = 60_000;
+const movesPerBatch = 50;
+const requestTimeoutMs = 60_000;
 /** At the throttled rate, a large partition may take a day to copy. */
-const copyMs = 24 * 3_600_000;
+const copyTimeoutMs = 24 * 3_600_000;
 
-type Placement = Pick<Placed, "topic" | "index" | "replicas">;
+type Placement = Pick<PartitionPlacement, "topic" | "index" | "replicas">;
 
-const thenOf = (moves: readonly Move[]): readonly Placement[] =>
+const toTargetPlacements = (moves: readonly PartitionMove[]): readonly Placement[] =>
   moves.map(({ topic, index, to }) => ({ topic, index, replicas: to }));
 
-const factsOf = (partitions: readonly Placement[]): { readonly count: number; readonly placement: string } => ({
+const toPlacementParams = (partitions: readonly Placement[]): { readonly count: number; readonly placement: string } => ({
   count: partitions.length,
-  placement: placementText(partitions),
+  placement: formatPlacement(partitions),
 });
 
 /**
  * Builds a plan that copies replicas in throttled batches, then removes the throttle and elects the preferred leaders.
  * The whole plan can be rolled back. `complete` is the in-sync condition that must hold before each batch.
  */
-export function movePlan(
-  by: Server,
-  moves: readonly Move[],
-  partitions: readonly Placed[],
-  places: readonly Place[],
+export function buildReassignmentPlan(
+  by: KafkaServer,
+  moves: readonly PartitionMove[],
+  partitions: readonly PartitionPlacement[],
+  places: readonly PlacementBroker[],
   complete: Condition,
 ): PlannedSteps {
-  const parts = Array.from({ length: Math.ceil(moves.length / partMoves) }, (_, at) =>
-    moves.slice(at * partMoves, (at + 1) * partMoves),
+  const batches = Array.from({ length: Math.ceil(moves.length / movesPerBatch) }, (_, at) =>
+    moves.slice(at * movesPerBatch, (at + 1) * movesPerBatch),
   );
-  const copied = moves.filter((move) => addedBy(move).length > 0);
-  const [begin, end] = limited(by, copied);
+  const copied = moves.filter((move) => listAddedReplicas(move).length > 0);
+  const [begin, end] = buildThrottleSteps(by, copied);
   return {
     steps: [
-      ...(copied.length === 0 ? parts.map((part) => orderStep(by, part)) : []),
-      ...(copied.length === 0 ? [] : [begin, ...parts.flatMap((part) => copySteps(by, part, complete)), end]),
-      { ...electStep(by, null), undo: { kind: "needless", reason: sentence("kafka/no-undo.elected-anew") } },
+      ...(copied.length === 0 ? batches.map((batch) => buildReorderStep(by, batch)) : []),
+      ...(copied.length === 0 ? [] : [begin, ...batches.flatMap((batch) => buildCopySteps(by, batch, complete)), end]),
+      { ...buildElectionStep(by, null), undo: { kind: "needless", reason: createMessage("kafka/no-undo.elected-anew") } },
     ],
-    warnings: previewOf(moves, partitions, places, copyBytesPerSecond),
-    assumptions: [holds.placed(factsOf(moves)), holds.noThrottle()],
-    goal: [holds.placed(factsOf(thenOf(moves))), holds.noThrottle(), holds.preferredLead()],
+    warnings: previewMoves(moves, partitions, places, copyBytesPerSecond),
+    assumptions: [holds.placed(toPlacementParams(moves)), holds.noThrottle()],
+    goal: [holds.placed(toPlacementParams(toTargetPlacements(moves))), holds.noThrottle(), holds.preferredLead()],
   };
 }
 
 /** A partition's new replicas. Null replicas cancel its reassignment. */
 type Assignment = Omit<Placement, "replicas"> & { readonly replicas: readonly number[] | null };
 
-function assign(by: Server, partitions: readonly Assignment[]): KafkaCall {
+function buildReassignCall(by: KafkaServer, partitions: readonly Assignment[]): KafkaCall {
   const topics = new Map<string, { partitionIndex: number; replicas: Assignment["replicas"] }[]>();
   for (const { topic, index, replicas } of partitions)
     topics.set(topic, [...(topics.get(topic) ?? []), { partitionIndex: index, replicas }]);
-  return callOf(by.site, {
+  return buildKafkaCall(by.site, {
     request: "AlterPartitionReassignments",
     body: {
-      timeoutMs: tellMs,
+      timeoutMs: requestTimeoutMs,
       allowReplicationFactorChange: false,
       topics: [...topics].map(([name, own]) => ({ name, partitions: own })),
     },
@@ -78,26 +78,26 @@ function assign(by: Server, partitions: readonly Assignment[]): KafkaCall {
  * change the preferred leader. Assigning alone never finishes (4.4), because the new replica is then marked as both
  * adding and removing.
  */
-function moveStep(by: Server, part: readonly Move[]): Step & { readonly undo: { readonly kind: "by" } } {
-  const count = part.length;
-  const cancelled = part.map(({ topic, index }) => ({ topic, index, replicas: null }));
+function buildMoveStep(by: KafkaServer, batch: readonly PartitionMove[]): Step & { readonly undo: { readonly kind: "by" } } {
+  const count = batch.length;
+  const cancelled = batch.map(({ topic, index }) => ({ topic, index, replicas: null }));
   return {
-    title: sentence("kafka/step.move", { count, bytes: copiedBytes(part) }),
+    title: createMessage("kafka/step.move", { count, bytes: sumBytesToCopy(batch) }),
     node: by.node,
-    effect: assign(by, thenOf(part)),
+    effect: buildReassignCall(by, toTargetPlacements(batch)),
     changes: true,
-    deadlineMs: tellMs,
-    preconditions: [holds.placed(factsOf(part))],
-    postconditions: [holds.assigned(factsOf(thenOf(part)))],
+    deadlineMs: requestTimeoutMs,
+    preconditions: [holds.placed(toPlacementParams(batch))],
+    postconditions: [holds.assigned(toPlacementParams(toTargetPlacements(batch)))],
     undo: {
       kind: "by",
-      title: sentence("kafka/step.move-back", { count }),
+      title: createMessage("kafka/step.move-back", { count }),
       node: by.node,
-      effect: { kind: "calls", calls: [assign(by, cancelled), assign(by, part)] },
-      deadlineMs: copyMs,
+      effect: { kind: "calls", calls: [buildReassignCall(by, cancelled), buildReassignCall(by, batch)] },
+      deadlineMs: copyTimeoutMs,
       // Check the former brokers first, because a rollback to a broker that is down would wait for the whole timeout.
-      preconditions: [holds.room(factsOf(part))],
-      postconditions: [holds.placed(factsOf(part))],
+      preconditions: [holds.room(toPlacementParams(batch))],
+      postconditions: [holds.placed(toPlacementParams(batch))],
     },
   };
 }
@@ -105,11 +105,11 @@ function moveStep(by: Server, part: readonly Move[]): Step & { readonly undo: { 
 /**
  * Builds a step that only reorders replicas. No data is copied, so the change and its rollback take effect immediately.
  */
-function orderStep(by: Server, part: readonly Move[]): Step {
-  const { undo, ...step } = moveStep(by, part);
-  const calls = [assign(by, part), electCall(by, null)] as const;
+function buildReorderStep(by: KafkaServer, batch: readonly PartitionMove[]): Step {
+  const { undo, ...step } = buildMoveStep(by, batch);
+  const calls = [buildReassignCall(by, batch), buildElectionCall(by, null)] as const;
   const postconditions = [...undo.postconditions, holds.preferredLead()];
-  const title = sentence("kafka/step.order", { count: part.length });
+  const title = createMessage("kafka/step.order", { count: batch.length });
   return { ...step, title, undo: { ...undo, effect: { kind: "calls", calls }, postconditions } };
 }
 
@@ -117,24 +117,24 @@ function orderStep(by: Server, part: readonly Move[]): Step {
  * Builds one step that submits a batch and one that waits for it. The wait changes nothing, so an operator can stop it
  * at any time. The preconditions are rechecked for each batch, because earlier batches may have taken days.
  */
-function copySteps(by: Server, part: readonly Move[], complete: Condition): readonly Step[] {
-  const { preconditions, ...move } = moveStep(by, part);
+function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], complete: Condition): readonly Step[] {
+  const { preconditions, ...move } = buildMoveStep(by, batch);
   return [
     {
       ...move,
-      preconditions: [...preconditions, holds.led(factsOf(part)), holds.room(factsOf(thenOf(part)))],
+      preconditions: [...preconditions, holds.led(toPlacementParams(batch)), holds.room(toPlacementParams(toTargetPlacements(batch)))],
       // Wait for this condition instead of failing, because a briefly lagging replica should not end the run.
       awaited: [complete],
     },
     {
-      title: sentence("kafka/step.await-copies", { count: part.length }),
+      title: createMessage("kafka/step.await-copies", { count: batch.length }),
       node: by.node,
-      effect: callOf(by.site, { request: "ListPartitionReassignments", body: { topics: null } }),
+      effect: buildKafkaCall(by.site, { request: "ListPartitionReassignments", body: { topics: null } }),
       changes: false,
-      deadlineMs: copyMs,
+      deadlineMs: copyTimeoutMs,
       preconditions: [],
-      postconditions: [holds.placed(factsOf(thenOf(part)))],
-      undo: { kind: "needless", reason: sentence("kafka/no-undo.awaited") },
+      postconditions: [holds.placed(toPlacementParams(toTargetPlacements(batch)))],
+      undo: { kind: "needless", reason: createMessage("kafka/no-undo.awaited") },
     },
   ];
 }
@@ -143,31 +143,31 @@ function copySteps(by: Server, part: readonly Move[], complete: Condition): read
  * Builds the steps that set and remove the throttle. A rollback also copies under the throttle, then removes it and
  * finally elects the former leaders.
  */
-function limited(by: Server, copied: readonly Move[]): readonly [begin: Step, end: Step] {
-  const throttles = throttlesFor(copied, copyBytesPerSecond);
+function buildThrottleSteps(by: KafkaServer, copied: readonly PartitionMove[]): readonly [begin: Step, end: Step] {
+  const throttles = buildThrottles(copied, copyBytesPerSecond);
   const settings = JSON.stringify(throttles);
   const gone = holds.throttleGone({ settings });
   const begin = {
-    title: sentence("kafka/step.throttle", { bytesPerSecond: copyBytesPerSecond }),
+    title: createMessage("kafka/step.throttle", { bytesPerSecond: copyBytesPerSecond }),
     node: by.node,
-    effect: setThrottles(by, throttles),
-    deadlineMs: tellMs,
+    effect: buildSetThrottlesCall(by, throttles),
+    deadlineMs: requestTimeoutMs,
     preconditions: [holds.noThrottle()],
     postconditions: [holds.throttleSet({ settings })],
   };
-  const lift = removeThrottles(by, throttles);
+  const lift = buildRemoveThrottlesCall(by, throttles);
   const end = {
-    title: sentence("kafka/step.unthrottle"),
+    title: createMessage("kafka/step.unthrottle"),
     node: by.node,
     effect: lift,
-    deadlineMs: tellMs,
+    deadlineMs: requestTimeoutMs,
     preconditions: [],
     postconditions: [gone],
   };
   const liftAndElect: Operation = {
     ...end,
-    title: sentence("kafka/step.unthrottle-and-elect"),
-    effect: { kind: "calls", calls: [lift, electCall(by, null)] },
+    title: createMessage("kafka/step.unthrottle-and-elect"),
+    effect: { kind: "calls", calls: [lift, buildElectionCall(by, null)] },
     postconditions: [gone, holds.preferredLead()],
   };
   return [

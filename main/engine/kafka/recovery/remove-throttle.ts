@@ -1,15 +1,15 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
+import { emptyPlannedSteps } from "../../shared/member-process";
 import type { Throttle } from "../answers";
-import { speakerIn, type KafkaSnapshot, type Server } from "../snapshot";
-import { byBroker, throttlesIn } from "../throttle";
+import { findAdminBroker, type KafkaSnapshot, type KafkaServer } from "../snapshot";
+import { groupThrottlesByBroker, listThrottles } from "../throttle";
 import { checks, holds } from "./judges";
-import { removeThrottles, setThrottles } from "./throttles";
+import { buildRemoveThrottlesCall, buildSetThrottlesCall } from "./throttles";
 
 /** The only target: all brokers and topics. */
-const everywhere = "all";
-const tellMs = 60_000;
+const allResourcesTarget = "all";
+const requestTimeoutMs = 60_000;
 
 /**
  * Removes a replication throttle left behind by a reassignment. Kafka's own tool leaves one behind unless it is run
@@ -22,23 +22,23 @@ export const removeThrottle: RecoveryAction<KafkaSnapshot> = {
   verifyWithinMs: 30_000,
 
   objections: (snapshot) => {
-    const throttles = throttlesIn(snapshot);
-    const reason: Sentence | null =
+    const throttles = listThrottles(snapshot);
+    const reason: Message | null =
       "code" in throttles
         ? throttles
         : throttles.length === 0
-          ? sentence("kafka/not-throttled")
+          ? createMessage("kafka/not-throttled")
           : checks.noneMoving(snapshot);
     return reason === null ? [] : [reason];
   },
-  targets: () => [{ target: everywhere, objections: [] }],
+  targets: () => [{ target: allResourcesTarget, objections: [] }],
 
   plan: (snapshot) => {
-    const throttles = throttlesIn(snapshot);
-    const speaker = speakerIn(snapshot);
-    if (speaker === null || "code" in throttles) return nothingToDo;
+    const throttles = listThrottles(snapshot);
+    const adminBroker = findAdminBroker(snapshot);
+    if (adminBroker === null || "code" in throttles) return emptyPlannedSteps;
     return {
-      steps: byBroker(snapshot, throttles, speaker).map(([by, own]) => removeStep(by, own)),
+      steps: groupThrottlesByBroker(snapshot, throttles, adminBroker).map(([by, own]) => buildRemoveStep(by, own)),
       warnings: [],
       assumptions: [holds.throttleSet({ settings: JSON.stringify(throttles) })],
       goal: [holds.noThrottle()],
@@ -46,24 +46,24 @@ export const removeThrottle: RecoveryAction<KafkaSnapshot> = {
   },
 };
 
-function removeStep(by: Server, throttles: readonly Throttle[]): Step {
+function buildRemoveStep(by: KafkaServer, throttles: readonly Throttle[]): Step {
   const settings = JSON.stringify(throttles);
   const [set, gone] = [holds.throttleSet({ settings }), holds.throttleGone({ settings })];
   const { node, member } = by;
   return {
-    title: sentence("kafka/step.remove-throttle", { member }),
+    title: createMessage("kafka/step.remove-throttle", { member }),
     node,
-    effect: removeThrottles(by, throttles),
+    effect: buildRemoveThrottlesCall(by, throttles),
     changes: true,
-    deadlineMs: tellMs,
+    deadlineMs: requestTimeoutMs,
     preconditions: [set],
     postconditions: [gone],
     undo: {
       kind: "by",
-      title: sentence("kafka/step.throttle-again", { member }),
+      title: createMessage("kafka/step.throttle-again", { member }),
       node,
-      effect: setThrottles(by, throttles),
-      deadlineMs: tellMs,
+      effect: buildSetThrottlesCall(by, throttles),
+      deadlineMs: requestTimeoutMs,
       preconditions: [gone],
       postconditions: [set],
     },

@@ -1,8 +1,8 @@
-import type { Sentence } from "../../../../contract/i18n/message";
-import { sentence } from "../../../../contract/i18n/message";
+import type { Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { controlObjections, isUnknown, layout, nothingToDo } from "../../shared/member-process";
-import { serverIn, type KafkaSnapshot, type Server, isControllerConfirmed } from "../snapshot";
+import { listControlBlockers, isUnknownState, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { findServer, type KafkaSnapshot, type KafkaServer, isControllerConfirmed } from "../snapshot";
 import { checks, holds } from "./judges";
 import { serverSteps } from "./steps";
 
@@ -20,23 +20,23 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
   objections: () => [],
   targets: (snapshot) =>
     snapshot.servers
-      .toSorted((one, other) => Number(isMissed(snapshot, other)) - Number(isMissed(snapshot, one)))
-      .map((server) => ({ target: server.member, objections: objectionsTo(snapshot, server) })),
+      .toSorted((one, other) => Number(isNeededForQuorum(snapshot, other)) - Number(isNeededForQuorum(snapshot, one)))
+      .map((server) => ({ target: server.member, objections: listBlockers(snapshot, server) })),
 
   plan: (snapshot, target) => {
-    const server = serverIn(snapshot, target);
-    if (server === null) return nothingToDo;
+    const server = findServer(snapshot, target);
+    if (server === null) return emptyPlannedSteps;
     // Without an active controller, a started server can only wait for the others, so require only that it runs.
-    const back =
+    const recoveredCondition =
       snapshot.quorum === null && !isControllerConfirmed(snapshot) ? holds.runs(target) : holds.serves(target);
-    const isGone = server.standing.kind === "stopped" || server.standing.kind === "hung";
+    const isDown = server.standing.kind === "stopped" || server.standing.kind === "hung";
     return {
-      steps: serverSteps.restart(server, isGone ? [] : [holds.writesWithout(target), holds.majorityWithout(target)], [
-        back,
+      steps: serverSteps.restart(server, isDown ? [] : [holds.writesWithout(target), holds.majorityWithout(target)], [
+        recoveredCondition,
       ]),
-      warnings: isGone ? [] : [sentence("kafka/warning.leaders-move", { member: target })],
-      assumptions: layout("kafka", snapshot.servers),
-      goal: [back],
+      warnings: isDown ? [] : [createMessage("kafka/warning.leaders-move", { member: target })],
+      assumptions: listRoleAssumptions("kafka", snapshot.servers),
+      goal: [recoveredCondition],
     };
   },
 };
@@ -45,14 +45,14 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
  * Returns true for a controller while the quorum is lost. Controllers are listed first because the first target is the
  * one suggested, and starting a broker would not restore the quorum.
  */
-function isMissed({ quorum }: KafkaSnapshot, { site }: Server): boolean {
+function isNeededForQuorum({ quorum }: KafkaSnapshot, { site }: KafkaServer): boolean {
   return quorum === null && site.settings.controllerPort !== 0;
 }
 
-function objectionsTo(snapshot: KafkaSnapshot, server: Server): readonly Sentence[] {
+function listBlockers(snapshot: KafkaSnapshot, server: KafkaServer): readonly Message[] {
   const { member, standing } = server;
-  const always = controlObjections("kafka", server);
-  if (isUnknown(standing)) return [...always, sentence("kafka/not-read", { member })];
+  const always = listControlBlockers("kafka", server);
+  if (isUnknownState(standing)) return [...always, createMessage("kafka/not-read", { member })];
   if (standing.kind === "stopped" || standing.kind === "hung") return always;
   const risks = [checks.writesWithout(snapshot, { member }), checks.majorityWithout(snapshot, { member })];
   return [...always, ...risks.filter((one) => one !== null)];

@@ -1,14 +1,14 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
-import { controlObjections, isUnknown, layout, nothingToDo } from "../../shared/member-process";
-import { byRack, namesIn, turnOf } from "../../shared/one-after-the-other";
-import { controllersOf, speakerIn, unwatchedIn, type KafkaSnapshot, type Server, usesZooKeeper } from "../snapshot";
-import { firstOf } from "../told";
+import { listControlBlockers, isUnknownState, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { groupMembersByRack, toMemberListParams, tagMemberSteps } from "../../shared/one-after-the-other";
+import { listControllers, findAdminBroker, listUnmonitoredServerNames, type KafkaSnapshot, type KafkaServer, usesZooKeeper } from "../snapshot";
+import { formatShortList } from "../told";
 import { checks, holds } from "./judges";
-import { electStep, patientSteps } from "./steps";
+import { buildElectionStep, rollingRestartSteps } from "./steps";
 
 /** The only target: all brokers and controllers. */
-const everyone = "all";
+const allServersTarget = "all";
 
 /**
  * Restarts the servers one at a time, with the active controller last. A server is stopped only if no partition is
@@ -21,23 +21,23 @@ export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
   verifyWithinMs: 120_000,
 
   objections: (snapshot) => {
-    if (snapshot.layout === null) return [sentence("kafka/partitions-untold")];
+    if (snapshot.layout === null) return [createMessage("kafka/partitions-untold")];
     const lacking = checks.noneLacking(snapshot);
     return [
       ...(lacking === null ? [] : [lacking]),
       ...snapshot.servers.flatMap((server) => [
-        ...controlObjections("kafka", server),
-        ...(isUnknown(server.standing) ? [sentence("kafka/not-read", { member: server.member })] : []),
-        ...risksWithout(snapshot, server.member),
+        ...listControlBlockers("kafka", server),
+        ...(isUnknownState(server.standing) ? [createMessage("kafka/not-read", { member: server.member })] : []),
+        ...listStopBlockers(snapshot, server.member),
       ]),
     ];
   },
-  targets: () => [{ target: everyone, objections: [] }],
+  targets: () => [{ target: allServersTarget, objections: [] }],
 
   plan: (snapshot) =>
-    planOf(
+    buildPlan(
       snapshot,
-      inOrder(snapshot).map((server) => [server]),
+      sortActiveControllerLast(snapshot).map((server) => [server]),
     ),
 };
 
@@ -49,32 +49,32 @@ export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
   ...rollingRestart,
   action: "kafka/rolling-restart-by-rack",
   objections: (snapshot) =>
-    racksIn(snapshot).some(({ length }) => length > 1)
+    groupServersByRack(snapshot).some(({ length }) => length > 1)
       ? rollingRestart.objections(snapshot)
-      : [sentence("kafka/no-shared-rack")],
+      : [createMessage("kafka/no-shared-rack")],
   plan: (snapshot) => {
-    const racks = racksIn(snapshot);
+    const racks = groupServersByRack(snapshot);
     // Check this only when planning and not on every poll, because it scans all partitions for each rack.
     const objections = racks.flatMap((rack) =>
-      rack.length > 1 ? (checks.rackSpared(snapshot, namesIn(rack)) ?? []) : [],
+      rack.length > 1 ? (checks.rackSpared(snapshot, toMemberListParams(rack)) ?? []) : [],
     );
-    const plan = planOf(snapshot, racks);
-    return { ...plan, objections, warnings: [sentence("kafka/warning.whole-rack"), ...plan.warnings] };
+    const plan = buildPlan(snapshot, racks);
+    return { ...plan, objections, warnings: [createMessage("kafka/warning.whole-rack"), ...plan.warnings] };
   },
 };
 
-function planOf(snapshot: KafkaSnapshot, batches: readonly (readonly Server[])[]): PlannedSteps {
-  const speaker = speakerIn(snapshot);
-  if (speaker === null) return nothingToDo;
-  const unwatched = unwatchedIn(snapshot);
-  const leftOut = unwatched.length === 0 ? [] : [sentence("kafka/warning.unwatched", { members: firstOf(unwatched) })];
+function buildPlan(snapshot: KafkaSnapshot, batches: readonly (readonly KafkaServer[])[]): PlannedSteps {
+  const adminBroker = findAdminBroker(snapshot);
+  if (adminBroker === null) return emptyPlannedSteps;
+  const unwatched = listUnmonitoredServerNames(snapshot);
+  const leftOut = unwatched.length === 0 ? [] : [createMessage("kafka/warning.unwatched", { members: formatShortList(unwatched) })];
   // Skip the final election in ZooKeeper mode. It must be sent to the controller, and which broker that will be is not
   // yet known.
   const elects = !usesZooKeeper(snapshot);
   return {
-    steps: [...batches.flatMap(stepsOf), ...(elects ? [electStep(speaker, null)] : [])],
-    warnings: [...leftOut, sentence(elects ? "kafka/warning.each-moves" : "kafka/warning.elect-afterwards")],
-    assumptions: layout("kafka", snapshot.servers),
+    steps: [...batches.flatMap(buildBatchSteps), ...(elects ? [buildElectionStep(adminBroker, null)] : [])],
+    warnings: [...leftOut, createMessage(elects ? "kafka/warning.each-moves" : "kafka/warning.elect-afterwards")],
+    assumptions: listRoleAssumptions("kafka", snapshot.servers),
     goal: [
       holds.noneLacking(),
       ...snapshot.servers.map(({ member }) => holds.serves(member)),
@@ -83,36 +83,36 @@ function planOf(snapshot: KafkaSnapshot, batches: readonly (readonly Server[])[]
   };
 }
 
-function stepsOf(batch: readonly Server[], batchAt: number): readonly Step[] {
+function buildBatchSteps(batch: readonly KafkaServer[], batchAt: number): readonly Step[] {
   const allBack = [...batch.map(({ member }) => holds.serves(member)), holds.noneLacking()];
   return batch.flatMap((server, at) => {
     const { member } = server;
     const isSafe =
       batch.length > 1
-        ? [holds.rackSpared(namesIn(batch)), ...batch.slice(0, at).map((one) => holds.runs(one.member))]
+        ? [holds.rackSpared(toMemberListParams(batch)), ...batch.slice(0, at).map((one) => holds.runs(one.member))]
         : [holds.noneLacking(), holds.majorityWithout(member), holds.writesWithout(member)];
     // Also wait for the very first server to serve, so that a startup problem does not spread to other servers.
-    const back = server === batch.at(-1) || batchAt + at === 0 ? allBack : [holds.runs(member)];
-    return turnOf(member, [patientSteps.stop(server, isSafe), patientSteps.start(server, back)]);
+    const postconditions = server === batch.at(-1) || batchAt + at === 0 ? allBack : [holds.runs(member)];
+    return tagMemberSteps(member, [rollingRestartSteps.stop(server, isSafe), rollingRestartSteps.start(server, postconditions)]);
   });
 }
 
-function racksIn(snapshot: KafkaSnapshot): readonly (readonly Server[])[] {
+function groupServersByRack(snapshot: KafkaSnapshot): readonly (readonly KafkaServer[])[] {
   const racks = new Map(snapshot.layout?.brokers.map(({ id, rack }) => [id, rack]));
-  const controllers = controllersOf(snapshot);
-  return byRack(inOrder(snapshot), (one) => (controllers.includes(one) ? null : (racks.get(one.nodeId) ?? null)));
+  const controllers = listControllers(snapshot);
+  return groupMembersByRack(sortActiveControllerLast(snapshot), (one) => (controllers.includes(one) ? null : (racks.get(one.nodeId) ?? null)));
 }
 
-function risksWithout(snapshot: KafkaSnapshot, member: string): readonly Sentence[] {
+function listStopBlockers(snapshot: KafkaSnapshot, member: string): readonly Message[] {
   return [checks.writesWithout(snapshot, { member }), checks.majorityWithout(snapshot, { member })].filter(
     (one) => one !== null,
   );
 }
 
 /** Puts the active controller last, so that there is only one controller failover and its brief interruption. */
-function inOrder(snapshot: KafkaSnapshot): readonly Server[] {
+function sortActiveControllerLast(snapshot: KafkaSnapshot): readonly KafkaServer[] {
   const { servers, quorum } = snapshot;
   const controller = usesZooKeeper(snapshot) ? snapshot.layout?.from.nodeId : quorum?.leader;
-  const leads = ({ nodeId }: Server): boolean => nodeId === controller;
+  const leads = ({ nodeId }: KafkaServer): boolean => nodeId === controller;
   return [...servers.filter((one) => !leads(one)), ...servers.filter(leads)];
 }

@@ -1,8 +1,8 @@
 import type { KafkaCall } from "../../../probe/probe";
-import { brokerResource, throttleLists, throttleRates, topicResource, type Throttle } from "../answers";
-import { callOf } from "../settings";
-import type { Server } from "../snapshot";
-import type { Move } from "../board";
+import { brokerResourceType, throttledReplicaSettings, throttleRateSettings, topicResourceType, type Throttle } from "../answers";
+import { buildKafkaCall } from "../settings";
+import type { KafkaServer } from "../snapshot";
+import type { PartitionMove } from "../board";
 
 const [set, remove] = [0, 1];
 
@@ -10,7 +10,7 @@ const [set, remove] = [0, 1];
  * Builds the same throttle settings as Kafka's reassignment tool, with one default rate for all brokers. Old and new
  * replicas are throttled in both directions, so that a rollback is throttled too.
  */
-export function throttlesFor(moves: readonly Move[], bytesPerSecond: number): readonly Throttle[] {
+export function buildThrottles(moves: readonly PartitionMove[], bytesPerSecond: number): readonly Throttle[] {
   const replicas = new Map<string, string[]>();
   for (const { topic, index, replicas: from, to } of moves) {
     const copies = [...new Set([...from, ...to])].map((id) => `${index}:${id}`);
@@ -18,10 +18,10 @@ export function throttlesFor(moves: readonly Move[], bytesPerSecond: number): re
   }
   return [
     ...[...replicas].flatMap(([resourceName, copies]) =>
-      throttleLists.map((name) => ({ resourceType: topicResource, resourceName, name, value: copies.join(",") })),
+      throttledReplicaSettings.map((name) => ({ resourceType: topicResourceType, resourceName, name, value: copies.join(",") })),
     ),
-    ...throttleRates.map((name) => ({
-      resourceType: brokerResource,
+    ...throttleRateSettings.map((name) => ({
+      resourceType: brokerResourceType,
       resourceName: "",
       name,
       value: String(bytesPerSecond),
@@ -29,15 +29,15 @@ export function throttlesFor(moves: readonly Move[], bytesPerSecond: number): re
   ];
 }
 
-export function setThrottles(by: Server, throttles: readonly Throttle[]): KafkaCall {
-  return alter(by, throttles, ({ name, value }) => ({ name, configOperation: set, value }));
+export function buildSetThrottlesCall(by: KafkaServer, throttles: readonly Throttle[]): KafkaCall {
+  return buildAlterConfigsCall(by, throttles, ({ name, value }) => ({ name, configOperation: set, value }));
 }
 
-export function removeThrottles(by: Server, throttles: readonly Throttle[]): KafkaCall {
-  return alter(by, throttles, ({ name }) => ({ name, configOperation: remove, value: null }));
+export function buildRemoveThrottlesCall(by: KafkaServer, throttles: readonly Throttle[]): KafkaCall {
+  return buildAlterConfigsCall(by, throttles, ({ name }) => ({ name, configOperation: remove, value: null }));
 }
 
-function alter(by: Server, throttles: readonly Throttle[], change: (throttle: Throttle) => object): KafkaCall {
+function buildAlterConfigsCall(by: KafkaServer, throttles: readonly Throttle[], change: (throttle: Throttle) => object): KafkaCall {
   const resources = new Map<string, { resourceType: number; resourceName: string; configs: object[] }>();
   for (const throttle of throttles) {
     const { resourceType, resourceName } = throttle;
@@ -46,7 +46,7 @@ function alter(by: Server, throttles: readonly Throttle[], change: (throttle: Th
     resource.configs.push(change(throttle));
     resources.set(key, resource);
   }
-  return callOf(by.site, {
+  return buildKafkaCall(by.site, {
     request: "IncrementalAlterConfigs",
     body: { resources: [...resources.values()], validateOnly: false },
   });

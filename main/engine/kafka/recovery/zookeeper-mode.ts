@@ -1,9 +1,9 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { isControllerConfirmed, usesZooKeeper, type KafkaSnapshot } from "../snapshot";
 
 /** The recoveries that work in ZooKeeper mode. The others depend on KRaft's requests, throttles or storage format. */
-const supported = [
+const zooKeeperModeActions = [
   "restart-server",
   "end-hung-server",
   "rolling-restart",
@@ -15,15 +15,15 @@ const supported = [
  * Returns a blocker if the partition metadata of a ZooKeeper-mode cluster may be stale. Returns null for KRaft
  * clusters.
  */
-export function checkZooKeeperController(now: KafkaSnapshot): Sentence | null {
+export function checkZooKeeperController(now: KafkaSnapshot): Message | null {
   if (!usesZooKeeper(now) || isControllerConfirmed(now)) return null;
-  return sentence(now.zooKeeperOutage === null ? "kafka/controller-unconfirmed" : "kafka/zookeeper-first");
+  return createMessage(now.zooKeeperOutage === null ? "kafka/controller-unconfirmed" : "kafka/zookeeper-first");
 }
 
 export function limitInZooKeeperMode(recovery: RecoveryAction<KafkaSnapshot>): RecoveryAction<KafkaSnapshot> {
-  const findBlocker = (now: KafkaSnapshot): Sentence | null => {
+  const findBlocker = (now: KafkaSnapshot): Message | null => {
     if (!usesZooKeeper(now)) return null;
-    if (!supported.includes(recovery.action)) return sentence("kafka/zookeeper-mode");
+    if (!zooKeeperModeActions.includes(recovery.action)) return createMessage("kafka/zookeeper-mode");
     // There is no controller while all brokers are down. Starting a broker is still allowed if ZooKeeper is serving;
     // stopping a broker is checked separately.
     const isZooKeeperUp = now.servers.some(({ zooKeepers }) => zooKeepers.some(({ state }) => state === "serving"));

@@ -1,10 +1,10 @@
-import { sentence } from "../../../../contract/i18n/message";
-import { candidatesOf, listedSynchronous, mayBeCandidates } from "../candidates";
-import { each, evidenceOf, names, whole, wholeOrDoubt, type Rule } from "./rule";
-import { answering, soleLeader } from "../snapshot";
-import { isStoreGone, isWitness, storeSaid } from "../store";
+import { createMessage } from "../../../../contract/i18n/message";
+import { listFailoverCandidates, listSynchronousStandbys, listPossibleCandidates } from "../candidates";
+import { createMemberRule, listEvidenceIds, joinMemberNames, createClusterRule, createUnconfirmedClusterRule, type PatroniHealthRule } from "./rule";
+import { listRespondingMembers, findSoleLeader } from "../snapshot";
+import { isDcsDown, hasValidDcsCheck, assessDcs } from "../store";
 
-const flappingChanges = 3;
+const flappingChangesPerDay = 3;
 const dayMs = 24 * 60 * 60_000;
 /**
  * The clock difference between the host and this computer that is tolerated before a member is reported as out of
@@ -13,27 +13,27 @@ const dayMs = 24 * 60 * 60_000;
 const clockToleranceMs = 60_000;
 
 /** Health rules for failover readiness and cluster configuration. */
-export const clusterRules: readonly Rule[] = [
-  wholeOrDoubt("patroni/NoCandidate", "degraded", (snapshot) => {
-    const leader = soleLeader(snapshot);
+export const clusterRules: readonly PatroniHealthRule[] = [
+  createUnconfirmedClusterRule("patroni/NoCandidate", "degraded", (snapshot) => {
+    const leader = findSoleLeader(snapshot);
     const others = snapshot.members.filter(({ member }) => member !== leader?.member);
-    if (leader === null || others.length === 0 || candidatesOf(snapshot).length > 0) return null;
-    const unseen = mayBeCandidates(snapshot).join(", ");
-    return unseen === ""
-      ? { facts: { leader: leader.member, others: names(others) } }
+    if (leader === null || others.length === 0 || listFailoverCandidates(snapshot).length > 0) return null;
+    const possibleCandidates = listPossibleCandidates(snapshot).join(", ");
+    return possibleCandidates === ""
+      ? { facts: { leader: leader.member, others: joinMemberNames(others) } }
       : {
-          facts: { leader: leader.member, others: unseen },
-          cannotTell: sentence("patroni/candidates-not-seen", { members: unseen }),
+          facts: { leader: leader.member, others: possibleCandidates },
+          cannotTell: createMessage("patroni/candidates-not-seen", { members: possibleCandidates }),
         };
   }),
-  whole("patroni/Paused", "watch", (snapshot) => {
-    const told = answering(snapshot).filter(({ standing }) => standing.status.isPaused);
-    if (told.length === 0) return null;
-    return { facts: { members: names(told) }, evidence: evidenceOf(told, "status") };
+  createClusterRule("patroni/Paused", "watch", (snapshot) => {
+    const reporting = listRespondingMembers(snapshot).filter(({ standing }) => standing.status.isPaused);
+    if (reporting.length === 0) return null;
+    return { facts: { members: joinMemberNames(reporting) }, evidence: listEvidenceIds(reporting, "status") };
   }),
-  whole("patroni/SynchronousMissing", "degraded", (snapshot) => {
-    const leader = soleLeader(snapshot);
-    if (leader === null || snapshot.settings?.isSynchronous !== true || listedSynchronous(snapshot).length > 0)
+  createClusterRule("patroni/SynchronousMissing", "degraded", (snapshot) => {
+    const leader = findSoleLeader(snapshot);
+    if (leader === null || snapshot.settings?.isSynchronous !== true || listSynchronousStandbys(snapshot).length > 0)
       return null;
     const { isStrict } = snapshot.settings;
     return {
@@ -42,26 +42,26 @@ export const clusterRules: readonly Rule[] = [
       evidence: [leader.cluster.evidence.id],
     };
   }),
-  whole("patroni/SynchronousTooFew", "watch", (snapshot) => {
-    const leader = soleLeader(snapshot);
+  createClusterRule("patroni/SynchronousTooFew", "watch", (snapshot) => {
+    const leader = findSoleLeader(snapshot);
     if (leader === null || snapshot.settings?.isSynchronous !== true) return null;
-    const has = listedSynchronous(snapshot).length;
+    const has = listSynchronousStandbys(snapshot).length;
     const wanted = snapshot.settings.synchronousCount;
     if (has === 0 || has >= wanted) return null;
-    return { facts: { leader: leader.member, has, wanted }, evidence: evidenceOf([leader], "cluster", "settings") };
+    return { facts: { leader: leader.member, has, wanted }, evidence: listEvidenceIds([leader], "cluster", "settings") };
   }),
-  whole("patroni/FailsafeActive", "degraded", (snapshot) => {
-    const told = answering(snapshot).filter(({ standing }) => standing.status.isFailsafeActive);
-    return told.length === 0 ? null : { facts: { members: names(told) }, evidence: evidenceOf(told, "status") };
+  createClusterRule("patroni/FailsafeActive", "degraded", (snapshot) => {
+    const reporting = listRespondingMembers(snapshot).filter(({ standing }) => standing.status.isFailsafeActive);
+    return reporting.length === 0 ? null : { facts: { members: joinMemberNames(reporting) }, evidence: listEvidenceIds(reporting, "status") };
   }),
   {
     code: "patroni/StoreUnwell",
     level: "watch",
     find: (snapshot) => {
-      const { lost, isLost } = storeSaid(snapshot);
+      const { lost, isLost } = assessDcs(snapshot);
       if (lost === 0 || isLost) return [];
       return snapshot.members
-        .filter((member) => isWitness(member) && isStoreGone(member.store))
+        .filter((member) => hasValidDcsCheck(member) && isDcsDown(member.store))
         .map(({ member, site, store }) => ({
           subject: { kind: "member", member },
           facts: {
@@ -73,13 +73,13 @@ export const clusterRules: readonly Rule[] = [
         }));
     },
   },
-  each("patroni/StoreNotSeen", "degraded", ({ status, storeStoodStill }, { settings }) => {
+  createMemberRule("patroni/StoreNotSeen", "degraded", ({ status, storeStoodStill }, { settings }) => {
     if (status.kind !== "value" || status.value.storeSeenAt === null || settings === null || !storeStoodStill)
       return null;
     const ageMs = status.evidence.takenAt - status.value.storeSeenAt;
     return ageMs > settings.ttlMs + clockToleranceMs ? { facts: { ageMs, ttlMs: settings.ttlMs } } : null;
   }),
-  each("patroni/NotListed", "degraded", (member, { view }) =>
+  createMemberRule("patroni/NotListed", "degraded", (member, { view }) =>
     view !== null && member.listed === null ? { of: "cluster" } : null,
   ),
   {
@@ -92,38 +92,38 @@ export const clusterRules: readonly Rule[] = [
         .map(({ name, host }) => ({
           subject: { kind: "object", object: name, member: name },
           facts: { name, host: host ?? "?" },
-          evidence: evidenceOf(members, "cluster"),
+          evidence: listEvidenceIds(members, "cluster"),
         })),
   },
-  each("patroni/PendingRestart", "watch", ({ status }) =>
+  createMemberRule("patroni/PendingRestart", "watch", ({ status }) =>
     status.kind === "value" && status.value.needsRestart ? {} : null,
   ),
-  each("patroni/WatchdogFailed", "degraded", ({ status }) =>
+  createMemberRule("patroni/WatchdogFailed", "degraded", ({ status }) =>
     status.kind === "value" && status.value.hasWatchdogFailed ? {} : null,
   ),
-  whole("patroni/SwitchoverScheduled", "watch", ({ view }) =>
+  createClusterRule("patroni/SwitchoverScheduled", "watch", ({ view }) =>
     view?.scheduledSwitchover == null
       ? null
       : { facts: { at: Date.parse(view.scheduledSwitchover.at), to: view.scheduledSwitchover.to } },
   ),
-  whole("patroni/LeaderChanging", "watch", (snapshot) => {
-    const teller = soleLeader(snapshot) ?? answering(snapshot)[0];
-    if (teller?.history.kind !== "value") return null;
-    const { takenAt, id } = teller.history.evidence;
-    const recent = teller.history.value.filter(({ at }) => at !== null && takenAt - at < dayMs).length;
-    return recent < flappingChanges ? null : { facts: { changes: recent }, evidence: [id] };
+  createClusterRule("patroni/LeaderChanging", "watch", (snapshot) => {
+    const sourceMember = findSoleLeader(snapshot) ?? listRespondingMembers(snapshot)[0];
+    if (sourceMember?.history.kind !== "value") return null;
+    const { takenAt, id } = sourceMember.history.evidence;
+    const recent = sourceMember.history.value.filter(({ at }) => at !== null && takenAt - at < dayMs).length;
+    return recent < flappingChangesPerDay ? null : { facts: { changes: recent }, evidence: [id] };
   }),
-  whole("patroni/TimesUnsafe", "watch", ({ settings, members }) => {
+  createClusterRule("patroni/TimesUnsafe", "watch", ({ settings, members }) => {
     if (settings === null || settings.loopWaitMs + 2 * settings.retryTimeoutMs <= settings.ttlMs) return null;
     const { ttlMs, loopWaitMs, retryTimeoutMs } = settings;
-    return { facts: { ttlMs, loopWaitMs, retryTimeoutMs }, evidence: evidenceOf(members, "settings") };
+    return { facts: { ttlMs, loopWaitMs, retryTimeoutMs }, evidence: listEvidenceIds(members, "settings") };
   }),
-  each("patroni/KeepsRestarting", "degraded", (member) => (member.keepsRestarting ? { of: "liveness" } : null)),
-  whole("patroni/VersionsDiffer", "watch", (snapshot) => {
-    const told = answering(snapshot);
-    if (new Set(told.map(({ standing }) => standing.status.version)).size < 2) return null;
+  createMemberRule("patroni/KeepsRestarting", "degraded", (member) => (member.keepsRestarting ? { of: "liveness" } : null)),
+  createClusterRule("patroni/VersionsDiffer", "watch", (snapshot) => {
+    const reporting = listRespondingMembers(snapshot);
+    if (new Set(reporting.map(({ standing }) => standing.status.version)).size < 2) return null;
     return {
-      facts: { members: told.map(({ member, standing }) => `${member}: ${standing.status.version}`).join(", ") },
+      facts: { members: reporting.map(({ member, standing }) => `${member}: ${standing.status.version}`).join(", ") },
     };
   }),
 ];

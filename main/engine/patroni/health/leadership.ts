@@ -1,22 +1,22 @@
 import type { FindingCode } from "../../../../contract/model/health";
-import { sentence } from "../../../../contract/i18n/message";
-import { each, evidenceOf, names, whole, wholeOrDoubt, type Rule } from "./rule";
+import { createMessage } from "../../../../contract/i18n/message";
+import { createMemberRule, listEvidenceIds, joinMemberNames, createClusterRule, createUnconfirmedClusterRule, type PatroniHealthRule } from "./rule";
 import {
-  answering,
-  leaderIn,
-  memberNamed,
-  namedLeaders,
-  receivesFromElsewhere,
-  standbyLeader,
-  timelineOf,
-  undetermined,
-  writers,
+  listRespondingMembers,
+  getLeaderName,
+  toInventoryName,
+  listReportedLeaders,
+  isReceivingWal,
+  findStandbyLeader,
+  getTimeline,
+  listPossiblyWritableMembers,
+  listWritableMembers,
 } from "../snapshot";
-import { identifiersIn } from "../candidates";
-import { storeSaid } from "../store";
-import { toldByMajority } from "../../shared/told-by-most";
+import { listSystemIdentifiers } from "../candidates";
+import { assessDcs } from "../store";
+import { findMajorityValue } from "../../shared/told-by-most";
 
-const withoutLeader: readonly FindingCode[] = [
+const leaderLossSymptoms: readonly FindingCode[] = [
   "patroni/PatroniStopped",
   "patroni/PatroniHung",
   "patroni/ServerNotRunning",
@@ -26,12 +26,12 @@ const withoutLeader: readonly FindingCode[] = [
 ];
 
 /** Health rules for the writable primary, the leader key and the DCS. */
-export const leadershipRules: readonly Rule[] = [
-  whole(
+export const leadershipRules: readonly PatroniHealthRule[] = [
+  createClusterRule(
     "patroni/StoreLost",
     "critical",
     (snapshot) => {
-      const { asked, isLost } = storeSaid(snapshot);
+      const { asked, isLost } = assessDcs(snapshot);
       if (!isLost) return null;
       const isFailsafe = snapshot.settings?.isFailsafe === true;
       const kind = snapshot.members.find(({ site }) => site.settings.storeKind !== "")?.site.settings.storeKind ?? "";
@@ -39,36 +39,36 @@ export const leadershipRules: readonly Rule[] = [
         facts: {
           kind,
           asked,
-          named: namedLeaders(snapshot)
+          named: listReportedLeaders(snapshot)
             .filter((name) => name !== null)
             .join(", "),
-          writing: names(writers(snapshot)),
+          writing: joinMemberNames(listWritableMembers(snapshot)),
         },
-        ...(isFailsafe && writers(snapshot).length === 1 && { level: "degraded" as const }),
-        evidence: evidenceOf(snapshot.members, "store", "status"),
+        ...(isFailsafe && listWritableMembers(snapshot).length === 1 && { level: "degraded" as const }),
+        evidence: listEvidenceIds(snapshot.members, "store", "status"),
       };
     },
-    ["patroni/NoLeader", "patroni/StoreUnwell", "patroni/StoreNotSeen", ...withoutLeader],
+    ["patroni/NoLeader", "patroni/StoreUnwell", "patroni/StoreNotSeen", ...leaderLossSymptoms],
   ),
-  whole(
+  createClusterRule(
     "patroni/TwoPrimaries",
     "critical",
     (snapshot) => {
-      const taking = writers(snapshot);
-      if (taking.length < 2) return null;
+      const writableMembers = listWritableMembers(snapshot);
+      if (writableMembers.length < 2) return null;
       // A member whose Patroni uses a different DCS can be the leader there, so trust the leader key that most members
       // see.
-      const most = toldByMajority(
-        snapshot.members.flatMap(({ cluster: view }) => (view.kind === "value" ? [leaderIn(view.value) ?? ""] : [])),
+      const majorityValue = findMajorityValue(
+        snapshot.members.flatMap(({ cluster: view }) => (view.kind === "value" ? [getLeaderName(view.value) ?? ""] : [])),
       );
-      const named = most === null || most === "" ? namedLeaders(snapshot).filter((name) => name !== null) : [most];
+      const named = majorityValue === null || majorityValue === "" ? listReportedLeaders(snapshot).filter((name) => name !== null) : [majorityValue];
       return {
         facts: {
-          members: taking.map((member) => `${member.member} (${timelineOf(member) ?? "?"})`).join(", "),
-          named: named.map((name) => memberNamed(snapshot, name)).join(", "),
-          others: names(taking.filter(({ name }) => !named.includes(name))),
+          members: writableMembers.map((member) => `${member.member} (${getTimeline(member) ?? "?"})`).join(", "),
+          named: named.map((name) => toInventoryName(snapshot, name)).join(", "),
+          others: joinMemberNames(writableMembers.filter(({ name }) => !named.includes(name))),
         },
-        evidence: evidenceOf(taking, "status", "postmaster", "server"),
+        evidence: listEvidenceIds(writableMembers, "status", "postmaster", "server"),
       };
     },
     [
@@ -81,36 +81,36 @@ export const leadershipRules: readonly Rule[] = [
       "patroni/NotListed",
     ],
   ),
-  wholeOrDoubt(
+  createUnconfirmedClusterRule(
     "patroni/NoLeader",
     "critical",
     (snapshot) => {
       if (
-        writers(snapshot).length > 0 ||
-        answering(snapshot).some(({ standing }) => standing.kind === "standby-leader")
+        listWritableMembers(snapshot).length > 0 ||
+        listRespondingMembers(snapshot).some(({ standing }) => standing.kind === "standby-leader")
       )
         return null;
-      const named = namedLeaders(snapshot).filter((name) => name !== null);
-      const missing = undetermined(snapshot);
-      const strangers = named.filter((name) => !snapshot.members.some((member) => member.name === name));
-      const facts = { named: named.map((name) => memberNamed(snapshot, name)).join(", ") };
-      const evidence = evidenceOf(snapshot.members, "status", "cluster", "postmaster");
-      if (strangers.length > 0)
+      const named = listReportedLeaders(snapshot).filter((name) => name !== null);
+      const missing = listPossiblyWritableMembers(snapshot);
+      const unmonitoredLeaders = named.filter((name) => !snapshot.members.some((member) => member.name === name));
+      const facts = { named: named.map((name) => toInventoryName(snapshot, name)).join(", ") };
+      const evidence = listEvidenceIds(snapshot.members, "status", "cluster", "postmaster");
+      if (unmonitoredLeaders.length > 0)
         return {
           facts,
           evidence,
-          cannotTell: sentence("patroni/leader-not-kept-here", { leader: strangers.join(", ") }),
+          cannotTell: createMessage("patroni/leader-not-kept-here", { leader: unmonitoredLeaders.join(", ") }),
         };
       // An unreachable member may be the leader, and is the leader if the other members report it as such.
       return missing.length === 0 && snapshot.members.length > 0
         ? { facts, evidence }
-        : { facts, evidence, cannotTell: sentence("patroni/not-all-seen", { members: names(missing) }) };
+        : { facts, evidence, cannotTell: createMessage("patroni/not-all-seen", { members: joinMemberNames(missing) }) };
     },
-    withoutLeader,
+    leaderLossSymptoms,
   ),
-  wholeOrDoubt("patroni/StandbyClusterUnfed", "degraded", (snapshot) => {
-    const leader = standbyLeader(snapshot);
-    const receives = leader === null ? true : receivesFromElsewhere(leader);
+  createUnconfirmedClusterRule("patroni/StandbyClusterUnfed", "degraded", (snapshot) => {
+    const leader = findStandbyLeader(snapshot);
+    const receives = leader === null ? true : isReceivingWal(leader);
     if (leader === null || receives === true) return null;
     const { replayedAt, replicationState } = leader.standing.status;
     const facts = {
@@ -118,14 +118,14 @@ export const leadershipRules: readonly Rule[] = [
       since: replayedAt === null ? "patroni/unfed.no-change" : "patroni/unfed.since",
       replayedAt: replayedAt ?? 0,
     };
-    const evidence = evidenceOf([leader], "status", "postmaster", "server", "settings");
+    const evidence = listEvidenceIds([leader], "status", "postmaster", "server", "settings");
     if (receives === null)
-      return { facts, evidence, cannotTell: sentence("patroni/receiver-not-seen", { member: leader.member }) };
+      return { facts, evidence, cannotTell: createMessage("patroni/receiver-not-seen", { member: leader.member }) };
     return snapshot.settings?.mayFollowArchive === true || replicationState !== null
-      ? { facts, evidence, cannotTell: sentence("patroni/may-follow-archive", { member: leader.member }) }
+      ? { facts, evidence, cannotTell: createMessage("patroni/may-follow-archive", { member: leader.member }) }
       : { facts, evidence };
   }),
-  each(
+  createMemberRule(
     "patroni/PrimaryUnguarded",
     "critical",
     ({ takesWrites, standing, postmaster }) =>
@@ -139,22 +139,22 @@ export const leadershipRules: readonly Rule[] = [
         : null,
     ["patroni/PatroniHung", "patroni/PatroniStopped"],
   ),
-  whole("patroni/LeaderViewsDiffer", "degraded", (snapshot) => {
-    if (namedLeaders(snapshot).length < 2) return null;
-    const told = snapshot.members.flatMap(({ member, cluster: view }) =>
-      view.kind === "value" ? [`${member}: ${leaderIn(view.value) ?? "-"}`] : [],
+  createClusterRule("patroni/LeaderViewsDiffer", "degraded", (snapshot) => {
+    if (listReportedLeaders(snapshot).length < 2) return null;
+    const reported = snapshot.members.flatMap(({ member, cluster: view }) =>
+      view.kind === "value" ? [`${member}: ${getLeaderName(view.value) ?? "-"}`] : [],
     );
-    return { facts: { views: told.join(", ") }, evidence: evidenceOf(snapshot.members, "cluster") };
+    return { facts: { views: reported.join(", ") }, evidence: listEvidenceIds(snapshot.members, "cluster") };
   }),
-  whole("patroni/SystemIdentifierDiffers", "critical", (snapshot) => {
-    const told = identifiersIn(snapshot);
-    if (new Set(told.map(({ id }) => id)).size < 2) return null;
-    const most = toldByMajority(told.map(({ id }) => id));
+  createClusterRule("patroni/SystemIdentifierDiffers", "critical", (snapshot) => {
+    const reported = listSystemIdentifiers(snapshot);
+    if (new Set(reported.map(({ id }) => id)).size < 2) return null;
+    const majorityValue = findMajorityValue(reported.map(({ id }) => id));
     return {
       facts: {
-        who: `patroni/strangers.${most === null ? "undecided" : "odd"}`,
-        odd: told.flatMap(({ member, id }) => (id === most ? [] : [member])).join(", "),
-        members: told.map(({ member, id }) => `${member}: ${id}`).join(", "),
+        who: `patroni/strangers.${majorityValue === null ? "undecided" : "odd"}`,
+        odd: reported.flatMap(({ member, id }) => (id === majorityValue ? [] : [member])).join(", "),
+        members: reported.map(({ member, id }) => `${member}: ${id}`).join(", "),
       },
     };
   }),

@@ -1,25 +1,25 @@
 import type { EvidenceId } from "../../../../contract/model/figure";
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import type { Doubt } from "../../engine";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { UnconfirmedDetection } from "../../engine";
 import type { MemberStatus } from "../answers";
-import { isUnknown } from "../../shared/member-process";
-import { each, type Rule } from "./rule";
+import { isUnknownState } from "../../shared/member-process";
+import { createMemberRule, type PatroniHealthRule } from "./rule";
 import {
-  answering,
+  listRespondingMembers,
   isBeingCreated,
-  lagBytes,
-  mayStreamFromUnseen,
-  notReplayedBytes,
-  soleLeader,
-  standbyLeader,
-  streams,
-  timelineOf,
-  type Standing,
+  getLagBytes,
+  mayStreamFromUnreachable,
+  getReplayLagBytes,
+  findSoleLeader,
+  findStandbyLeader,
+  isStreaming,
+  getTimeline,
+  type PatroniMemberState,
 } from "../snapshot";
 
 const lagDegradedBytes = 1 << 30;
 
-function partlyRead(member: string, evidence: EvidenceId, reason: Sentence): Doubt {
+function buildPartialReadFinding(member: string, evidence: EvidenceId, reason: Message): UnconfirmedDetection {
   return {
     subject: { kind: "object", object: evidence, member },
     facts: { member },
@@ -29,24 +29,24 @@ function partlyRead(member: string, evidence: EvidenceId, reason: Sentence): Dou
 }
 
 /** Returns whether the member replays WAL from another server, as replicas and standby leaders do. */
-function replays(standing: Standing): standing is Extract<Standing, { readonly status: MemberStatus }> {
+function isReplayingWal(standing: PatroniMemberState): standing is Extract<PatroniMemberState, { readonly status: MemberStatus }> {
   return standing.kind === "replica" || standing.kind === "standby-leader";
 }
 
 /** Health rules for individual members: whether each is running, could be read, and is replicating from the leader. */
-export const memberRules: readonly Rule[] = [
-  each("patroni/PatroniStopped", "degraded", ({ standing }) =>
+export const memberRules: readonly PatroniHealthRule[] = [
+  createMemberRule("patroni/PatroniStopped", "degraded", ({ standing }) =>
     standing.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  each("patroni/PatroniHung", "degraded", ({ standing }) =>
+  createMemberRule("patroni/PatroniHung", "degraded", ({ standing }) =>
     standing.kind === "hung" ? { facts: { pid: standing.pid }, of: "liveness" } : null,
   ),
   {
     code: "patroni/MemberNotRead",
     level: "unknown",
     find: ({ members }) =>
-      members.flatMap(({ member, standing, status }): readonly Doubt[] =>
-        isUnknown(standing) && "reason" in standing
+      members.flatMap(({ member, standing, status }): readonly UnconfirmedDetection[] =>
+        isUnknownState(standing) && "reason" in standing
           ? [
               {
                 subject: { kind: "member", member },
@@ -64,29 +64,29 @@ export const memberRules: readonly Rule[] = [
     // A member with missing readings cannot be reported as healthy. The SQL reading is optional, because the login may
     // be refused.
     find: (snapshot) =>
-      answering(snapshot).flatMap(({ member, cluster: view, settings, liveness, postmaster, server }) => [
+      listRespondingMembers(snapshot).flatMap(({ member, cluster: view, settings, liveness, postmaster, server }) => [
         ...[view, settings, liveness, postmaster].flatMap((reading) =>
-          reading.kind === "value" ? [] : [partlyRead(member, reading.evidence.id, reading.reason)],
+          reading.kind === "value" ? [] : [buildPartialReadFinding(member, reading.evidence.id, reading.reason)],
         ),
         ...(server.kind === "value" && server.value.activity === null
-          ? [partlyRead(member, server.evidence.id, sentence("patroni/sessions-not-seen"))]
+          ? [buildPartialReadFinding(member, server.evidence.id, createMessage("patroni/sessions-not-seen"))]
           : []),
       ]),
   },
-  each("patroni/ServerNotRunning", "degraded", (member) =>
+  createMemberRule("patroni/ServerNotRunning", "degraded", (member) =>
     member.standing.kind === "serverless" && !isBeingCreated(member)
       ? { facts: { state: member.standing.status.state } }
       : null,
   ),
-  each("patroni/ReplicaBeingCreated", "watch", (member) => (isBeingCreated(member) ? {} : null)),
-  each(
+  createMemberRule("patroni/ReplicaBeingCreated", "watch", (member) => (isBeingCreated(member) ? {} : null)),
+  createMemberRule(
     "patroni/TimelineBehind",
     "degraded",
     (member, snapshot) => {
-      const leader = soleLeader(snapshot) ?? standbyLeader(snapshot);
+      const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
       const [own, wanted] = [
-        member.listed?.timeline ?? timelineOf(member),
-        leader === null ? null : timelineOf(leader),
+        member.listed?.timeline ?? getTimeline(member),
+        leader === null ? null : getTimeline(leader),
       ];
       if (leader === null || member.standing.kind !== "replica" || own === null || wanted === null || own === wanted)
         return null;
@@ -95,31 +95,31 @@ export const memberRules: readonly Rule[] = [
     },
     ["patroni/NotStreaming", "patroni/ReplicaLagging"],
   ),
-  each("patroni/NotStreaming", "degraded", (member, snapshot) => {
-    const leader = soleLeader(snapshot) ?? standbyLeader(snapshot);
-    if (leader === null || member.standing.kind !== "replica" || streams(snapshot, member)) return null;
-    if (mayStreamFromUnseen(snapshot, member)) return null;
+  createMemberRule("patroni/NotStreaming", "degraded", (member, snapshot) => {
+    const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
+    if (leader === null || member.standing.kind !== "replica" || isStreaming(snapshot, member)) return null;
+    if (mayStreamFromUnreachable(snapshot, member)) return null;
     // A member tagged nostream deliberately fetches WAL from the archive (Patroni 3.3 and newer).
     if (member.listed?.tags.includes("nostream") === true) return null;
     return { facts: { leader: leader.member } };
   }),
-  each("patroni/ReplicaLagging", "watch", (member, snapshot) => {
-    const bytes = lagBytes(snapshot, member);
+  createMemberRule("patroni/ReplicaLagging", "watch", (member, snapshot) => {
+    const bytes = getLagBytes(snapshot, member);
     const allowedBytes = snapshot.settings?.allowedLagBytes;
     if (bytes === null || allowedBytes === undefined || bytes <= allowedBytes) return null;
     return { facts: { lagBytes: bytes, allowedBytes }, level: bytes >= lagDegradedBytes ? "degraded" : "watch" };
   }),
-  each(
+  createMemberRule(
     "patroni/ReplayPaused",
     "degraded",
     ({ standing }) =>
-      replays(standing) && standing.status.isReplayPaused
-        ? { facts: { bytes: notReplayedBytes(standing.status) ?? 0, next: "patroni/replay.resume" } }
+      isReplayingWal(standing) && standing.status.isReplayPaused
+        ? { facts: { bytes: getReplayLagBytes(standing.status) ?? 0, next: "patroni/replay.resume" } }
         : null,
     ["patroni/ReplayBehind"],
   ),
-  each("patroni/ReplayBehind", "watch", ({ standing }, { settings }) => {
-    const bytes = replays(standing) ? notReplayedBytes(standing.status) : null;
+  createMemberRule("patroni/ReplayBehind", "watch", ({ standing }, { settings }) => {
+    const bytes = isReplayingWal(standing) ? getReplayLagBytes(standing.status) : null;
     if (bytes === null || settings === null || bytes <= settings.allowedLagBytes) return null;
     return { facts: { notReplayedBytes: bytes }, level: bytes >= lagDegradedBytes ? "degraded" : "watch" };
   }),

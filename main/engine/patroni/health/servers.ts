@@ -1,15 +1,15 @@
-import { slotRules, workRules, type PostgresqlServer } from "../../shared/postgresql-server/health";
+import { createSlotRules, createWorkloadRules, type PostgresqlServer } from "../../shared/postgresql-server/health";
 import type { PatroniSnapshot } from "../snapshot";
-import type { Rule } from "./rule";
+import type { PatroniHealthRule } from "./rule";
 
 /**
  * The generic PostgreSQL health rules. They need an SQL login, except that archiver failures also show in the process
  * title. An inactive slot alone is not reported, because Patroni keeps a slot for every member, including those that
  * stream from another replica.
  */
-export const serverRules: readonly Rule[] = [...slotRules("patroni", asJudged), ...workRules("patroni", asJudged)];
+export const serverRules: readonly PatroniHealthRule[] = [...createSlotRules("patroni", toPostgresqlServers), ...createWorkloadRules("patroni", toPostgresqlServers)];
 
-function asJudged({ members }: PatroniSnapshot): readonly PostgresqlServer[] {
+function toPostgresqlServers({ members }: PatroniSnapshot): readonly PostgresqlServer[] {
   return members.map((member) => {
     const { takesWrites, server, postmaster } = member;
     const failedFile =

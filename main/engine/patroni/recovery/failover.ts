@@ -1,58 +1,58 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
-import { heldByPause, isSynchronous, listedSynchronous, mayMissQuorumCommits } from "../candidates";
-import { memberIn, memberNamed, undetermined, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { changeObjections, holds, layoutOf, mostAdvanced, noLeader, pauseWarnings, storeObjections } from "./judges";
-import { failOver } from "./steps";
+import { emptyPlannedSteps } from "../../shared/member-process";
+import { findPausedReplayBlocker, isSynchronous, listSynchronousStandbys, mayMissQuorumCommits } from "../candidates";
+import { findMember, toInventoryName, listPossiblyWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
+import { listRestApiBlockers, holds, listTopologyConditions, checkMostAdvanced, checkNoLeader, listPauseWarnings, listDcsBlockers } from "./judges";
+import { buildFailoverStep } from "./steps";
 
 /**
  * Promotes the chosen replica when the cluster has no leader. In that case Patroni 3.0 does not check lag, timeline or
  * synchronous state.
  */
-export const failover: RecoveryAction<PatroniSnapshot> = {
+export const failoverAction: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/failover",
   risk: "R3",
   answers: ["patroni/NoLeader"],
   verifyWithinMs: 120_000,
 
   objections: (snapshot) => {
-    const reason = noLeader(snapshot);
-    const unseen = undetermined(snapshot).map(({ member }) => sentence("patroni/may-take-writes", { member }));
-    return [...(reason === null ? [] : [reason]), ...unseen, ...storeObjections(snapshot)];
+    const reason = checkNoLeader(snapshot);
+    const unknownWriterBlockers = listPossiblyWritableMembers(snapshot).map(({ member }) => createMessage("patroni/may-take-writes", { member }));
+    return [...(reason === null ? [] : [reason]), ...unknownWriterBlockers, ...listDcsBlockers(snapshot)];
   },
   targets: (snapshot) =>
     snapshot.members
       .filter(({ standing }) => standing.kind === "replica")
       .map((target) => {
-        const reason = mostAdvanced(snapshot, target);
-        const held = heldByPause(target);
+        const reason = checkMostAdvanced(snapshot, target);
+        const pauseBlocker = findPausedReplayBlocker(target);
         const isExcluded = target.listed?.isKeptFromLeading === true;
         return {
           target: target.member,
           objections: [
-            ...changeObjections(target),
-            ...(isExcluded ? [sentence("patroni/tagged-nofailover", { member: target.member })] : []),
+            ...listRestApiBlockers(target),
+            ...(isExcluded ? [createMessage("patroni/tagged-nofailover", { member: target.member })] : []),
             ...(reason === null ? [] : [reason]),
-            ...(held === null ? [] : [held]),
-            ...synchronousObjections(snapshot, target),
+            ...(pauseBlocker === null ? [] : [pauseBlocker]),
+            ...listSynchronousBlockers(snapshot, target),
           ],
         };
       }),
 
   plan: (snapshot, targetName) => {
-    const target = memberIn(snapshot, targetName);
-    if (target === null) return nothingToDo;
+    const target = findMember(snapshot, targetName);
+    if (target === null) return emptyPlannedSteps;
     return {
-      steps: [failOver(target)],
+      steps: [buildFailoverStep(target)],
       warnings: [
-        sentence("patroni/warning.unchecked", { member: target.member }),
+        createMessage("patroni/warning.unchecked", { member: target.member }),
         ...(snapshot.settings?.isSynchronous === true && (!isSynchronous(target) || mayMissQuorumCommits(snapshot))
-          ? [sentence("patroni/warning.commits-lost", { member: target.member })]
+          ? [createMessage("patroni/warning.commits-lost", { member: target.member })]
           : []),
-        ...pauseWarnings(snapshot, target.member),
+        ...listPauseWarnings(snapshot, target.member),
       ],
-      assumptions: layoutOf(snapshot),
+      assumptions: listTopologyConditions(snapshot),
       goal: [
         holds.leads(target.member),
         ...snapshot.members
@@ -67,18 +67,18 @@ export const failover: RecoveryAction<PatroniSnapshot> = {
  * Blocks promoting an asynchronous replica while a synchronous one may be available, because only a synchronous replica
  * is guaranteed to have every acknowledged commit.
  */
-function synchronousObjections(snapshot: PatroniSnapshot, target: PatroniMember): readonly Sentence[] {
+function listSynchronousBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   if (snapshot.settings?.isSynchronous !== true || isSynchronous(target)) return [];
-  const better = listedSynchronous(snapshot).find(({ name }) => {
-    const kept = snapshot.members.find((member) => member.name === name);
-    return kept === undefined || kept.standing.kind === "replica";
+  const better = listSynchronousStandbys(snapshot).find(({ name }) => {
+    const monitoredMember = snapshot.members.find((member) => member.name === name);
+    return monitoredMember === undefined || monitoredMember.standing.kind === "replica";
   });
   return better === undefined
     ? []
     : [
-        sentence("patroni/another-is-synchronous", {
+        createMessage("patroni/another-is-synchronous", {
           member: target.member,
-          other: memberNamed(snapshot, better.name),
+          other: toInventoryName(snapshot, better.name),
         }),
       ];
 }

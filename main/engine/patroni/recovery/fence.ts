@@ -1,14 +1,14 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { controlObjections, hungPid, nothingToDo } from "../../shared/member-process";
+import { listControlBlockers, getHungPid, emptyPlannedSteps } from "../../shared/member-process";
 import { findContainer } from "../../shared/control/container";
-import { endHungEffect } from "../../shared/service";
-import { controlOf } from "../../shared/service-control";
-import { memberIn, serverPid, timelineOf, writers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
+import { createKillEffect } from "../../shared/service";
+import { parseServiceControl } from "../../shared/service-control";
+import { findMember, getPostmasterPid, getTimeline, listWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import { checks, holds } from "./judges";
-import { none, patroniSteps } from "./steps";
+import { markIrreversible, patroniProcessSteps } from "./steps";
 
-const killMs = 30_000;
+const killTimeoutMs = 30_000;
 
 /**
  * Fences a replaced leader whose Patroni is hung or stopped, as a watchdog would: kills PostgreSQL and leaves it down.
@@ -21,34 +21,34 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
   verifyWithinMs: 60_000,
   byItself: { kind: "fence", answers: ["patroni/TwoPrimaries"] },
 
-  objections: (snapshot) => (writers(snapshot).length === 2 ? [] : [sentence("patroni/not-two-primaries")]),
+  objections: (snapshot) => (listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")]),
   targets: (snapshot) =>
-    writers(snapshot)
+    listWritableMembers(snapshot)
       .filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung")
-      .map((target) => ({ target: target.member, objections: objectionsTo(snapshot, target) })),
+      .map((target) => ({ target: target.member, objections: listTargetBlockers(snapshot, target) })),
 
   plan: (snapshot, member) => {
-    const target = memberIn(snapshot, member);
-    const leader = writers(snapshot).find((one) => one.member !== member)?.member;
-    const pid = target === null ? null : serverPid(target);
-    if (target === null || leader === undefined || pid === null) return nothingToDo;
-    const kill = killServer(target, pid);
-    const doubts = doubtsOn(snapshot, target, leader);
+    const target = findMember(snapshot, member);
+    const leader = listWritableMembers(snapshot).find((one) => one.member !== member)?.member;
+    const pid = target === null ? null : getPostmasterPid(target);
+    if (target === null || leader === undefined || pid === null) return emptyPlannedSteps;
+    const kill = buildKillServerStep(target, pid);
+    const risks = listFencingRisks(snapshot, target, leader);
     return {
-      ...(doubts.length > 0 && { risk: "R3" }),
+      ...(risks.length > 0 && { risk: "R3" }),
       // Kill PostgreSQL first, because a service manager that stops Patroni may resume every frozen process in the
       // unit.
-      steps: [kill, ...endPatroni(target)],
-      warnings: [sentence("patroni/warning.fenced", { member, leader }), ...doubts],
+      steps: [kill, ...buildKillPatroniSteps(target)],
+      warnings: [createMessage("patroni/warning.fenced", { member, leader }), ...risks],
       assumptions: [...kill.preconditions, holds.takesWrites(leader)],
       goal: [holds.leads(leader), holds.takesNoWrites(member), holds.stopped(member)],
     };
   },
 };
 
-function objectionsTo(snapshot: PatroniSnapshot, target: PatroniMember): readonly Sentence[] {
-  const unseen = serverPid(target) === null ? sentence("patroni/not-read", { member: target.member }) : null;
-  return [...controlObjections("patroni", target), checks.replaced(snapshot, target), unseen].filter(
+function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
+  const unreadBlocker = getPostmasterPid(target) === null ? createMessage("patroni/not-read", { member: target.member }) : null;
+  return [...listControlBlockers("patroni", target), checks.replaced(snapshot, target), unreadBlocker].filter(
     (one) => one !== null,
   );
 }
@@ -57,34 +57,34 @@ function objectionsTo(snapshot: PatroniSnapshot, target: PatroniMember): readonl
  * Lists the uncertainties that the operator must accept before fencing. An unknown timeline is ignored for a frozen
  * server, which cannot report one and serves no clients.
  */
-function doubtsOn({ members }: PatroniSnapshot, target: PatroniMember, leader: string): readonly Sentence[] {
+function listFencingRisks({ members }: PatroniSnapshot, target: PatroniMember, leader: string): readonly Message[] {
   const { member, postmaster } = target;
   const isMajority = members.filter(({ cluster }) => cluster.kind === "value").length * 2 > members.length;
   const isFrozen = postmaster.kind === "value" && postmaster.value.kind === "running" && postmaster.value.isStopped;
   return [
-    ...(isMajority ? [] : [sentence("patroni/warning.few-witnesses", { leader })]),
-    ...(isFrozen || timelineOf(target) !== null
+    ...(isMajority ? [] : [createMessage("patroni/warning.few-witnesses", { leader })]),
+    ...(isFrozen || getTimeline(target) !== null
       ? []
-      : [sentence("patroni/warning.timeline-unread", { member, leader })]),
+      : [createMessage("patroni/warning.timeline-unread", { member, leader })]),
   ];
 }
 
-function killServer({ member, node, site, standing }: PatroniMember, pid: number): Step {
+function buildKillServerStep({ member, node, site, standing }: PatroniMember, pid: number): Step {
   // A container's user need not exist on the host.
-  const isInContainer = findContainer(controlOf(site.settings.control)) !== null;
+  const isInContainer = findContainer(parseServiceControl(site.settings.control)) !== null;
   return {
-    title: sentence("patroni/step.killServer", { member, pid }),
+    title: createMessage("patroni/step.killServer", { member, pid }),
     node,
-    effect: endHungEffect(null, isInContainer ? "root" : site.settings.account, pid),
+    effect: createKillEffect(null, isInContainer ? "root" : site.settings.account, pid),
     changes: true,
-    deadlineMs: killMs,
+    deadlineMs: killTimeoutMs,
     preconditions: [
       holds.standing({ member, standing: `patroni/role.${standing.kind}` }),
       holds.writesAs({ member, pid }),
       holds.replaced(member),
     ],
     postconditions: [holds.takesNoWrites(member)],
-    undo: none("patroni/no-undo.fenced", member),
+    undo: markIrreversible("patroni/no-undo.fenced", member),
   };
 }
 
@@ -92,9 +92,9 @@ function killServer({ member, node, site, standing }: PatroniMember, pid: number
  * Builds the step that kills a hung Patroni. If it resumed, it could overwrite the leader key that another member holds
  * (seen with 3.0.2 and etcd3).
  */
-function endPatroni(target: PatroniMember): readonly Step[] {
-  const pid = hungPid(target);
+function buildKillPatroniSteps(target: PatroniMember): readonly Step[] {
+  const pid = getHungPid(target);
   if (pid === null) return [];
-  const { takesBack: _, ...end } = patroniSteps.endHung(target, pid);
-  return [{ ...end, undo: none("patroni/no-undo.fenced", target.member) }];
+  const { takesBack: _, ...end } = patroniProcessSteps.endHung(target, pid);
+  return [{ ...end, undo: markIrreversible("patroni/no-undo.fenced", target.member) }];
 }

@@ -1,25 +1,25 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition } from "../../engine";
-import { conditionsOf, type OfMember, type OfProcess } from "../../shared/conditions";
-import { layout, processChecks } from "../../shared/member-process";
-import { isSynchronous, listedSynchronous, obstaclesTo } from "../candidates";
-import { storeSaid } from "../store";
+import { defineConditions, type MemberParams, type ProcessParams } from "../../shared/conditions";
+import { listRoleAssumptions, createProcessChecks } from "../../shared/member-process";
+import { isSynchronous, listSynchronousStandbys, listPromotionBlockers } from "../candidates";
+import { assessDcs } from "../store";
 import {
-  answering,
+  listRespondingMembers,
   isBeingCreated,
   isPaused,
-  lagBytes,
-  leaderIn,
-  memberIn,
-  memberNamed,
-  namedLeaders,
-  serverPid,
-  soleLeader,
-  streams,
-  streamsFrom,
-  timelineOf,
-  walPosition,
-  writers,
+  getLagBytes,
+  getLeaderName,
+  findMember,
+  toInventoryName,
+  listReportedLeaders,
+  getPostmasterPid,
+  findSoleLeader,
+  isStreaming,
+  isStreamingFrom,
+  getTimeline,
+  getWalPosition,
+  listWritableMembers,
   type PatroniMember,
   type PatroniSnapshot,
 } from "../snapshot";
@@ -28,150 +28,150 @@ import {
 export const {
   holds,
   checks,
-  judges: patroniJudges,
-} = conditionsOf<PatroniSnapshot>("patroni")({
-  ...processChecks("patroni", memberIn),
-  leads: (now, { member }: OfMember) => leads(now, member),
-  timeline: (now, { member, timeline: wanted }: OfMember & { readonly timeline: number }) => {
-    const target = memberIn(now, member);
-    const timeline = target === null ? null : timelineOf(target);
+  judges: patroniConditionChecks,
+} = defineConditions<PatroniSnapshot>("patroni")({
+  ...createProcessChecks("patroni", findMember),
+  leads: (now, { member }: MemberParams) => checkIsLeader(now, member),
+  timeline: (now, { member, timeline: wanted }: MemberParams & { readonly timeline: number }) => {
+    const target = findMember(now, member);
+    const timeline = target === null ? null : getTimeline(target);
     return timeline === wanted
       ? null
-      : sentence("patroni/timeline-moved", { member, timeline: String(timeline ?? "?") });
+      : createMessage("patroni/timeline-moved", { member, timeline: String(timeline ?? "?") });
   },
   timelineAfter: (now, { timeline: before }: { readonly timeline: number }) => {
-    const leader = soleLeader(now);
-    const timeline = leader === null ? null : timelineOf(leader);
-    if (timeline === null) return sentence("patroni/no-sole-leader");
-    return timeline > before ? null : sentence("patroni/timeline-as-before", { timeline });
+    const leader = findSoleLeader(now);
+    const timeline = leader === null ? null : getTimeline(leader);
+    if (timeline === null) return createMessage("patroni/no-sole-leader");
+    return timeline > before ? null : createMessage("patroni/timeline-as-before", { timeline });
   },
-  noLeader: (now) => noLeader(now),
-  candidate: (now, { member }: OfMember) => {
-    const target = memberIn(now, member);
-    return target === null ? sentence("patroni/is-not-replica", { member }) : (obstaclesTo(now, target)[0] ?? null);
+  noLeader: (now) => checkNoLeader(now),
+  candidate: (now, { member }: MemberParams) => {
+    const target = findMember(now, member);
+    return target === null ? createMessage("patroni/is-not-replica", { member }) : (listPromotionBlockers(now, target)[0] ?? null);
   },
-  streamsFromLeader: (now, { member }: OfMember) => {
-    const target = memberIn(now, member);
-    return target === null ? sentence("patroni/is-not-replica", { member }) : notFed(now, target);
+  streamsFromLeader: (now, { member }: MemberParams) => {
+    const target = findMember(now, member);
+    return target === null ? createMessage("patroni/is-not-replica", { member }) : checkStreamsFromLeader(now, target);
   },
-  mostAdvanced: (now, { member }: OfMember) => {
-    const target = memberIn(now, member);
-    return target === null ? sentence("patroni/is-not-replica", { member }) : mostAdvanced(now, target);
+  mostAdvanced: (now, { member }: MemberParams) => {
+    const target = findMember(now, member);
+    return target === null ? createMessage("patroni/is-not-replica", { member }) : checkMostAdvanced(now, target);
   },
-  follows: (now, { member }: OfMember) => follows(now, member),
+  follows: (now, { member }: MemberParams) => checkFollowsLeader(now, member),
   /** Also requires that Patroni is not paused, because a paused Patroni leaves PostgreSQL running when it stops. */
-  allFollow: (now): Sentence | null => {
-    const leader = soleLeader(now)?.member;
-    if (leader === undefined) return sentence("patroni/no-sole-leader");
-    const reasons = now.members.map(({ member }) => (member === leader ? leads : follows)(now, member));
-    return reasons.find((one) => one !== null) ?? pauseIs(now, false);
+  allFollow: (now): Message | null => {
+    const leader = findSoleLeader(now)?.member;
+    if (leader === undefined) return createMessage("patroni/no-sole-leader");
+    const reasons = now.members.map(({ member }) => (member === leader ? checkIsLeader : checkFollowsLeader)(now, member));
+    return reasons.find((one) => one !== null) ?? checkPauseState(now, false);
   },
-  paused: (now) => pauseIs(now, true),
-  notPaused: (now) => pauseIs(now, false),
+  paused: (now) => checkPauseState(now, true),
+  notPaused: (now) => checkPauseState(now, false),
   /** Requires both that synchronous mode is enabled and that a synchronous replica exists. */
   synchronous: (now) =>
-    now.settings?.isSynchronous === true && listedSynchronous(now).length > 0
+    now.settings?.isSynchronous === true && listSynchronousStandbys(now).length > 0
       ? null
-      : sentence("patroni/not-synchronous-yet"),
-  asynchronous: (now) => (now.settings?.isSynchronous === false ? null : sentence("patroni/synchronous-is-on")),
-  startedAfter: (now, { member, startedAt: before }: OfMember & { readonly startedAt: number }) => {
-    const status = memberIn(now, member)?.status;
+      : createMessage("patroni/not-synchronous-yet"),
+  asynchronous: (now) => (now.settings?.isSynchronous === false ? null : createMessage("patroni/synchronous-is-on")),
+  startedAfter: (now, { member, startedAt: before }: MemberParams & { readonly startedAt: number }) => {
+    const status = findMember(now, member)?.status;
     const startedAt = status?.kind === "value" ? status.value.startedAt : null;
-    return startedAt !== null && startedAt > before ? null : sentence("patroni/not-started-anew", { member });
+    return startedAt !== null && startedAt > before ? null : createMessage("patroni/not-started-anew", { member });
   },
-  takesWrites: (now, { member }: OfMember) =>
-    memberIn(now, member)?.takesWrites === true ? null : sentence("patroni/does-not-take-writes", { member }),
-  takesNoWrites: (now, { member }: OfMember) =>
-    memberIn(now, member)?.takesWrites === false ? null : sentence("patroni/may-take-writes", { member }),
-  anotherTakesWrites: (now, { member }: OfMember) => anotherTakesWrites(now, member),
-  writesAs: (now, { member, pid }: OfProcess) =>
-    writers(now).some((one) => one.member === member && serverPid(one) === pid)
+  takesWrites: (now, { member }: MemberParams) =>
+    findMember(now, member)?.takesWrites === true ? null : createMessage("patroni/does-not-take-writes", { member }),
+  takesNoWrites: (now, { member }: MemberParams) =>
+    findMember(now, member)?.takesWrites === false ? null : createMessage("patroni/may-take-writes", { member }),
+  anotherTakesWrites: (now, { member }: MemberParams) => checkOtherLeaderWritable(now, member),
+  writesAs: (now, { member, pid }: ProcessParams) =>
+    listWritableMembers(now).some((one) => one.member === member && getPostmasterPid(one) === pid)
       ? null
-      : sentence("patroni/does-not-take-writes", { member }),
-  replaced: (now, { member }: OfMember) => anotherTakesWrites(now, member) ?? notReplaced(now, member),
-  answers: (now, { member }: OfMember) =>
-    memberIn(now, member)?.status.kind === "value" ? null : sentence("patroni/does-not-answer", { member }),
+      : createMessage("patroni/does-not-take-writes", { member }),
+  replaced: (now, { member }: MemberParams) => checkOtherLeaderWritable(now, member) ?? checkWasReplaced(now, member),
+  answers: (now, { member }: MemberParams) =>
+    findMember(now, member)?.status.kind === "value" ? null : createMessage("patroni/does-not-answer", { member }),
 });
 
 /**
  * Returns a blocker unless the member streams directly from the leader. At shutdown PostgreSQL waits only for directly
  * connected replicas (tested on 15), so a cascading replica could miss acknowledged commits.
  */
-export function notFed(now: PatroniSnapshot, target: PatroniMember): Sentence | null {
-  const leader = soleLeader(now);
-  if (leader === null) return sentence("patroni/no-sole-leader");
-  return streamsFrom(leader, target)
+export function checkStreamsFromLeader(now: PatroniSnapshot, target: PatroniMember): Message | null {
+  const leader = findSoleLeader(now);
+  if (leader === null) return createMessage("patroni/no-sole-leader");
+  return isStreamingFrom(leader, target)
     ? null
-    : sentence("patroni/does-not-stream", { member: target.member, leader: leader.member });
+    : createMessage("patroni/does-not-stream", { member: target.member, leader: leader.member });
 }
 
 /**
  * Checks the leader by name, because Patroni returns 200 even if it promoted a different member than the one requested.
  */
-function leads(now: PatroniSnapshot, member: string): Sentence | null {
-  const leader = soleLeader(now);
+function checkIsLeader(now: PatroniSnapshot, member: string): Message | null {
+  const leader = findSoleLeader(now);
   if (leader?.member === member) return null;
   if (leader === null)
-    return sentence("patroni/leads-not-yet", { member, named: namedText(now), writing: writersText(now) });
-  return sentence("patroni/another-leads", { member, leader: leader.member });
+    return createMessage("patroni/leads-not-yet", { member, named: formatReportedLeaders(now), writing: formatWritableMembers(now) });
+  return createMessage("patroni/another-leads", { member, leader: leader.member });
 }
 
-function namedText(now: PatroniSnapshot): string {
-  return namedLeaders(now)
-    .map((name) => (name === null ? "-" : memberNamed(now, name)))
+function formatReportedLeaders(now: PatroniSnapshot): string {
+  return listReportedLeaders(now)
+    .map((name) => (name === null ? "-" : toInventoryName(now, name)))
     .join(", ");
 }
 
-function writersText(now: PatroniSnapshot): string {
-  return writers(now)
+function formatWritableMembers(now: PatroniSnapshot): string {
+  return listWritableMembers(now)
     .map(({ member }) => member)
     .join(", ");
 }
 
 /** Passes if no responding member reports a leader and no server is known to accept writes. */
-export function noLeader(now: PatroniSnapshot): Sentence | null {
-  if (writers(now).length > 0) return sentence("patroni/somebody-takes-writes", { members: writersText(now) });
-  const named = namedLeaders(now).filter((name) => name !== null);
-  const isUnlocked = answering(now).length > 0 && answering(now).every(({ standing }) => standing.status.isUnlocked);
+export function checkNoLeader(now: PatroniSnapshot): Message | null {
+  if (listWritableMembers(now).length > 0) return createMessage("patroni/somebody-takes-writes", { members: formatWritableMembers(now) });
+  const named = listReportedLeaders(now).filter((name) => name !== null);
+  const isUnlocked = listRespondingMembers(now).length > 0 && listRespondingMembers(now).every(({ standing }) => standing.status.isUnlocked);
   return named.length === 0 && isUnlocked
     ? null
-    : sentence("patroni/leader-is-named", { leader: named.map((name) => memberNamed(now, name)).join(", ") });
+    : createMessage("patroni/leader-is-named", { leader: named.map((name) => toInventoryName(now, name)).join(", ") });
 }
 
-export function follows(now: PatroniSnapshot, member: string): Sentence | null {
-  const target = memberIn(now, member);
-  const leader = soleLeader(now);
-  if (leader === null) return sentence("patroni/no-sole-leader");
-  if (target?.standing.kind !== "replica") return sentence("patroni/is-not-replica", { member });
-  if (!streams(now, target)) return sentence("patroni/does-not-stream", { member, leader: leader.member });
-  const [timeline, wanted] = [timelineOf(target), timelineOf(leader)];
+export function checkFollowsLeader(now: PatroniSnapshot, member: string): Message | null {
+  const target = findMember(now, member);
+  const leader = findSoleLeader(now);
+  if (leader === null) return createMessage("patroni/no-sole-leader");
+  if (target?.standing.kind !== "replica") return createMessage("patroni/is-not-replica", { member });
+  if (!isStreaming(now, target)) return createMessage("patroni/does-not-stream", { member, leader: leader.member });
+  const [timeline, wanted] = [getTimeline(target), getTimeline(leader)];
   const listed = target.listed?.timeline ?? timeline;
   return timeline === wanted && listed === wanted
     ? null
-    : sentence("patroni/other-timeline", { member, timeline: listed ?? 0, leaderTimeline: wanted ?? 0 });
+    : createMessage("patroni/other-timeline", { member, timeline: listed ?? 0, leaderTimeline: wanted ?? 0 });
 }
 
 /**
  * Checks the pause flag both in the DCS and in each member's own status, because a member applies the change only in
  * its next HA loop.
  */
-function pauseIs(now: PatroniSnapshot, wanted: boolean): Sentence | null {
-  const told = now.members.flatMap(({ cluster, status }) =>
+function checkPauseState(now: PatroniSnapshot, wanted: boolean): Message | null {
+  const pauseFlags = now.members.flatMap(({ cluster, status }) =>
     [cluster, status].flatMap((reading) => (reading.kind === "value" ? [reading.value.isPaused] : [])),
   );
-  if (told.length === 0) return sentence("patroni/nobody-answers");
-  return told.every((isPaused) => isPaused === wanted)
+  if (pauseFlags.length === 0) return createMessage("patroni/nobody-answers");
+  return pauseFlags.every((isPaused) => isPaused === wanted)
     ? null
-    : sentence(wanted ? "patroni/is-not-paused" : "patroni/is-paused");
+    : createMessage(wanted ? "patroni/is-not-paused" : "patroni/is-paused");
 }
 
-export function anotherTakesWrites(now: PatroniSnapshot, member: string): Sentence | null {
-  const others = writers(now).filter((writer) => writer.member !== member);
+export function checkOtherLeaderWritable(now: PatroniSnapshot, member: string): Message | null {
+  const others = listWritableMembers(now).filter((writer) => writer.member !== member);
   const [other] = others;
   const isNamed =
     other !== undefined &&
-    answering(now).some(({ cluster }) => cluster.kind === "value" && leaderIn(cluster.value) === other.name);
-  return others.length === 1 && isNamed ? null : sentence("patroni/no-other-leader", { member });
+    listRespondingMembers(now).some(({ cluster }) => cluster.kind === "value" && getLeaderName(cluster.value) === other.name);
+  return others.length === 1 && isNamed ? null : createMessage("patroni/no-other-leader", { member });
 }
 
 /**
@@ -179,62 +179,62 @@ export function anotherTakesWrites(now: PatroniSnapshot, member: string): Senten
  * cluster in a wiped DCS, and a manual promotion during a pause do not count. In a two-member cluster, the other
  * member's report is the only evidence.
  */
-function notReplaced(now: PatroniSnapshot, member: string): Sentence | null {
-  const witnesses = now.members.filter(({ cluster }) => cluster.kind === "value").length;
-  const isAgreed = namedLeaders(now).length === 1 && witnesses * 2 > now.members.length - 1;
-  const [own, theirs] = [memberIn(now, member), writers(now).find((one) => one.member !== member)].map((one) =>
-    one == null ? null : timelineOf(one),
+function checkWasReplaced(now: PatroniSnapshot, member: string): Message | null {
+  const reportingCount = now.members.filter(({ cluster }) => cluster.kind === "value").length;
+  const isAgreed = listReportedLeaders(now).length === 1 && reportingCount * 2 > now.members.length - 1;
+  const [own, theirs] = [findMember(now, member), listWritableMembers(now).find((one) => one.member !== member)].map((one) =>
+    one == null ? null : getTimeline(one),
   );
   const wasPromoted = (theirs ?? 0) > (own ?? 1);
-  return isAgreed && wasPromoted ? pauseIs(now, false) : sentence("patroni/not-replaced", { member });
+  return isAgreed && wasPromoted ? checkPauseState(now, false) : createMessage("patroni/not-replaced", { member });
 }
 
 /**
  * Passes if no responding replica has a later timeline or more WAL than the target. WAL that the target lacks would be
  * lost.
  */
-export function mostAdvanced(now: PatroniSnapshot, target: PatroniMember): Sentence | null {
-  const own = reachOf(target);
-  if (own === null) return sentence("patroni/lag-unknown", { member: target.member });
-  for (const other of answering(now)) {
+export function checkMostAdvanced(now: PatroniSnapshot, target: PatroniMember): Message | null {
+  const own = getWalProgress(target);
+  if (own === null) return createMessage("patroni/lag-unknown", { member: target.member });
+  for (const other of listRespondingMembers(now)) {
     if (other.member === target.member) continue;
-    const reach = reachOf(other);
-    if (reach === null) return sentence("patroni/lag-unknown", { member: other.member });
-    const isAhead = reach.timeline > own.timeline || (reach.timeline === own.timeline && reach.bytes > own.bytes);
+    const otherProgress = getWalProgress(other);
+    if (otherProgress === null) return createMessage("patroni/lag-unknown", { member: other.member });
+    const isAhead = otherProgress.timeline > own.timeline || (otherProgress.timeline === own.timeline && otherProgress.bytes > own.bytes);
     if (isAhead)
-      return sentence("patroni/another-has-more", {
+      return createMessage("patroni/another-has-more", {
         member: target.member,
         other: other.member,
-        bytes: Math.max(0, reach.bytes - own.bytes),
+        bytes: Math.max(0, otherProgress.bytes - own.bytes),
       });
   }
   return null;
 }
 
-function reachOf(member: PatroniMember): { readonly timeline: number; readonly bytes: number } | null {
+function getWalProgress(member: PatroniMember): { readonly timeline: number; readonly bytes: number } | null {
   if (member.status.kind !== "value") return null;
-  const bytes = walPosition(member.status.value);
-  const timeline = timelineOf(member);
+  const bytes = getWalPosition(member.status.value);
+  const timeline = getTimeline(member);
   return bytes === null || timeline === null ? null : { timeline, bytes };
 }
 
 /** Lists the assumptions of every plan: each member's role and the leader's timeline. */
-export function layoutOf(snapshot: PatroniSnapshot): readonly Condition[] {
-  const leader = soleLeader(snapshot);
-  const timeline = leader === null ? null : timelineOf(leader);
+export function listTopologyConditions(snapshot: PatroniSnapshot): readonly Condition[] {
+  const leader = findSoleLeader(snapshot);
+  const timeline = leader === null ? null : getTimeline(leader);
   return [
-    ...layout("patroni", snapshot.members),
+    ...listRoleAssumptions("patroni", snapshot.members),
     ...(leader === null ? [] : [holds.leads(leader.member)]),
     ...(leader === null || timeline === null ? [] : [holds.timeline({ member: leader.member, timeline })]),
   ];
 }
 
 /** Lists the reasons why the member's REST API would not accept a change. */
-export function changeObjections({ site, member, status }: PatroniMember): readonly Sentence[] {
+export function listRestApiBlockers({ site, member, status }: PatroniMember): readonly Message[] {
   return [
-    ...(status.kind === "value" ? [] : [sentence("patroni/does-not-answer", { member })]),
+    ...(status.kind === "value" ? [] : [createMessage("patroni/does-not-answer", { member })]),
     ...(site.settings.changesNeedLogin && !site.settings.restUser
-      ? [sentence("patroni/changes-need-login", { member })]
+      ? [createMessage("patroni/changes-need-login", { member })]
       : []),
   ];
 }
@@ -243,43 +243,43 @@ export function changeObjections({ site, member, status }: PatroniMember): reado
  * Blocks an action on a replica that is still being created, because it would start a second copy into the same
  * directory.
  */
-export function createdObjections(target: PatroniMember): readonly Sentence[] {
-  return isBeingCreated(target) ? [sentence("patroni/being-created", { member: target.member })] : [];
+export function listReplicaCreationBlockers(target: PatroniMember): readonly Message[] {
+  return isBeingCreated(target) ? [createMessage("patroni/being-created", { member: target.member })] : [];
 }
 
 /** Blocks an action if the DCS is down, because no request to Patroni can take effect then. */
-export function storeObjections(snapshot: PatroniSnapshot): readonly Sentence[] {
-  return storeSaid(snapshot).isLost ? [sentence("patroni/store-has-no-majority")] : [];
+export function listDcsBlockers(snapshot: PatroniSnapshot): readonly Message[] {
+  return assessDcs(snapshot).isLost ? [createMessage("patroni/store-has-no-majority")] : [];
 }
 
 /**
  * Warns if the target is the only synchronous replica. While it is stopped, commits block in strict mode and are
  * asynchronous otherwise.
  */
-export function synchronousWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Sentence[] {
-  const isOnlyOne = isSynchronous(target) && listedSynchronous(snapshot).every(({ name }) => name === target.name);
+export function listSynchronousWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
+  const isOnlyOne = isSynchronous(target) && listSynchronousStandbys(snapshot).every(({ name }) => name === target.name);
   if (snapshot.settings?.isSynchronous !== true || !isOnlyOne) return [];
   const code = snapshot.settings.isStrict
     ? "patroni/warning.commits-wait"
     : "patroni/warning.not-synchronous-meanwhile";
-  return [sentence(code, { member: target.member })];
+  return [createMessage(code, { member: target.member })];
 }
 
 /**
  * Warns about lagging replicas that can delay a switchover. A clean shutdown waits until every replica has received all
  * WAL or has been unresponsive for wal_sender_timeout (PostgreSQL 15).
  */
-export function stopWarnings(snapshot: PatroniSnapshot, target: string): readonly Sentence[] {
+export function listShutdownWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
   const allowedBytes = snapshot.settings?.allowedLagBytes ?? 0;
   const behind = snapshot.members.filter(
-    (other) => other.member !== target && streams(snapshot, other) && (lagBytes(snapshot, other) ?? 0) > allowedBytes,
+    (other) => other.member !== target && isStreaming(snapshot, other) && (getLagBytes(snapshot, other) ?? 0) > allowedBytes,
   );
   return behind.length === 0
     ? []
-    : [sentence("patroni/warning.stop-waits", { members: behind.map(({ member }) => member).join(", ") })];
+    : [createMessage("patroni/warning.stop-waits", { members: behind.map(({ member }) => member).join(", ") })];
 }
 
 /** Warns that, while Patroni is paused, no other member is promoted if the target fails to become leader. */
-export function pauseWarnings(snapshot: PatroniSnapshot, target: string): readonly Sentence[] {
-  return isPaused(snapshot) ? [sentence("patroni/warning.paused-meanwhile", { member: target })] : [];
+export function listPauseWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
+  return isPaused(snapshot) ? [createMessage("patroni/warning.paused-meanwhile", { member: target })] : [];
 }

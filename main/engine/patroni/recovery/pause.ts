@@ -1,58 +1,58 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
-import { answering, soleLeader, writers, type Answering, type PatroniSnapshot } from "../snapshot";
-import { changeObjections, holds, layoutOf, storeObjections } from "./judges";
-import { setPause } from "./steps";
+import { emptyPlannedSteps } from "../../shared/member-process";
+import { listRespondingMembers, findSoleLeader, listWritableMembers, type RespondingMember, type PatroniSnapshot } from "../snapshot";
+import { listRestApiBlockers, holds, listTopologyConditions, listDcsBlockers } from "./judges";
+import { buildPauseStep } from "./steps";
 
 /** Puts Patroni in maintenance mode. No member is promoted or demoted until Patroni is resumed. */
-export const pause: RecoveryAction<PatroniSnapshot> = {
-  ...forWholeCluster("patroni/pause", true),
+export const pauseAction: RecoveryAction<PatroniSnapshot> = {
+  ...createPauseAction("patroni/pause", true),
   answers: [],
 };
 
 /** Takes Patroni out of maintenance mode. Patroni resumes managing the cluster immediately. */
-export const resume: RecoveryAction<PatroniSnapshot> = {
-  ...forWholeCluster("patroni/resume", false),
+export const resumeAction: RecoveryAction<PatroniSnapshot> = {
+  ...createPauseAction("patroni/resume", false),
   answers: ["patroni/Paused"],
 };
 
-function forWholeCluster(action: string, paused: boolean): Omit<RecoveryAction<PatroniSnapshot>, "answers"> {
+function createPauseAction(action: string, paused: boolean): Omit<RecoveryAction<PatroniSnapshot>, "answers"> {
   return {
     action,
     risk: "R1",
     verifyWithinMs: 60_000,
     objections: (snapshot) => {
-      const teller = tellerOf(snapshot);
-      if (teller === null) return [sentence("patroni/nobody-answers")];
+      const apiMember = chooseApiMember(snapshot);
+      if (apiMember === null) return [createMessage("patroni/nobody-answers")];
       const isPaused = snapshot.view?.isPaused === true;
-      const already = isPaused === paused ? [sentence(paused ? "patroni/is-paused" : "patroni/is-not-paused")] : [];
-      return [...already, ...changeObjections(teller), ...storeObjections(snapshot)];
+      const already = isPaused === paused ? [createMessage(paused ? "patroni/is-paused" : "patroni/is-not-paused")] : [];
+      return [...already, ...listRestApiBlockers(apiMember), ...listDcsBlockers(snapshot)];
     },
     targets: (snapshot) => {
-      const teller = tellerOf(snapshot);
-      return teller === null ? [] : [{ target: teller.site.settings.scope, objections: [] }];
+      const apiMember = chooseApiMember(snapshot);
+      return apiMember === null ? [] : [{ target: apiMember.site.settings.scope, objections: [] }];
     },
     plan: (snapshot) => {
-      const teller = tellerOf(snapshot);
-      if (teller === null) return nothingToDo;
+      const apiMember = chooseApiMember(snapshot);
+      if (apiMember === null) return emptyPlannedSteps;
       const after = paused ? holds.paused() : holds.notPaused();
       return {
-        steps: [setPause(teller, paused)],
-        warnings: paused ? [sentence("patroni/warning.no-failover")] : resumeWarnings(snapshot),
-        assumptions: layoutOf(snapshot),
+        steps: [buildPauseStep(apiMember, paused)],
+        warnings: paused ? [createMessage("patroni/warning.no-failover")] : listResumeWarnings(snapshot),
+        assumptions: listTopologyConditions(snapshot),
         goal: [after],
       };
     },
   };
 }
 
-function tellerOf(snapshot: PatroniSnapshot): Answering | null {
-  return soleLeader(snapshot) ?? answering(snapshot)[0] ?? null;
+function chooseApiMember(snapshot: PatroniSnapshot): RespondingMember | null {
+  return findSoleLeader(snapshot) ?? listRespondingMembers(snapshot)[0] ?? null;
 }
 
 /** Warns about the promotion or demotion that Patroni will perform as soon as it is resumed. */
-function resumeWarnings(snapshot: PatroniSnapshot): readonly Sentence[] {
-  if (writers(snapshot).length > 1) return [sentence("patroni/warning.resume-demotes")];
-  return soleLeader(snapshot) === null ? [sentence("patroni/warning.resume-promotes")] : [];
+function listResumeWarnings(snapshot: PatroniSnapshot): readonly Message[] {
+  if (listWritableMembers(snapshot).length > 1) return [createMessage("patroni/warning.resume-demotes")];
+  return findSoleLeader(snapshot) === null ? [createMessage("patroni/warning.resume-promotes")] : [];
 }

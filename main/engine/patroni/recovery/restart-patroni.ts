@@ -1,9 +1,9 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../engine";
-import { controlObjections, nothingToDo } from "../../shared/member-process";
-import { isPaused, memberIn, soleLeader, writers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { anotherTakesWrites, createdObjections, holds, layoutOf, storeObjections, synchronousWarnings } from "./judges";
-import { patroniSteps } from "./steps";
+import { listControlBlockers, emptyPlannedSteps } from "../../shared/member-process";
+import { isPaused, findMember, findSoleLeader, listWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
+import { checkOtherLeaderWritable, listReplicaCreationBlockers, holds, listTopologyConditions, listDcsBlockers, listSynchronousWarnings } from "./judges";
+import { patroniProcessSteps } from "./steps";
 
 /** Starts a stopped Patroni, kills and starts a hung one, or restarts Patroni on a replica. */
 export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
@@ -15,34 +15,34 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
 
   objections: () => [],
   targets: (snapshot) =>
-    snapshot.members.map((target) => ({ target: target.member, objections: objectionsTo(snapshot, target) })),
+    snapshot.members.map((target) => ({ target: target.member, objections: listTargetBlockers(snapshot, target) })),
 
   plan: (snapshot, targetName) => {
-    const target = memberIn(snapshot, targetName);
-    if (target === null) return nothingToDo;
+    const target = findMember(snapshot, targetName);
+    if (target === null) return emptyPlannedSteps;
     const { standing, member } = target;
-    const leader = soleLeader(snapshot);
+    const leader = findSoleLeader(snapshot);
     const isRunning = standing.kind !== "stopped" && standing.kind !== "hung";
     // A member that was down may have diverged, which Patroni 3.0 does not always detect. Divergence has its own
     // finding and recovery.
     const mayHaveDiverged = leader !== null && !isRunning;
-    const back: readonly Condition[] =
+    const goalConditions: readonly Condition[] =
       leader === null
         ? [holds.answers(member)]
         : isRunning
           ? [holds.follows(member)]
           : [holds.answers(member), ...(leader.member === member ? [] : [holds.takesNoWrites(member)])];
     return {
-      steps: patroniSteps.restart(target, leader === null ? [] : [holds.leads(leader.member)], [holds.answers(member)]),
+      steps: patroniProcessSteps.restart(target, leader === null ? [] : [holds.leads(leader.member)], [holds.answers(member)]),
       warnings: [
         // A paused Patroni leaves PostgreSQL running when it exits.
         ...(isRunning && !isPaused(snapshot)
-          ? [sentence("patroni/warning.server-stops-too", { member }), ...synchronousWarnings(snapshot, target)]
+          ? [createMessage("patroni/warning.server-stops-too", { member }), ...listSynchronousWarnings(snapshot, target)]
           : []),
-        ...(mayHaveDiverged ? [sentence("patroni/warning.may-not-follow", { member })] : []),
+        ...(mayHaveDiverged ? [createMessage("patroni/warning.may-not-follow", { member })] : []),
       ],
-      assumptions: layoutOf(snapshot),
-      goal: back,
+      assumptions: listTopologyConditions(snapshot),
+      goal: goalConditions,
     };
   },
 };
@@ -51,74 +51,74 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
  * Resolves a split brain by restarting the hung or stopped Patroni on the old primary. Patroni then sees the new
  * leader, demotes the old primary and rewinds it. Writes that the old primary accepted after the failover are lost.
  */
-export const endSecondPrimary: RecoveryAction<PatroniSnapshot> = {
+export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/end-second-primary",
   risk: "R3",
   answers: ["patroni/TwoPrimaries"],
   verifyWithinMs: 180_000,
 
-  objections: (snapshot) => (writers(snapshot).length === 2 ? [] : [sentence("patroni/not-two-primaries")]),
+  objections: (snapshot) => (listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")]),
   targets: (snapshot) =>
-    writers(snapshot)
+    listWritableMembers(snapshot)
       .filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung")
       .map((target) => {
-        const reason = anotherTakesWrites(snapshot, target.member);
+        const reason = checkOtherLeaderWritable(snapshot, target.member);
         return {
           target: target.member,
-          objections: [...controlObjections("patroni", target), ...(reason === null ? [] : [reason])],
+          objections: [...listControlBlockers("patroni", target), ...(reason === null ? [] : [reason])],
         };
       }),
 
   plan: (snapshot, targetName) => {
-    const target = memberIn(snapshot, targetName);
-    const kept = writers(snapshot).find(({ member }) => member !== targetName);
-    if (target === null || kept === undefined) return nothingToDo;
+    const target = findMember(snapshot, targetName);
+    const survivingPrimary = listWritableMembers(snapshot).find(({ member }) => member !== targetName);
+    if (target === null || survivingPrimary === undefined) return emptyPlannedSteps;
     const { standing } = target;
     const safe = [holds.anotherTakesWrites(targetName)];
-    const hung = standing.kind === "hung" ? [patroniSteps.endHung(target, standing.pid)] : [];
+    const hung = standing.kind === "hung" ? [patroniProcessSteps.endHung(target, standing.pid)] : [];
     return {
       steps: [
         ...hung.map((end) => ({ ...end, preconditions: [...end.preconditions, ...safe] })),
-        patroniSteps.start(target, [holds.takesNoWrites(targetName)]),
+        patroniProcessSteps.start(target, [holds.takesNoWrites(targetName)]),
       ],
       warnings: [
-        sentence("patroni/warning.second-primary-loses", { member: targetName, leader: kept.member }),
-        sentence("patroni/warning.may-not-follow", { member: targetName }),
+        createMessage("patroni/warning.second-primary-loses", { member: targetName, leader: survivingPrimary.member }),
+        createMessage("patroni/warning.may-not-follow", { member: targetName }),
       ],
-      assumptions: [...layoutOf(snapshot), holds.takesWrites(targetName), ...safe],
-      goal: [holds.leads(kept.member), holds.takesNoWrites(targetName)],
+      assumptions: [...listTopologyConditions(snapshot), holds.takesWrites(targetName), ...safe],
+      goal: [holds.leads(survivingPrimary.member), holds.takesNoWrites(targetName)],
     };
   },
 };
 
-function objectionsTo(snapshot: PatroniSnapshot, target: PatroniMember): readonly Sentence[] {
+function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const { member, standing, takesWrites } = target;
-  const always = controlObjections("patroni", target);
+  const controlBlockers = listControlBlockers("patroni", target);
   // If a second primary's Patroni is restarted, the server is demoted and rewound and loses its unreplicated writes.
-  const isBeside = writers(snapshot).some((writer) => writer !== target) && takesWrites !== false;
-  const second = isBeside
-    ? [sentence(takesWrites === true ? "patroni/two-primaries" : "patroni/may-take-writes", { member })]
+  const mayBeSecondPrimary = listWritableMembers(snapshot).some((writer) => writer !== target) && takesWrites !== false;
+  const splitBrainBlockers = mayBeSecondPrimary
+    ? [createMessage(takesWrites === true ? "patroni/two-primaries" : "patroni/may-take-writes", { member })]
     : [];
   switch (standing.kind) {
     case "unseen":
     case "silent":
     case "refusing":
-      return [...always, sentence("patroni/not-read", { member })];
+      return [...controlBlockers, createMessage("patroni/not-read", { member })];
     case "stopped":
     case "hung":
-      return [...always, ...second];
+      return [...controlBlockers, ...splitBrainBlockers];
     case "leader":
     case "keyless":
     case "standby-leader":
-      return [...always, sentence("patroni/is-the-leader", { member })];
+      return [...controlBlockers, createMessage("patroni/is-the-leader", { member })];
     case "replica":
     case "serverless":
       // In failsafe mode with the DCS down, the leader demotes itself if any member stops responding.
       return [
-        ...always,
-        ...createdObjections(target),
-        ...(soleLeader(snapshot) === null ? [sentence("patroni/no-sole-leader")] : []),
-        ...storeObjections(snapshot),
+        ...controlBlockers,
+        ...listReplicaCreationBlockers(target),
+        ...(findSoleLeader(snapshot) === null ? [createMessage("patroni/no-sole-leader")] : []),
+        ...listDcsBlockers(snapshot),
       ];
   }
 }

@@ -1,9 +1,9 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
-import { answering, isPaused, soleLeader, streams, type PatroniSnapshot } from "../snapshot";
-import { changeObjections, holds, layoutOf, stopWarnings, storeObjections, synchronousWarnings } from "./judges";
-import { restartServer } from "./steps";
+import { emptyPlannedSteps } from "../../shared/member-process";
+import { listRespondingMembers, isPaused, findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
+import { listRestApiBlockers, holds, listTopologyConditions, listShutdownWarnings, listDcsBlockers, listSynchronousWarnings } from "./judges";
+import { buildRestartServerStep } from "./steps";
 
 /**
  * Restarts PostgreSQL on one member through Patroni, for example to apply a pending restart. The member keeps its role.
@@ -15,41 +15,41 @@ export const restartMember: RecoveryAction<PatroniSnapshot> = {
   verifyWithinMs: 60_000,
 
   objections: (snapshot) =>
-    soleLeader(snapshot) === null ? [sentence("patroni/no-sole-leader")] : storeObjections(snapshot),
+    findSoleLeader(snapshot) === null ? [createMessage("patroni/no-sole-leader")] : listDcsBlockers(snapshot),
   targets: (snapshot) =>
-    answering(snapshot).map((target) => ({
+    listRespondingMembers(snapshot).map((target) => ({
       target: target.member,
       objections: [
-        ...changeObjections(target),
+        ...listRestApiBlockers(target),
         ...(target.standing.kind === "leader" || target.standing.kind === "replica"
           ? []
-          : [sentence("patroni/is-not-replica", { member: target.member })]),
+          : [createMessage("patroni/is-not-replica", { member: target.member })]),
       ],
     })),
 
   plan: (snapshot, targetName) => {
-    const leader = soleLeader(snapshot);
-    const target = answering(snapshot).find(({ member }) => member === targetName);
-    if (leader === null || target === undefined) return nothingToDo;
+    const leader = findSoleLeader(snapshot);
+    const target = listRespondingMembers(snapshot).find(({ member }) => member === targetName);
+    if (leader === null || target === undefined) return emptyPlannedSteps;
     const isLeader = target.member === leader.member;
-    const back = isLeader
+    const recoveredConditions = isLeader
       ? [holds.leads(targetName)]
-      : streams(snapshot, target)
+      : isStreaming(snapshot, target)
         ? [holds.follows(targetName)]
         : [holds.answers(targetName)];
     return {
-      steps: [restartServer(target, back)],
+      steps: [buildRestartServerStep(target, recoveredConditions)],
       warnings: isLeader
         ? [
-            sentence("patroni/warning.writes-stop", { leader: targetName }),
-            ...stopWarnings(snapshot, targetName),
+            createMessage("patroni/warning.writes-stop", { leader: targetName }),
+            ...listShutdownWarnings(snapshot, targetName),
             isPaused(snapshot)
-              ? sentence("patroni/warning.paused-meanwhile", { member: targetName })
-              : sentence("patroni/warning.restart-may-fail-over"),
+              ? createMessage("patroni/warning.paused-meanwhile", { member: targetName })
+              : createMessage("patroni/warning.restart-may-fail-over"),
           ]
-        : synchronousWarnings(snapshot, target),
-      assumptions: layoutOf(snapshot),
-      goal: [...back, holds.leads(leader.member)],
+        : listSynchronousWarnings(snapshot, target),
+      assumptions: listTopologyConditions(snapshot),
+      goal: [...recoveredConditions, holds.leads(leader.member)],
     };
   },
 };

@@ -1,48 +1,48 @@
-import { sentence, type Code } from "../../../../contract/i18n/message";
-import type { Condition, Effect, Step } from "../../engine";
-import { processSteps } from "../../shared/member-process";
-import { rest } from "../settings";
-import { timelineOf, type Answering, type PatroniMember } from "../snapshot";
+import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
+import type { Condition, StepEffect, Step } from "../../engine";
+import { createProcessSteps } from "../../shared/member-process";
+import { buildRestRequest } from "../settings";
+import { getTimeline, type RespondingMember, type PatroniMember } from "../snapshot";
 import { holds } from "./judges";
 
 /** Before it responds, Patroni 3.0 polls for the result for up to 20 seconds or twice loop_wait. */
-const changeLeaderMs = 90_000;
+const leaderChangeTimeoutMs = 90_000;
 /**
  * Each member applies a setting in its next HA loop, and the leader picks a synchronous replica one loop later. A loop
  * can take 30 seconds.
  */
-const setForAllMs = 90_000;
-const restartMs = 120_000;
-const reinitializeMs = 600_000;
+const configChangeTimeoutMs = 90_000;
+const restartTimeoutMs = 120_000;
+const reinitializeTimeoutMs = 600_000;
 
 /**
  * Steps that start, stop and kill the Patroni process. A clean stop also stops PostgreSQL, unless Patroni is paused. If
  * a hung Patroni is killed, PostgreSQL keeps running until Patroni is back.
  */
-export const patroniSteps = processSteps(
+export const patroniProcessSteps = createProcessSteps(
   "patroni",
   { ...holds, runs: holds.answers },
   { stopMs: 100_000, startMs: 90_000 },
 );
 
-export function none(code: Code, member: string): Step["undo"] {
-  return { kind: "none", reason: sentence(code, { member }) };
+export function markIrreversible(code: MessageCode, member: string): Step["undo"] {
+  return { kind: "none", reason: createMessage(code, { member }) };
 }
 
 /**
  * Builds the switchover step. The request goes to the leader, and Patroni rejects it unless the named leader is the
  * current one.
  */
-export function switchOver(leader: Answering, candidate: PatroniMember): Step {
-  const timeline = timelineOf(leader) ?? 0;
-  const ask = (by: PatroniMember, from: PatroniMember, to: PatroniMember): Effect =>
-    rest(by.site, "POST", "/switchover", { leader: from.name, candidate: to.name });
+export function buildSwitchoverStep(leader: RespondingMember, candidate: PatroniMember): Step {
+  const timeline = getTimeline(leader) ?? 0;
+  const buildRequest = (by: PatroniMember, from: PatroniMember, to: PatroniMember): StepEffect =>
+    buildRestRequest(by.site, "POST", "/switchover", { leader: from.name, candidate: to.name });
   return {
-    title: sentence("patroni/step.switchOver", { from: leader.member, to: candidate.member }),
+    title: createMessage("patroni/step.switchOver", { from: leader.member, to: candidate.member }),
     node: leader.node,
-    effect: ask(leader, leader, candidate),
+    effect: buildRequest(leader, leader, candidate),
     changes: true,
-    deadlineMs: changeLeaderMs,
+    deadlineMs: leaderChangeTimeoutMs,
     preconditions: [
       holds.leads(leader.member),
       holds.candidate(candidate.member),
@@ -51,10 +51,10 @@ export function switchOver(leader: Answering, candidate: PatroniMember): Step {
     postconditions: [holds.leads(candidate.member), holds.timelineAfter({ timeline })],
     undo: {
       kind: "by",
-      title: sentence("patroni/step.switchOver", { from: candidate.member, to: leader.member }),
+      title: createMessage("patroni/step.switchOver", { from: candidate.member, to: leader.member }),
       node: candidate.node,
-      effect: ask(candidate, candidate, leader),
-      deadlineMs: changeLeaderMs,
+      effect: buildRequest(candidate, candidate, leader),
+      deadlineMs: leaderChangeTimeoutMs,
       preconditions: [
         holds.leads(candidate.member),
         holds.candidate(leader.member),
@@ -65,59 +65,59 @@ export function switchOver(leader: Answering, candidate: PatroniMember): Step {
   };
 }
 
-export function failOver(candidate: PatroniMember): Step {
+export function buildFailoverStep(candidate: PatroniMember): Step {
   const { member, node, name, site } = candidate;
   return {
-    title: sentence("patroni/step.failOver", { member }),
+    title: createMessage("patroni/step.failOver", { member }),
     node,
-    effect: rest(site, "POST", "/failover", { candidate: name }),
+    effect: buildRestRequest(site, "POST", "/failover", { candidate: name }),
     changes: true,
-    deadlineMs: changeLeaderMs,
+    deadlineMs: leaderChangeTimeoutMs,
     preconditions: [holds.noLeader(), holds.mostAdvanced(member)],
     postconditions: [holds.leads(member)],
-    undo: none("patroni/no-undo.promoted", member),
+    undo: markIrreversible("patroni/no-undo.promoted", member),
   };
 }
 
-export function setPause(by: PatroniMember, paused: boolean): Step {
-  const on = { title: sentence("patroni/step.pause"), shown: holds.paused() };
-  const off = { title: sentence("patroni/step.resume"), shown: holds.notPaused() };
-  return setForAll(by, "pause", { wanted: paused, before: paused ? null : true }, { on, off });
+export function buildPauseStep(by: PatroniMember, paused: boolean): Step {
+  const on = { title: createMessage("patroni/step.pause"), shown: holds.paused() };
+  const off = { title: createMessage("patroni/step.resume"), shown: holds.notPaused() };
+  return buildConfigToggleStep(by, "pause", { wanted: paused, before: paused ? null : true }, { on, off });
 }
 
 /**
  * Builds the step that turns synchronous mode on or off. `before` is the original raw value, so that a rollback
  * restores `quorum` (Patroni 4 and newer) instead of `true`.
  */
-export function setSynchronous(by: PatroniMember, synchronous: boolean, before: Value): Step {
-  const on = { title: sentence("patroni/step.synchronousOn"), shown: holds.synchronous() };
-  const off = { title: sentence("patroni/step.synchronousOff"), shown: holds.asynchronous() };
-  return setForAll(by, "synchronous_mode", { wanted: synchronous, before }, { on, off });
+export function buildSynchronousModeStep(by: PatroniMember, synchronous: boolean, before: ConfigValue): Step {
+  const on = { title: createMessage("patroni/step.synchronousOn"), shown: holds.synchronous() };
+  const off = { title: createMessage("patroni/step.synchronousOff"), shown: holds.asynchronous() };
+  return buildConfigToggleStep(by, "synchronous_mode", { wanted: synchronous, before }, { on, off });
 }
 
 /** A value in Patroni's dynamic configuration. `null` removes the setting. */
-type Value = boolean | string | null;
+type ConfigValue = boolean | string | null;
 
-interface Switched {
+interface ToggleState {
   readonly title: Step["title"];
   readonly shown: Condition;
 }
 
 /** Builds a step that toggles a setting in Patroni's dynamic configuration. */
-function setForAll(
+function buildConfigToggleStep(
   by: PatroniMember,
   name: string,
-  { wanted, before: valueBefore }: { readonly wanted: boolean; readonly before: Value },
-  { on, off }: { readonly on: Switched; readonly off: Switched },
+  { wanted, before: valueBefore }: { readonly wanted: boolean; readonly before: ConfigValue },
+  { on, off }: { readonly on: ToggleState; readonly off: ToggleState },
 ): Step {
-  const effect = (value: Value): Effect => rest(by.site, "PATCH", "/config", { [name]: value });
+  const effect = (value: ConfigValue): StepEffect => buildRestRequest(by.site, "PATCH", "/config", { [name]: value });
   const [after, before] = wanted ? [on, off] : [off, on];
   return {
     title: after.title,
     node: by.node,
     effect: effect(wanted ? true : null),
     changes: true,
-    deadlineMs: setForAllMs,
+    deadlineMs: configChangeTimeoutMs,
     preconditions: [before.shown],
     postconditions: [after.shown],
     undo: {
@@ -125,7 +125,7 @@ function setForAll(
       title: before.title,
       node: by.node,
       effect: effect(valueBefore),
-      deadlineMs: setForAllMs,
+      deadlineMs: configChangeTimeoutMs,
       preconditions: [after.shown],
       postconditions: [before.shown],
     },
@@ -135,18 +135,18 @@ function setForAll(
 /**
  * Builds the reinitialize step. Patroni responds immediately, then deletes the member's data and copies the leader's.
  */
-export function reinitialize(target: Answering, leader: PatroniMember): Step {
+export function buildReinitializeStep(target: RespondingMember, leader: PatroniMember): Step {
   const { member, node, site, standing } = target;
   const { startedAt } = standing.status;
   return {
-    title: sentence("patroni/step.reinitialize", { member, leader: leader.member }),
+    title: createMessage("patroni/step.reinitialize", { member, leader: leader.member }),
     node,
-    effect: rest(site, "POST", "/reinitialize", {}),
+    effect: buildRestRequest(site, "POST", "/reinitialize", {}),
     changes: true,
-    deadlineMs: reinitializeMs,
+    deadlineMs: reinitializeTimeoutMs,
     preconditions: [holds.leads(leader.member), holds.takesNoWrites(member)],
     postconditions: [holds.follows(member), ...(startedAt === null ? [] : [holds.startedAfter({ member, startedAt })])],
-    undo: none("patroni/no-undo.reinitialized", member),
+    undo: markIrreversible("patroni/no-undo.reinitialized", member),
   };
 }
 
@@ -154,17 +154,17 @@ export function reinitialize(target: Answering, leader: PatroniMember): Step {
  * Builds the restart step. For a replica, the request includes the role, so Patroni rejects it if the member was
  * promoted in the meantime.
  */
-export function restartServer(target: Answering, postconditions: readonly Condition[]): Step {
+export function buildRestartServerStep(target: RespondingMember, postconditions: readonly Condition[]): Step {
   const { member, node, site, standing } = target;
   const { startedAt } = standing.status;
   return {
-    title: sentence("patroni/step.restartServer", { member }),
+    title: createMessage("patroni/step.restartServer", { member }),
     node,
-    effect: rest(site, "POST", "/restart", standing.kind === "replica" ? { role: "replica" } : {}),
+    effect: buildRestRequest(site, "POST", "/restart", standing.kind === "replica" ? { role: "replica" } : {}),
     changes: true,
-    deadlineMs: restartMs,
+    deadlineMs: restartTimeoutMs,
     preconditions: [holds.standing({ member, standing: `patroni/role.${standing.kind}` })],
     postconditions: [...(startedAt === null ? [] : [holds.startedAfter({ member, startedAt })]), ...postconditions],
-    undo: { kind: "needless", reason: sentence("patroni/no-undo.restarted", { member }) },
+    undo: { kind: "needless", reason: createMessage("patroni/no-undo.restarted", { member }) },
   };
 }

@@ -1,32 +1,32 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
-import { obstaclesTo } from "../candidates";
-import { memberIn, soleLeader, streams, undetermined, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { changeObjections, holds, layoutOf, notFed, pauseWarnings, stopWarnings, storeObjections } from "./judges";
-import { switchOver } from "./steps";
+import { emptyPlannedSteps } from "../../shared/member-process";
+import { listPromotionBlockers } from "../candidates";
+import { findMember, findSoleLeader, isStreaming, listPossiblyWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
+import { listRestApiBlockers, holds, listTopologyConditions, checkStreamsFromLeader, listPauseWarnings, listShutdownWarnings, listDcsBlockers } from "./judges";
+import { buildSwitchoverStep } from "./steps";
 
 /**
  * Moves the leader role to the chosen replica in a healthy cluster, and can be rolled back. The leader shuts down only
  * after its replicas have received all WAL. Data is lost only if the connection to the new leader breaks during the
  * switchover, because Patroni 3.0 promotes it anyway.
  */
-export const switchover: RecoveryAction<PatroniSnapshot> = {
+export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/switchover",
   risk: "R2",
   answers: [],
   verifyWithinMs: 120_000,
 
   objections: (snapshot) => {
-    const leader = soleLeader(snapshot);
-    if (leader === null) return [sentence("patroni/no-sole-leader")];
+    const leader = findSoleLeader(snapshot);
+    if (leader === null) return [createMessage("patroni/no-sole-leader")];
     // An unreachable member may be accepting writes without the leader key, and would remain a second primary after the
     // switchover.
-    const unseen = undetermined(snapshot).map(({ member }) => member);
+    const unknownMembers = listPossiblyWritableMembers(snapshot).map(({ member }) => member);
     return [
-      ...changeObjections(leader),
-      ...storeObjections(snapshot),
-      ...(unseen.length === 0 ? [] : [sentence("patroni/not-all-told", { members: unseen.join(", ") })]),
+      ...listRestApiBlockers(leader),
+      ...listDcsBlockers(snapshot),
+      ...(unknownMembers.length === 0 ? [] : [createMessage("patroni/not-all-told", { members: unknownMembers.join(", ") })]),
     ];
   },
   targets: (snapshot) =>
@@ -34,30 +34,30 @@ export const switchover: RecoveryAction<PatroniSnapshot> = {
       .filter(({ standing }) => standing.kind !== "leader")
       .map((target) => ({
         target: target.member,
-        objections: objectionsTo(snapshot, target),
-        relieves: soleLeader(snapshot)?.member,
+        objections: listTargetBlockers(snapshot, target),
+        relieves: findSoleLeader(snapshot)?.member,
       })),
 
   plan: (snapshot, targetName) => {
-    const leader = soleLeader(snapshot);
-    const target = memberIn(snapshot, targetName);
-    if (leader === null || target === null) return nothingToDo;
+    const leader = findSoleLeader(snapshot);
+    const target = findMember(snapshot, targetName);
+    if (leader === null || target === null) return emptyPlannedSteps;
     const others = snapshot.members.filter(
-      (other) => other.member !== targetName && (other === leader || streams(snapshot, other)),
+      (other) => other.member !== targetName && (other === leader || isStreaming(snapshot, other)),
     );
     return {
-      steps: [switchOver(leader, target)],
+      steps: [buildSwitchoverStep(leader, target)],
       warnings: [
-        sentence("patroni/warning.writes-stop", { leader: leader.member }),
+        createMessage("patroni/warning.writes-stop", { leader: leader.member }),
         // In synchronous mode the candidate already has every acknowledged commit.
         ...(snapshot.settings?.isSynchronous === true
           ? []
-          : [sentence("patroni/warning.link-may-break", { member: target.member, leader: leader.member })]),
-        ...stopWarnings(snapshot, target.member),
-        ...pauseWarnings(snapshot, target.member),
-        ...scheduledWarnings(snapshot),
+          : [createMessage("patroni/warning.link-may-break", { member: target.member, leader: leader.member })]),
+        ...listShutdownWarnings(snapshot, target.member),
+        ...listPauseWarnings(snapshot, target.member),
+        ...listScheduleWarnings(snapshot),
       ],
-      assumptions: layoutOf(snapshot),
+      assumptions: listTopologyConditions(snapshot),
       goal: [
         holds.leads(target.member),
         ...others.map(({ member }) => holds.follows(member)),
@@ -69,15 +69,15 @@ export const switchover: RecoveryAction<PatroniSnapshot> = {
   },
 };
 
-function objectionsTo(snapshot: PatroniSnapshot, target: PatroniMember): readonly Sentence[] {
-  const obstacles = obstaclesTo(snapshot, target);
-  const isCompared = target.standing.kind === "replica" && soleLeader(snapshot) !== null;
-  const reason = isCompared ? notFed(snapshot, target) : null;
-  return reason === null ? obstacles : [...obstacles, reason];
+function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
+  const blockers = listPromotionBlockers(snapshot, target);
+  const isCompared = target.standing.kind === "replica" && findSoleLeader(snapshot) !== null;
+  const reason = isCompared ? checkStreamsFromLeader(snapshot, target) : null;
+  return reason === null ? blockers : [...blockers, reason];
 }
 
 /** Patroni stores only one switchover request, so this switchover replaces a scheduled one. */
-function scheduledWarnings({ view }: PatroniSnapshot): readonly Sentence[] {
+function listScheduleWarnings({ view }: PatroniSnapshot): readonly Message[] {
   const planned = view?.scheduledSwitchover ?? null;
-  return planned === null ? [] : [sentence("patroni/warning.scheduled-is-dropped", { at: Date.parse(planned.at) })];
+  return planned === null ? [] : [createMessage("patroni/warning.scheduled-is-dropped", { at: Date.parse(planned.at) })];
 }

@@ -1,20 +1,20 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
-import { soleLeader, streams, type PatroniSnapshot } from "../snapshot";
-import { changeObjections, holds, layoutOf, storeObjections } from "./judges";
-import { setSynchronous } from "./steps";
+import { emptyPlannedSteps } from "../../shared/member-process";
+import { findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
+import { listRestApiBlockers, holds, listTopologyConditions, listDcsBlockers } from "./judges";
+import { buildSynchronousModeStep } from "./steps";
 
 /**
  * Enables synchronous mode. Commits then wait for a replica, so a later switchover cannot lose data even if a
  * connection fails.
  */
-export const synchronousOn = forWholeCluster("patroni/synchronous-on", true);
+export const enableSynchronousMode = createSynchronousModeAction("patroni/synchronous-on", true);
 
 /** Disables synchronous mode, so that commits no longer wait for a replica. */
-export const synchronousOff = forWholeCluster("patroni/synchronous-off", false);
+export const disableSynchronousMode = createSynchronousModeAction("patroni/synchronous-off", false);
 
-function forWholeCluster(action: string, wanted: boolean): RecoveryAction<PatroniSnapshot> {
+function createSynchronousModeAction(action: string, wanted: boolean): RecoveryAction<PatroniSnapshot> {
   return {
     action,
     risk: "R1",
@@ -22,29 +22,29 @@ function forWholeCluster(action: string, wanted: boolean): RecoveryAction<Patron
     // The leader needs two HA loops to make a replica synchronous.
     verifyWithinMs: 90_000,
     objections: (snapshot) => {
-      const leader = soleLeader(snapshot);
-      if (leader === null) return [sentence("patroni/no-sole-leader")];
-      if (snapshot.settings === null) return [sentence("patroni/settings-unread")];
+      const leader = findSoleLeader(snapshot);
+      if (leader === null) return [createMessage("patroni/no-sole-leader")];
+      if (snapshot.settings === null) return [createMessage("patroni/settings-unread")];
       const already = snapshot.settings.isSynchronous === wanted;
-      const isAlone = wanted && !snapshot.members.some((one) => one !== leader && streams(snapshot, one));
+      const isAlone = wanted && !snapshot.members.some((one) => one !== leader && isStreaming(snapshot, one));
       return [
-        ...(already ? [sentence(wanted ? "patroni/synchronous-is-on" : "patroni/synchronous-is-off")] : []),
-        ...(isAlone ? [sentence("patroni/nobody-streams", { leader: leader.member })] : []),
-        ...changeObjections(leader),
-        ...storeObjections(snapshot),
+        ...(already ? [createMessage(wanted ? "patroni/synchronous-is-on" : "patroni/synchronous-is-off")] : []),
+        ...(isAlone ? [createMessage("patroni/nobody-streams", { leader: leader.member })] : []),
+        ...listRestApiBlockers(leader),
+        ...listDcsBlockers(snapshot),
       ];
     },
     targets: (snapshot) => {
-      const leader = soleLeader(snapshot);
+      const leader = findSoleLeader(snapshot);
       return leader === null ? [] : [{ target: leader.site.settings.scope, objections: [] }];
     },
     plan: (snapshot) => {
-      const leader = soleLeader(snapshot);
-      if (leader === null || snapshot.settings === null) return nothingToDo;
+      const leader = findSoleLeader(snapshot);
+      if (leader === null || snapshot.settings === null) return emptyPlannedSteps;
       return {
-        steps: [setSynchronous(leader, wanted, snapshot.settings.synchronousMode)],
-        warnings: [sentence(wanted ? "patroni/warning.commits-slower" : "patroni/warning.commits-alone")],
-        assumptions: layoutOf(snapshot),
+        steps: [buildSynchronousModeStep(leader, wanted, snapshot.settings.synchronousMode)],
+        warnings: [createMessage(wanted ? "patroni/warning.commits-slower" : "patroni/warning.commits-alone")],
+        assumptions: listTopologyConditions(snapshot),
         goal: [wanted ? holds.synchronous() : holds.asynchronous()],
       };
     },

@@ -1,27 +1,27 @@
-import { sentence } from "../../../../contract/i18n/message";
-import type { Detection, DoubtfulDetection, HealthRule } from "../../engine";
-import { countSynchronous, waitedFor } from "../commits";
-import { followersOfClones } from "../strangers";
+import { createMessage } from "../../../../contract/i18n/message";
+import type { Detection, TentativeDetection, HealthRule } from "../../engine";
+import { countSynchronousStandbys, getSynchronousRequirement } from "../commits";
+import { listStandbysOfClones } from "../strangers";
 import {
-  followsArchive,
+  isLogShippingStandby,
   isDelayed,
   isReplayPaused,
-  primariesOf,
-  receivedBytes,
-  solePrimary,
-  standbysOf,
-  upstreamName,
-  whyNoReceiver,
+  listPrimaries,
+  getReceivedWalPosition,
+  findSolePrimary,
+  listStandbys,
+  formatUpstreamName,
+  explainMissingReceiver,
   type Server,
   type ServersSnapshot,
 } from "../snapshot";
-import { memberSubject } from "./subjects";
+import { toMemberSubject } from "./subjects";
 
 const mebibyte = 1 << 20;
 const lagWatchBytes = 64 * mebibyte;
 const lagDegradedBytes = 1024 * mebibyte;
-const lateWatchMs = 60_000;
-const lateDegradedMs = 10 * 60_000;
+const replayLagWatchMs = 60_000;
+const replayLagDegradedMs = 10 * 60_000;
 
 /** Health rules that check whether the standbys are keeping up with the primary. */
 export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
@@ -29,28 +29,28 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/StandbyNotStreaming",
     level: "degraded",
     find: (snapshot) =>
-      standbysOf(snapshot)
-        .filter(({ standing }) => standing.state.receiver?.status !== "streaming" && !followsArchive(standing.state))
+      listStandbys(snapshot)
+        .filter(({ standing }) => standing.state.receiver?.status !== "streaming" && !isLogShippingStandby(standing.state))
         .map((server) => ({
-          subject: memberSubject(server),
+          subject: toMemberSubject(server),
           facts: {
             member: server.member,
-            upstream: upstreamName(server.standing.state, snapshot.servers),
+            upstream: formatUpstreamName(server.standing.state, snapshot.servers),
           },
           evidence: [server.state.evidence.id],
-          ...(server.standing.state.activity === null && { cannotTell: whyNoReceiver(server.standing.state) }),
+          ...(server.standing.state.activity === null && { cannotTell: explainMissingReceiver(server.standing.state) }),
         })),
   },
   {
     code: "postgresql/FollowsAnother",
     level: "degraded",
     find: (snapshot) =>
-      followersOfClones(snapshot).map((server) => {
+      listStandbysOfClones(snapshot).map((server) => {
         const { state } = server;
-        const upstream = state.kind === "value" ? upstreamName(state.value, snapshot.servers) : "?";
-        const primary = solePrimary(snapshot)?.member ?? "?";
+        const upstream = state.kind === "value" ? formatUpstreamName(state.value, snapshot.servers) : "?";
+        const primary = findSolePrimary(snapshot)?.member ?? "?";
         return {
-          subject: memberSubject(server),
+          subject: toMemberSubject(server),
           facts: { member: server.member, upstream, primary },
           evidence: [state.evidence.id],
         };
@@ -61,9 +61,9 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     level: "degraded",
     explains: ["postgresql/StandbyNotStreaming"],
     find: (snapshot) => {
-      const primary = solePrimary(snapshot);
+      const primary = findSolePrimary(snapshot);
       if (primary === null) return [];
-      return standbysOf(snapshot).flatMap((server): readonly Detection[] => {
+      return listStandbys(snapshot).flatMap((server): readonly Detection[] => {
         const { timeline } = server.standing.state;
         if (timeline === null || timeline === primary.standing.state.timeline) return [];
         const facts = {
@@ -73,7 +73,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
           primaryTimeline: primary.standing.state.timeline ?? 0,
         };
         return [
-          { subject: memberSubject(server), facts, evidence: [server.state.evidence.id, primary.state.evidence.id] },
+          { subject: toMemberSubject(server), facts, evidence: [server.state.evidence.id, primary.state.evidence.id] },
         ];
       });
     },
@@ -82,16 +82,16 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/ReplicaLagging",
     level: "watch",
     find: (snapshot) => {
-      const primary = solePrimary(snapshot);
+      const primary = findSolePrimary(snapshot);
       if (primary?.standing.state.writeBytes == null) return [];
       const { writeBytes } = primary.standing.state;
-      return standbysOf(snapshot).flatMap((server): readonly Detection[] => {
-        const received = receivedBytes(server);
+      return listStandbys(snapshot).flatMap((server): readonly Detection[] => {
+        const received = getReceivedWalPosition(server);
         if (received === null || writeBytes - received < lagWatchBytes) return [];
         const lagBytes = writeBytes - received;
         return [
           {
-            subject: memberSubject(server),
+            subject: toMemberSubject(server),
             facts: { member: server.member, lagBytes },
             evidence: [server.state.evidence.id, primary.state.evidence.id],
             level: lagBytes >= lagDegradedBytes ? "degraded" : "watch",
@@ -105,11 +105,11 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     level: "degraded",
     explains: ["postgresql/ReplayBehind"],
     find: (snapshot) =>
-      standbysOf(snapshot)
+      listStandbys(snapshot)
         .filter(isReplayPaused)
         .map((server) => ({
-          subject: memberSubject(server),
-          facts: { member: server.member, bytes: notReplayedBytes(server), ...wayOn(server) },
+          subject: toMemberSubject(server),
+          facts: { member: server.member, bytes: getReplayLagBytes(server), ...getResumeAdvice(server) },
           evidence: [server.replay.evidence.id, server.state.evidence.id],
         })),
   },
@@ -117,18 +117,18 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/ReplayBehind",
     level: "watch",
     find: (snapshot) =>
-      standbysOf(snapshot).flatMap((server): readonly Detection[] => {
-        const bytes = notReplayedBytes(server);
-        const lateMs = lateBy(server);
+      listStandbys(snapshot).flatMap((server): readonly Detection[] => {
+        const bytes = getReplayLagBytes(server);
+        const lateMs = getExcessReplayLagMs(server);
         // A delayed standby always has a replay backlog, so it is reported only if it lags beyond its configured delay.
-        if (isDelayed(server) && lateMs < lateWatchMs) return [];
-        if (bytes < lagWatchBytes && lateMs < lateWatchMs) return [];
+        if (isDelayed(server) && lateMs < replayLagWatchMs) return [];
+        if (bytes < lagWatchBytes && lateMs < replayLagWatchMs) return [];
         return [
           {
-            subject: memberSubject(server),
+            subject: toMemberSubject(server),
             facts: { member: server.member, bytes },
             evidence: [server.replay.evidence.id, server.state.evidence.id],
-            level: bytes >= lagDegradedBytes || lateMs >= lateDegradedMs ? "degraded" : "watch",
+            level: bytes >= lagDegradedBytes || lateMs >= replayLagDegradedMs ? "degraded" : "watch",
           },
         ];
       }),
@@ -137,33 +137,33 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/CommitsHang",
     level: "critical",
     find: (snapshot) =>
-      primariesOf(snapshot).flatMap((server): readonly Detection[] => {
+      listPrimaries(snapshot).flatMap((server): readonly Detection[] => {
         const { member, hungCommits } = server;
-        if (hungCommits === null || hungCommits === 0 || lacksSynchronous(server)) return [];
+        if (hungCommits === null || hungCommits === 0 || lacksSynchronousStandbys(server)) return [];
         const facts = { member, waiting: hungCommits, wanted: server.standing.state.synchronousStandbyNames };
-        return [{ subject: memberSubject(server), facts, evidence: [server.state.evidence.id] }];
+        return [{ subject: toMemberSubject(server), facts, evidence: [server.state.evidence.id] }];
       }),
   },
   {
     code: "postgresql/SynchronousStandbyMissing",
     level: "critical",
     find: (snapshot) =>
-      primariesOf(snapshot).flatMap((server): readonly DoubtfulDetection[] => {
-        const awaited = waitedFor(server.standing.state);
+      listPrimaries(snapshot).flatMap((server): readonly TentativeDetection[] => {
+        const awaited = getSynchronousRequirement(server.standing.state);
         if (awaited === null || server.replication.kind !== "value") return [];
-        const has = countSynchronous(server.replication.value);
+        const has = countSynchronousStandbys(server.replication.value);
         const { needs } = awaited;
         const { activity } = server.standing.state;
-        const sighting = {
-          subject: memberSubject(server),
+        const detection = {
+          subject: toMemberSubject(server),
           evidence: [server.replication.evidence.id, server.state.evidence.id],
         };
-        const told = { member: server.member, ...awaited };
+        const params = { member: server.member, ...awaited };
         if (activity === null) {
-          const cannotTell = sentence("postgresql/sessions-not-seen");
-          return [{ ...sighting, facts: { ...told, has: "?", waiting: "?" }, cannotTell }];
+          const cannotTell = createMessage("postgresql/sessions-not-seen");
+          return [{ ...detection, facts: { ...params, has: "?", waiting: "?" }, cannotTell }];
         }
-        return has >= needs ? [] : [{ ...sighting, facts: { ...told, has, waiting: activity.commitWaitCount } }];
+        return has >= needs ? [] : [{ ...detection, facts: { ...params, has, waiting: activity.commitWaitCount } }];
       }),
   },
 ];
@@ -172,21 +172,21 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
  * Returns true if the primary has too few synchronous standbys. That case has its own finding, which includes the
  * number of waiting commits.
  */
-function lacksSynchronous({ standing, replication }: Server): boolean {
+function lacksSynchronousStandbys({ standing, replication }: Server): boolean {
   if (standing.kind !== "primary" || replication.kind !== "value") return false;
-  return countSynchronous(replication.value) < (waitedFor(standing.state)?.needs ?? 0);
+  return countSynchronousStandbys(replication.value) < (getSynchronousRequirement(standing.state)?.needs ?? 0);
 }
 
 /**
  * Chooses the advice for paused replay. If the standby has reached a recovery target, resuming replay would promote it
  * to a second primary.
  */
-function wayOn({ replay }: Server): Readonly<Record<string, string>> {
+function getResumeAdvice({ replay }: Server): Readonly<Record<string, string>> {
   const target = replay.kind === "value" ? replay.value.target : null;
   return target === null ? { next: "postgresql/replay.resume" } : { next: "postgresql/replay.at-target", target };
 }
 
-function notReplayedBytes({ standing }: Server): number {
+function getReplayLagBytes({ standing }: Server): number {
   if (standing.kind !== "standby") return 0;
   const { receiveBytes, replayBytes } = standing.state;
   return receiveBytes === null || replayBytes === null ? 0 : Math.max(0, receiveBytes - replayBytes);
@@ -196,6 +196,6 @@ function notReplayedBytes({ standing }: Server): number {
  * Returns the replay lag beyond the configured apply delay. On an idle server the last transaction is old although
  * there is no lag, so lag counts only if WAL received by the previous poll is still not replayed.
  */
-function lateBy({ replay, replayStoodStill }: Server): number {
+function getExcessReplayLagMs({ replay, replayStoodStill }: Server): number {
   return replay.kind !== "value" || !replayStoodStill ? 0 : (replay.value.lagMs ?? 0) - replay.value.delayMs;
 }

@@ -1,6 +1,6 @@
 import type { Detection, HealthRule } from "../../engine";
-import { receivedBytes, solePrimary, standbysOf, upstreamOf, type ServersSnapshot } from "../snapshot";
-import { memberSubject } from "./subjects";
+import { getReceivedWalPosition, findSolePrimary, listStandbys, findUpstreamServer, type ServersSnapshot } from "../snapshot";
+import { toMemberSubject } from "./subjects";
 
 const silenceLimitMs = 10_000;
 
@@ -10,20 +10,20 @@ export const stallRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/StandbySilent",
     level: "degraded",
     find: (snapshot) => {
-      const primary = solePrimary(snapshot);
+      const primary = findSolePrimary(snapshot);
       // Use the primary's position from the previous poll, because the standby may have been read just before the
       // primary's latest write.
       const sentBytes = primary?.previousState?.flushBytes ?? null;
       if (primary === null || sentBytes === null) return [];
-      return standbysOf(snapshot).flatMap((server): readonly Detection[] => {
+      return listStandbys(snapshot).flatMap((server): readonly Detection[] => {
         const { state } = server.standing;
         const silentMs = state.receiverSilentMs ?? 0;
-        const bytes = sentBytes - (receivedBytes(server) ?? sentBytes);
+        const bytes = sentBytes - (getReceivedWalPosition(server) ?? sentBytes);
         if (state.receiver?.status !== "streaming" || silentMs < silenceLimitMs || bytes <= 0) return [];
-        const upstream = (upstreamOf(state, snapshot.servers) ?? primary).member;
+        const upstream = (findUpstreamServer(state, snapshot.servers) ?? primary).member;
         const facts = { member: server.member, upstream, silentMs, bytes };
         return [
-          { subject: memberSubject(server), facts, evidence: [server.state.evidence.id, primary.state.evidence.id] },
+          { subject: toMemberSubject(server), facts, evidence: [server.state.evidence.id, primary.state.evidence.id] },
         ];
       });
     },

@@ -1,13 +1,13 @@
 import type { Risk } from "../../../../contract/model/recovery";
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { ServersSnapshot } from "../snapshot";
 
 /**
  * Warns about other HA managers and raises the plan's risk. Evenkeel cannot detect whether they are paused, and they
  * may promote a different server while the primary is down.
  */
-export function managersBeside({ servers }: ServersSnapshot): {
-  readonly warnings: readonly Sentence[];
+export function assessHaManagerRisk({ servers }: ServersSnapshot): {
+  readonly warnings: readonly Message[];
   readonly risk?: Risk & "R3";
 } {
   const found = servers.flatMap(({ managers, node }) =>
@@ -15,17 +15,17 @@ export function managersBeside({ servers }: ServersSnapshot): {
   );
   return found.length === 0
     ? { warnings: [] }
-    : { warnings: [sentence("postgresql/warning.other-managers", { managers: found.join(", ") })], risk: "R3" };
+    : { warnings: [createMessage("postgresql/warning.other-managers", { managers: found.join(", ") })], risk: "R3" };
 }
 
 /**
  * Warns about reachable hosts that hide other users' processes (`hidepid`), because another HA manager may be running
  * there undetected.
  */
-export function managersNotSeen({ servers }: ServersSnapshot): readonly Sentence[] {
-  const unseen = servers.filter(
+export function warnOfHiddenHaManagers({ servers }: ServersSnapshot): readonly Message[] {
+  const uncheckedServers = servers.filter(
     ({ managers, reachability }) => managers.kind !== "value" && reachability.state === "reachable",
   );
-  const nodes = [...new Set(unseen.map(({ node }) => node))].join(", ");
-  return nodes === "" ? [] : [sentence("postgresql/warning.managers-not-seen", { nodes })];
+  const nodes = [...new Set(uncheckedServers.map(({ node }) => node))].join(", ");
+  return nodes === "" ? [] : [createMessage("postgresql/warning.managers-not-seen", { nodes })];
 }

@@ -1,13 +1,13 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isLoopback } from "../../shared/loopback";
-import { isDelayed, isReplayPaused, receivedBytes, standbysOf, type Server, type ServersSnapshot } from "../snapshot";
+import { isDelayed, isReplayPaused, getReceivedWalPosition, listStandbys, type Server, type ServersSnapshot } from "../snapshot";
 import { compareTimelines } from "../timelines";
 
 /**
  * A paused or delayed standby is never chosen automatically, because promoting it would override the operator's
  * decision to hold it back.
  */
-export function isLastResort(server: Server): boolean {
+export function isPausedOrDelayed(server: Server): boolean {
   return isReplayPaused(server) || isDelayed(server);
 }
 
@@ -15,12 +15,12 @@ export function isLastResort(server: Server): boolean {
  * Sorts the standbys by preference: those that are neither paused nor delayed first, then by latest timeline, then by
  * most WAL received.
  */
-export function rankStandbys(snapshot: ServersSnapshot): ReturnType<typeof standbysOf> {
-  return [...standbysOf(snapshot)].sort(
+export function rankStandbys(snapshot: ServersSnapshot): ReturnType<typeof listStandbys> {
+  return [...listStandbys(snapshot)].sort(
     (one, other) =>
-      Number(isLastResort(one)) - Number(isLastResort(other)) ||
+      Number(isPausedOrDelayed(one)) - Number(isPausedOrDelayed(other)) ||
       compareTimelines(other, one) ||
-      (receivedBytes(other) ?? 0) - (receivedBytes(one) ?? 0),
+      (getReceivedWalPosition(other) ?? 0) - (getReceivedWalPosition(one) ?? 0),
   );
 }
 
@@ -29,7 +29,7 @@ export function rankStandbys(snapshot: ServersSnapshot): ReturnType<typeof stand
  * point, and a promotion then shuts the standby down. If the primary's settings were never read, a paused standby is
  * compared with the other standbys.
  */
-export function findLowLimit({ servers }: ServersSnapshot, server: Server): Sentence | null {
+export function findTooLowSetting({ servers }: ServersSnapshot, server: Server): Message | null {
   if (server.standing.kind !== "standby") return null;
   const { limits, receiveBytes, replayBytes } = server.standing.state;
   const isPaused = isReplayPaused(server);
@@ -41,7 +41,7 @@ export function findLowLimit({ servers }: ServersSnapshot, server: Server): Sent
     for (const [setting, value] of Object.entries(limits)) {
       const needed = other.lastState?.limits[setting] ?? value;
       if (needed > value)
-        return sentence("postgresql/limit-too-low", {
+        return createMessage("postgresql/limit-too-low", {
           member: server.member,
           setting,
           value,
@@ -54,8 +54,8 @@ export function findLowLimit({ servers }: ServersSnapshot, server: Server): Sent
 
 /** Standbys that hold WAL beyond the point where the target's new timeline begins. They cannot follow it without a rewind. */
 export function listStandbysAhead(snapshot: ServersSnapshot, target: Server): readonly Server[] {
-  return standbysOf(snapshot).filter(
-    (other) => (receivedBytes(other) ?? 0) > (receivedBytes(target) ?? 0) || compareTimelines(other, target) > 0,
+  return listStandbys(snapshot).filter(
+    (other) => (getReceivedWalPosition(other) ?? 0) > (getReceivedWalPosition(target) ?? 0) || compareTimelines(other, target) > 0,
   );
 }
 
@@ -63,9 +63,9 @@ export function listStandbysAhead(snapshot: ServersSnapshot, target: Server): re
  * Returns a blocker if the candidate listens only on loopback, because the other servers would then be configured to
  * connect to themselves.
  */
-export function findUnreachableListener({ servers }: ServersSnapshot, { site, member }: Server): Sentence | null {
+export function findUnreachableListener({ servers }: ServersSnapshot, { site, member }: Server): Message | null {
   const { host } = site.settings;
   return isLoopback(host) && servers.some((other) => !isLoopback(other.site.settings.host))
-    ? sentence("postgresql/listens-locally", { member, host })
+    ? createMessage("postgresql/listens-locally", { member, host })
     : null;
 }

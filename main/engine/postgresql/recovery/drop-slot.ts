@@ -1,16 +1,16 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
-import type { Slot } from "../../shared/postgresql-server/probes";
-import { isLeftOver, solePrimary, standbysOf, usedSlot, type Server, type ServersSnapshot } from "../snapshot";
-import { holds, layoutOf } from "./judges";
-import { dropSlotStep, slotNameOf, dropIdleSlot } from "./steps";
-import { nothingToDo } from "../../shared/member-process";
+import type { ReplicationSlot } from "../../shared/postgresql-server/probes";
+import { isLeftoverSlot, findSolePrimary, listStandbys, getConfiguredSlot, type Server, type ServersSnapshot } from "../snapshot";
+import { holds, listTopologyConditions } from "./judges";
+import { buildDropSlotStep, getSlotName, dropIdleSlot } from "./steps";
+import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
  * Drops an inactive replication slot that retains WAL. On the primary, the slot's consumer must then be resynchronized.
  * On a standby, the slot is left over from when that server was the primary.
  */
-export const dropSlot: RecoveryAction<ServersSnapshot> = {
+export const dropSlotAction: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/drop-slot",
   risk: "R3",
   answers: [
@@ -22,34 +22,34 @@ export const dropSlot: RecoveryAction<ServersSnapshot> = {
   ],
   verifyWithinMs: 30_000,
 
-  objections: (snapshot) => (solePrimary(snapshot) === null ? [sentence("postgresql/no-sole-primary")] : []),
+  objections: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
   targets: (snapshot) => [
-    ...idleSlots(snapshot).map((slot) => ({ target: slot.name, objections: objectionsTo(snapshot, slot) })),
-    ...leftOver(snapshot).map(({ target }) => ({ target, objections: [] })),
+    ...listInactiveSlots(snapshot).map((slot) => ({ target: slot.name, objections: listTargetBlockers(snapshot, slot) })),
+    ...listLeftoverSlots(snapshot).map(({ target }) => ({ target, objections: [] })),
   ],
 
   plan: (snapshot, target) => {
-    const left = leftOver(snapshot).find((one) => one.target === target);
-    if (left !== undefined) return planLeftOver(snapshot, left);
-    const primary = solePrimary(snapshot);
-    const slot = idleSlots(snapshot).find(({ name }) => name === target);
-    if (primary === null || slot === undefined) return nothingToDo;
+    const leftoverSlot = listLeftoverSlots(snapshot).find((one) => one.target === target);
+    if (leftoverSlot !== undefined) return planLeftoverSlotDrop(snapshot, leftoverSlot);
+    const primary = findSolePrimary(snapshot);
+    const slot = listInactiveSlots(snapshot).find(({ name }) => name === target);
+    if (primary === null || slot === undefined) return emptyPlannedSteps;
     const { member } = primary;
-    const step: Step = dropSlotStep(primary, slot.name);
-    const undetermined = snapshot.servers.filter((server) => usedSlot(server) === null).map((server) => server.member);
+    const step: Step = buildDropSlotStep(primary, slot.name);
+    const undetermined = snapshot.servers.filter((server) => getConfiguredSlot(server) === null).map((server) => server.member);
     return {
       steps: [step],
       warnings: [
-        sentence(slot.kind === "logical" ? "postgresql/warning.drops-logical-slot" : "postgresql/warning.drops-slot", {
+        createMessage(slot.kind === "logical" ? "postgresql/warning.drops-logical-slot" : "postgresql/warning.drops-slot", {
           slot: slot.name,
           member,
         }),
         ...(undetermined.length === 0
           ? []
-          : [sentence("postgresql/warning.slot-may-be-of", { slot: slot.name, members: undetermined.join(", ") })]),
+          : [createMessage("postgresql/warning.slot-may-be-of", { slot: slot.name, members: undetermined.join(", ") })]),
       ],
       assumptions: [
-        ...layoutOf(snapshot),
+        ...listTopologyConditions(snapshot),
         holds.slot({ member, slot: slot.name }),
         holds.slotIdle({ member, slot: slot.name }),
       ],
@@ -58,19 +58,19 @@ export const dropSlot: RecoveryAction<ServersSnapshot> = {
   },
 };
 
-interface LeftOver {
+interface LeftoverSlot {
   /** The slot name with the member name appended, because standbys often have slots with the same name. */
   readonly target: string;
   readonly server: Server;
   readonly slot: string;
 }
 
-function leftOver(snapshot: ServersSnapshot): readonly LeftOver[] {
-  return standbysOf(snapshot).flatMap((server) =>
+function listLeftoverSlots(snapshot: ServersSnapshot): readonly LeftoverSlot[] {
+  return listStandbys(snapshot).flatMap((server) =>
     server.slots.kind !== "value"
       ? []
       : server.slots.value
-          .filter((slot) => isLeftOver(snapshot, server, slot))
+          .filter((slot) => isLeftoverSlot(snapshot, server, slot))
           .map(({ name }) => ({ target: `${name} (${server.member})`, server, slot: name })),
   );
 }
@@ -79,27 +79,27 @@ function leftOver(snapshot: ServersSnapshot): readonly LeftOver[] {
  * Plans dropping a leftover slot on a standby. The risk is lower than on the primary, because no cluster member streams
  * through the slot.
  */
-function planLeftOver(snapshot: ServersSnapshot, { server, slot }: LeftOver): PlannedSteps {
+function planLeftoverSlotDrop(snapshot: ServersSnapshot, { server, slot }: LeftoverSlot): PlannedSteps {
   const { member } = server;
   return {
     steps: [dropIdleSlot(server, slot)],
-    warnings: [sentence("postgresql/warning.drops-slot", { slot, member })],
-    assumptions: [...layoutOf(snapshot), holds.slot({ member, slot }), holds.slotIdle({ member, slot })],
+    warnings: [createMessage("postgresql/warning.drops-slot", { slot, member })],
+    assumptions: [...listTopologyConditions(snapshot), holds.slot({ member, slot }), holds.slotIdle({ member, slot })],
     goal: [holds.standby(member), holds.noSlot({ member, slot })],
     risk: "R2",
   };
 }
 
-function idleSlots(snapshot: ServersSnapshot): readonly Slot[] {
-  const slots = solePrimary(snapshot)?.slots;
+function listInactiveSlots(snapshot: ServersSnapshot): readonly ReplicationSlot[] {
+  const slots = findSolePrimary(snapshot)?.slots;
   return slots?.kind === "value" ? slots.value.filter(({ isActive }) => !isActive) : [];
 }
 
 /** Blocks dropping a slot that a server is configured to use, or will use when it rejoins. */
-function objectionsTo(snapshot: ServersSnapshot, { name, walStatus }: Slot): readonly Sentence[] {
-  const user = snapshot.servers.find((server) => (usedSlot(server) ?? slotNameOf(server)) === name);
+function listTargetBlockers(snapshot: ServersSnapshot, { name, walStatus }: ReplicationSlot): readonly Message[] {
+  const user = snapshot.servers.find((server) => (getConfiguredSlot(server) ?? getSlotName(server)) === name);
   // An invalidated slot is unusable, and its standby gets a new slot when it is rebuilt.
   if (user === undefined || walStatus === "lost") return [];
   const code = user.standing.kind === "standby" ? "postgresql/slot-has-standby" : "postgresql/slot-of-stopped";
-  return [sentence(code, { slot: name, member: user.member })];
+  return [createMessage(code, { slot: name, member: user.member })];
 }

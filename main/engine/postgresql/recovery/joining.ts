@@ -1,53 +1,53 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import { byHand } from "../settings";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { pgCtlControl } from "../settings";
 import type { Condition } from "../../engine";
 import {
   isDelayed,
-  solePrimary,
-  standbysOf,
-  upstreamOf,
-  usedSlot,
+  findSolePrimary,
+  listStandbys,
+  findUpstreamServer,
+  getConfiguredSlot,
   type Server,
   type ServersSnapshot,
 } from "../snapshot";
-import { objectionsToModel } from "../strangers";
-import { canBeModel, serverIn, slotOf } from "./judges";
-import { lockCommands } from "./start-lock";
+import { checkMajorityIdentifier } from "../strangers";
+import { hasReadableConninfo, findServer, findSlot } from "./judges";
+import { buildLockCommands } from "./start-lock";
 import { chooseStandbyName } from "../standby-names";
 import { listJoinedConditions } from "./follow";
-import { slotNameOf } from "./steps";
-import { buildUpstream, findCurrentUpstream, holdsOwnSecrets, type Upstream } from "./upstream";
+import { getSlotName } from "./steps";
+import { buildUpstream, findCurrentUpstream, canReadOwnSecrets, type UpstreamConnection } from "./upstream";
 
 /** The parameters for making a server a standby of the current primary, shared by rejoin, rewind and rebuild. */
-export interface Joining {
+export interface JoinContext {
   readonly primary: Server;
   readonly target: Server;
-  readonly upstream: Upstream;
+  readonly upstream: UpstreamConnection;
   readonly slot: string;
   readonly joined: readonly Condition[];
 }
 
-export function joiningOf(snapshot: ServersSnapshot, targetName: string): Joining | null {
-  const primary = solePrimary(snapshot);
-  const target = serverIn(snapshot, targetName);
+export function buildJoinContext(snapshot: ServersSnapshot, targetName: string): JoinContext | null {
+  const primary = findSolePrimary(snapshot);
+  const target = findServer(snapshot, targetName);
   if (primary === null || target === null) return null;
-  const model = findModel(snapshot, primary, target);
-  if (model === undefined) return null;
+  const conninfoSource = findConninfoSource(snapshot, primary, target);
+  if (conninfoSource === undefined) return null;
   return {
     primary,
     target,
-    upstream: buildUpstream(primary, model, chooseStandbyName(target, primary, snapshot.servers)),
-    slot: slotNameOf(target),
+    upstream: buildUpstream(primary, conninfoSource, chooseStandbyName(target, primary, snapshot.servers)),
+    slot: getSlotName(target),
     joined: listJoinedConditions(target, primary),
   };
 }
 
-export function objectionsToJoin(snapshot: ServersSnapshot): readonly Sentence[] {
-  const primary = solePrimary(snapshot);
-  if (primary === null) return [sentence("postgresql/no-sole-primary")];
+export function listJoinBlockers(snapshot: ServersSnapshot): readonly Message[] {
+  const primary = findSolePrimary(snapshot);
+  if (primary === null) return [createMessage("postgresql/no-sole-primary")];
   return [
-    ...objectionsToModel(snapshot, primary),
-    ...(findModel(snapshot, primary) === undefined ? [sentence("postgresql/no-connection-to-copy")] : []),
+    ...checkMajorityIdentifier(snapshot, primary),
+    ...(findConninfoSource(snapshot, primary) === undefined ? [createMessage("postgresql/no-connection-to-copy")] : []),
   ];
 }
 
@@ -55,25 +55,25 @@ export function objectionsToJoin(snapshot: ServersSnapshot): readonly Sentence[]
  * Blocks an action if the data directory is unreadable, because its files are the only way to verify that a step
  * succeeded.
  */
-export function objectionsToChangeFiles({ liveness, node }: Server): readonly Sentence[] {
+export function listFileAccessBlockers({ liveness, node }: Server): readonly Message[] {
   return liveness.kind === "value" && !liveness.value.isDirectoryClosed
     ? []
-    : [sentence("postgresql/files-not-seen", { node })];
+    : [createMessage("postgresql/files-not-seen", { node })];
 }
 
 /**
  * Lists the reasons why the server could not be started, so that they are found before it is stopped or its files are
  * changed. Evenkeel's own lock on a stopped server is not a blocker, because the plan removes it.
  */
-export function objectionsToStart({ liveness, member, node, site }: Server): readonly Sentence[] {
+export function listStartBlockers({ liveness, member, node, site }: Server): readonly Message[] {
   const { control, archiveVariables: names } = site.settings;
-  const losesVariables = control === byHand && names !== "";
-  const environment = losesVariables ? [sentence("postgresql/start-loses-variables", { member, names })] : [];
+  const losesVariables = control === pgCtlControl && names !== "";
+  const environment = losesVariables ? [createMessage("postgresql/start-loses-variables", { member, names })] : [];
   if (liveness.kind !== "value") return environment;
   const locks = liveness.value.locks.filter((lock) => lock !== "own" || liveness.value.kind === "running");
   return [
     ...environment,
-    ...locks.map((lock) => sentence("postgresql/kept-down", { member, node, back: lockCommands(site, lock).back })),
+    ...locks.map((lock) => createMessage("postgresql/kept-down", { member, node, back: buildLockCommands(site, lock).back })),
   ];
 }
 
@@ -81,10 +81,10 @@ export function objectionsToStart({ liveness, member, node, site }: Server): rea
  * Blocks an action if the server's slot was invalidated. The WAL that it needs has been removed and a new slot would
  * not restore it, so the server must be rebuilt.
  */
-export function objectionsToSlot(snapshot: ServersSnapshot, server: Server): readonly Sentence[] {
-  const lost = lostSlot(snapshot, server);
-  return lost !== null && mayFollowBy(lost.primary, server, snapshot)
-    ? [sentence("postgresql/slot-is-lost-for", lost.facts)]
+export function listLostSlotBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+  const lost = findLostSlot(snapshot, server);
+  return lost !== null && mayUseSlotOnPrimary(lost.primary, server, snapshot)
+    ? [createMessage("postgresql/slot-is-lost-for", lost.facts)]
     : [];
 }
 
@@ -92,20 +92,20 @@ export function objectionsToSlot(snapshot: ServersSnapshot, server: Server): rea
  * Warns about an invalidated slot that is only a leftover, because the server now uses no slot or streams from another
  * standby.
  */
-export function slotWarnings(snapshot: ServersSnapshot, server: Server): readonly Sentence[] {
-  const lost = lostSlot(snapshot, server);
-  return lost !== null && !mayFollowBy(lost.primary, server, snapshot)
-    ? [sentence("postgresql/warning.lost-slot-left-over", lost.facts)]
+export function listLostSlotWarnings(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+  const lost = findLostSlot(snapshot, server);
+  return lost !== null && !mayUseSlotOnPrimary(lost.primary, server, snapshot)
+    ? [createMessage("postgresql/warning.lost-slot-left-over", lost.facts)]
     : [];
 }
 
-function lostSlot(
+function findLostSlot(
   snapshot: ServersSnapshot,
   server: Server,
-): { readonly primary: Server; readonly facts: Sentence["facts"] } | null {
-  const primary = solePrimary(snapshot);
-  const slot = slotNameOf(server);
-  return primary === null || slotOf(primary, slot)?.walStatus !== "lost"
+): { readonly primary: Server; readonly facts: Message["facts"] } | null {
+  const primary = findSolePrimary(snapshot);
+  const slot = getSlotName(server);
+  return primary === null || findSlot(primary, slot)?.walStatus !== "lost"
     ? null
     : { primary, facts: { slot, member: server.member, primary: primary.member } };
 }
@@ -114,10 +114,10 @@ function lostSlot(
  * Returns whether the server may use a slot on this primary. A stopped server's files show the slot name but not which
  * server holds the slot.
  */
-function mayFollowBy(primary: Server, server: Server, { servers }: ServersSnapshot): boolean {
-  if (usedSlot(server) === "") return false;
+function mayUseSlotOnPrimary(primary: Server, server: Server, { servers }: ServersSnapshot): boolean {
+  if (getConfiguredSlot(server) === "") return false;
   if (server.standing.kind !== "standby") return true;
-  const upstream = upstreamOf(server.standing.state, servers);
+  const upstream = findUpstreamServer(server.standing.state, servers);
   return upstream === null || upstream === primary;
 }
 
@@ -126,18 +126,18 @@ function mayFollowBy(primary: Server, server: Server, { servers }: ServersSnapsh
  * it was once a standby. The target is stopped by the time the secrets are needed, so it qualifies only if they can be
  * read from its files.
  */
-export function findModel(snapshot: ServersSnapshot, primary: Server, target?: Server): Server | undefined {
+export function findConninfoSource(snapshot: ServersSnapshot, primary: Server, target?: Server): Server | undefined {
   const isUsable = (server: Server): boolean =>
-    canBeModel(server) &&
-    (server !== target || findCurrentUpstream(server).secretsFrom === null || holdsOwnSecrets(server));
-  return [...(target === undefined ? [] : [target]), ...standbysOf(snapshot), primary].find(isUsable);
+    hasReadableConninfo(server) &&
+    (server !== target || findCurrentUpstream(server).secretsFrom === null || canReadOwnSecrets(server));
+  return [...(target === undefined ? [] : [target]), ...listStandbys(snapshot), primary].find(isUsable);
 }
 
 /** A delayed standby with WAL left to replay has no receiver, and needs no repair. */
-export function objectionsToDelay(server: Server): readonly Sentence[] {
+export function listApplyDelayBlockers(server: Server): readonly Message[] {
   if (server.standing.kind !== "standby" || !isDelayed(server)) return [];
   const { receiveBytes, replayBytes } = server.standing.state;
   return (receiveBytes ?? 0) > (replayBytes ?? 0)
-    ? [sentence("postgresql/waits-out-delay", { member: server.member })]
+    ? [createMessage("postgresql/waits-out-delay", { member: server.member })]
     : [];
 }

@@ -1,18 +1,18 @@
-import { standbysOf, upstreamOf, wasStandby, whoIsFollowed, type Server, type ServersSnapshot } from "../snapshot";
+import { listStandbys, findUpstreamServer, wasStandby, findUpstreamAddressOwner, type Server, type ServersSnapshot } from "../snapshot";
 import { findTimeline } from "../timelines";
 import { isOlderThan } from "../versions";
 import { mayBePrimary } from "./judges";
 
-export function isGone({ standing }: Server): boolean {
+export function isDown({ standing }: Server): boolean {
   return standing.kind === "stopped" || standing.kind === "hung";
 }
 
 /** Lists the servers, other than the failed primary, that may already have been promoted. */
-export function undeterminedBeside({ servers }: ServersSnapshot, lost: Server): readonly Server[] {
+export function listOtherPossiblePrimaries({ servers }: ServersSnapshot, lost: Server): readonly Server[] {
   return servers.filter((server) => server !== lost && mayBePrimary(server));
 }
 
-export function namesOf(servers: readonly Server[]): string {
+export function joinServerNames(servers: readonly Server[]): string {
   return servers.map(({ member }) => member).join(", ");
 }
 
@@ -31,19 +31,19 @@ export function wouldStartAsPrimary(server: Server): boolean {
  * promotion creates a timeline, so the former primary with the latest timeline is the most recent. The standbys'
  * upstream is used only if the timelines are inconclusive, because a standby may have missed a failover.
  */
-export function lostPrimary(snapshot: ServersSnapshot): Server | null {
-  const followed = listFollowed(snapshot);
+export function findFailedPrimary(snapshot: ServersSnapshot): Server | null {
+  const followed = listDownUpstreams(snapshot);
   const down = snapshot.servers.filter(({ standing }) => standing.kind !== "primary" && standing.kind !== "standby");
   const newest = Math.max(...snapshot.servers.map((server) => findTimeline(server) ?? 0));
   const latest = down.filter((server) => wouldStartAsPrimary(server) && findTimeline(server) === newest);
   // Standbys that follow an unknown address may have a primary that is not monitored. Before 12 an idle standby shows no address at all.
-  const isAddressHidden = standbysOf(snapshot).every(
+  const isAddressHidden = listStandbys(snapshot).every(
     (one) => isOlderThan(one, 12) && one.standing.state.receiver === null,
   );
-  if (followed.length === 0 && !(isAddressHidden && standbysOf(snapshot).length > 0))
-    return behindMovedAddress(snapshot);
+  if (followed.length === 0 && !(isAddressHidden && listStandbys(snapshot).length > 0))
+    return findPrimaryAfterVipMove(snapshot);
   const isFollowedUnread = followed.some((server) => findTimeline(server) === null);
-  const hasStandbyOnNewest = standbysOf(snapshot).some((standby) => findTimeline(standby) === newest);
+  const hasStandbyOnNewest = listStandbys(snapshot).some((standby) => findTimeline(standby) === newest);
   // The unreadable server may also be on the newest timeline, and nothing indicates that the standbys missed a
   // failover.
   if (isFollowedUnread && hasStandbyOnNewest && followed.length === 1) return followed[0] ?? null;
@@ -57,8 +57,8 @@ export function lostPrimary(snapshot: ServersSnapshot): Server | null {
 }
 
 /** Lists the servers that standbys are configured to stream from but that are not serving. */
-function listFollowed(snapshot: ServersSnapshot): readonly Server[] {
-  const named = standbysOf(snapshot).map((server) => upstreamOf(server.standing.state, snapshot.servers));
+function listDownUpstreams(snapshot: ServersSnapshot): readonly Server[] {
+  const named = listStandbys(snapshot).map((server) => findUpstreamServer(server.standing.state, snapshot.servers));
   return [...new Set(named)]
     .filter((server) => server !== null)
     .filter(({ standing }) => standing.kind !== "primary" && standing.kind !== "standby");
@@ -68,30 +68,30 @@ function listFollowed(snapshot: ServersSnapshot): readonly Server[] {
  * Finds the failed primary when its virtual IP has moved to a standby's host, so that the standbys appear to point at a
  * standby. If none of them is streaming, the primary is the only down server that was not a standby.
  */
-function behindMovedAddress(snapshot: ServersSnapshot): Server | null {
+function findPrimaryAfterVipMove(snapshot: ServersSnapshot): Server | null {
   const { servers } = snapshot;
   const hasMoved = (standby: StandbyServer): boolean => {
     const { state } = standby.standing;
-    return state.activity !== null && !isFed(standby) && whoIsFollowed(state, servers)?.standing.kind === "standby";
+    return state.activity !== null && !isStreaming(standby) && findUpstreamAddressOwner(state, servers)?.standing.kind === "standby";
   };
-  const gone = servers.filter(
+  const downServers = servers.filter(
     (server) =>
-      isGone(server) &&
+      isDown(server) &&
       !wasStandby(server) &&
       server.liveness.kind === "value" &&
       !server.liveness.value.isDirectoryClosed,
   );
-  return gone.length === 1 && standbysOf(snapshot).every(hasMoved) ? (gone[0] ?? null) : null;
+  return downServers.length === 1 && listStandbys(snapshot).every(hasMoved) ? (downServers[0] ?? null) : null;
 }
 
-type StandbyServer = ReturnType<typeof standbysOf>[number];
+type StandbyServer = ReturnType<typeof listStandbys>[number];
 
 /**
  * Finds a standby that is still streaming from a server that may be the primary. Cascading standbys are ignored,
  * because they keep streaming after the primary fails.
  */
-export function stillFed(snapshot: ServersSnapshot): StandbyServer | undefined {
-  return standbysOf(snapshot).find((one) => isFed(one) && !isBehindStandby(snapshot, one));
+export function findStreamingStandby(snapshot: ServersSnapshot): StandbyServer | undefined {
+  return listStandbys(snapshot).find((one) => isStreaming(one) && !isStreamingFromStandby(snapshot, one));
 }
 
 /**
@@ -107,8 +107,8 @@ const idleSilenceMs = 35_000;
  * host became unreachable counts as evidence for longer.
  */
 export function findLiveReceiver(snapshot: ServersSnapshot, { reachability }: Server): StandbyServer | undefined {
-  return standbysOf(snapshot).find((one) => {
-    if (!isFed(one) || isBehindStandby(snapshot, one)) return false;
+  return listStandbys(snapshot).find((one) => {
+    if (!isStreaming(one) || isStreamingFromStandby(snapshot, one)) return false;
     const silentMs = one.standing.state.receiverSilentMs ?? 0;
     const wasHeardSince =
       reachability.state !== "unreachable" || one.state.evidence.takenAt - silentMs > reachability.since;
@@ -122,21 +122,21 @@ export function isCascading(
   server: StandbyServer,
   isSource: (source: Server) => boolean,
 ): boolean {
-  const source = upstreamOf(server.standing.state, snapshot.servers);
-  return source !== null && isSource(source) && isFed(server) && isBehindStandby(snapshot, server);
+  const source = findUpstreamServer(server.standing.state, snapshot.servers);
+  return source !== null && isSource(source) && isStreaming(server) && isStreamingFromStandby(snapshot, server);
 }
 
 /**
  * Returns true only if both standbys confirm the connection, because a virtual IP may have moved to the source's host
  * after the connection was opened.
  */
-function isBehindStandby({ servers }: ServersSnapshot, { standing, addresses }: StandbyServer): boolean {
-  const source = upstreamOf(standing.state, servers);
+function isStreamingFromStandby({ servers }: ServersSnapshot, { standing, addresses }: StandbyServer): boolean {
+  const source = findUpstreamServer(standing.state, servers);
   if (source?.standing.kind !== "standby" || source.replication.kind !== "value" || addresses.kind !== "value")
     return false;
   return source.replication.value.some(({ clientAddress }) => addresses.value.includes(clientAddress ?? ""));
 }
 
-function isFed({ standing }: StandbyServer): boolean {
+function isStreaming({ standing }: StandbyServer): boolean {
   return standing.state.receiver?.status === "streaming";
 }

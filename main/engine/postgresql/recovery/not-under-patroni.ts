@@ -1,4 +1,4 @@
-import { sentence, type Sentence, type Code } from "../../../../contract/i18n/message";
+import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import type { Server, ServersSnapshot } from "../snapshot";
 
@@ -7,34 +7,34 @@ import type { Server, ServersSnapshot } from "../snapshot";
  * or promote a second primary. Unreachable hosts are ignored here, because each recovery has its own rules for them and
  * the operator may attest that they are powered off.
  */
-export function notUnderPatroni(recovery: RecoveryAction<ServersSnapshot>): RecoveryAction<ServersSnapshot> {
+export function blockIfPatroniManaged(recovery: RecoveryAction<ServersSnapshot>): RecoveryAction<ServersSnapshot> {
   return {
     ...recovery,
     objections: (snapshot) => {
-      const patroni = patroniObjections(snapshot);
+      const patroni = listPatroniBlockers(snapshot);
       return patroni.length > 0 ? patroni : recovery.objections(snapshot);
     },
   };
 }
 
-function patroniObjections({ servers }: ServersSnapshot): readonly Sentence[] {
+function listPatroniBlockers({ servers }: ServersSnapshot): readonly Message[] {
   const reachable = servers.filter(({ reachability }) => reachability.state === "reachable");
   return [
-    ...named(
+    ...buildMemberBlockers(
       "postgresql/kept-by-patroni",
-      servers.filter((server) => isKept(server) === true),
+      servers.filter((server) => isManagedByPatroni(server) === true),
     ),
-    ...named(
+    ...buildMemberBlockers(
       "postgresql/may-be-kept-by-patroni",
-      reachable.filter((server) => isKept(server) === null),
+      reachable.filter((server) => isManagedByPatroni(server) === null),
     ),
   ];
 }
 
-function isKept({ liveness }: Server): boolean | null {
+function isManagedByPatroni({ liveness }: Server): boolean | null {
   return liveness.kind === "value" ? liveness.value.isKeptByPatroni : null;
 }
 
-function named(code: Code, servers: readonly Server[]): readonly Sentence[] {
-  return servers.length === 0 ? [] : [sentence(code, { members: servers.map(({ member }) => member).join(", ") })];
+function buildMemberBlockers(code: MessageCode, servers: readonly Server[]): readonly Message[] {
+  return servers.length === 0 ? [] : [createMessage(code, { members: servers.map(({ member }) => member).join(", ") })];
 }

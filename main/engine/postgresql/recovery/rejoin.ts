@@ -1,61 +1,61 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import type { ServersSnapshot } from "../snapshot";
-import { holds, layoutOf } from "./judges";
+import { holds, listTopologyConditions } from "./judges";
 import {
-  joiningOf,
-  objectionsToChangeFiles,
-  objectionsToJoin,
-  objectionsToSlot,
-  objectionsToStart,
-  slotWarnings,
+  buildJoinContext,
+  listFileAccessBlockers,
+  listJoinBlockers,
+  listLostSlotBlockers,
+  listStartBlockers,
+  listLostSlotWarnings,
 } from "./joining";
-import { makeStandby, markOfStandby } from "./follow";
-import { provideSlot, startServer, dropLeftSlots } from "./steps";
+import { buildMakeStandbyStep, buildStandbyMarker } from "./follow";
+import { ensureSlot, buildStartStep, dropLeftoverSlots } from "./steps";
 import { unlockIfLocked } from "./start-lock";
-import { nothingToDo } from "../../shared/member-process";
+import { emptyPlannedSteps } from "../../shared/member-process";
 
 /** Starts a stopped server as a standby of the current primary. */
-export const rejoin: RecoveryAction<ServersSnapshot> = {
+export const rejoinAsStandby: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/rejoin-as-standby",
   risk: "R2",
   answers: ["postgresql/ServerStopped"],
   verifyWithinMs: 60_000,
   byItself: { kind: "rejoin", answers: ["postgresql/ServerStopped"] },
 
-  objections: objectionsToJoin,
+  objections: listJoinBlockers,
   targets: (snapshot) =>
     snapshot.servers
       .filter(({ standing }) => standing.kind === "stopped")
       .map((server) => ({
         target: server.member,
         objections: [
-          ...objectionsToChangeFiles(server),
-          ...objectionsToStart(server),
-          ...objectionsToSlot(snapshot, server),
+          ...listFileAccessBlockers(server),
+          ...listStartBlockers(server),
+          ...listLostSlotBlockers(snapshot, server),
         ],
       })),
 
   plan: (snapshot, targetName) => {
-    const joining = joiningOf(snapshot, targetName);
-    if (joining === null) return nothingToDo;
-    const { primary, target, upstream, slot, joined } = joining;
+    const joinContext = buildJoinContext(snapshot, targetName);
+    if (joinContext === null) return emptyPlannedSteps;
+    const { primary, target, upstream, slot, joined } = joinContext;
     return {
       steps: [
-        ...provideSlot(primary, slot),
-        makeStandby(target, upstream, slot),
+        ...ensureSlot(primary, slot),
+        buildMakeStandbyStep(target, upstream, slot),
         // Removing the start lock is safe here, because the server can only start as a standby.
         ...unlockIfLocked(target, [
-          holds.setAsStandby({ member: target.member, mark: markOfStandby(target, upstream.connection, slot) }),
+          holds.setAsStandby({ member: target.member, mark: buildStandbyMarker(target, upstream.connection, slot) }),
         ]),
-        startServer(target, [holds.solePrimary(primary.member)], joined),
-        ...dropLeftSlots(snapshot, target),
+        buildStartStep(target, [holds.solePrimary(primary.member)], joined),
+        ...dropLeftoverSlots(snapshot, target),
       ],
       warnings: [
-        sentence("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
-        ...slotWarnings(snapshot, target),
+        createMessage("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
+        ...listLostSlotWarnings(snapshot, target),
       ],
-      assumptions: layoutOf(snapshot),
+      assumptions: listTopologyConditions(snapshot),
       goal: [holds.solePrimary(primary.member), ...joined],
     };
   },

@@ -1,39 +1,39 @@
-import { sentence, type Code } from "../../../../contract/i18n/message";
+import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
 import type { Step } from "../../engine";
 import { formatConnection, parseConnection } from "../conninfo";
 import { wasStandby, type Server } from "../snapshot";
 import { findTimeline } from "../timelines";
 import { isInContainer } from "../tools";
 import { isOlderThan } from "../versions";
-import { appendSettings, standbyMark } from "./follow";
-import type { Joining } from "./joining";
+import { appendSettingsScript, buildResyncMarker } from "./follow";
+import type { JoinContext } from "./joining";
 import { holds } from "./judges";
 import { buildSettingsEffect } from "./upstream";
 
-const rewindMs = 60 * 60_000;
-const copyMs = 12 * 60 * 60_000;
+const rewindTimeoutMs = 60 * 60_000;
+const baseBackupTimeoutMs = 12 * 60 * 60_000;
 
 /** pg_rewind and pg_basebackup both leave out postmaster.opts, from which the next start takes its options. */
-const saveOptions = 'options=$(cat "$data/postmaster.opts" 2>/dev/null)';
+const saveOptionsScript = 'options=$(cat "$data/postmaster.opts" 2>/dev/null)';
 
 /**
  * pg_rewind and pg_basebackup copy the primary's settings and leave no standby.signal. An empty signal file is created
  * first, so that an interrupted run cannot leave a server that starts as a second primary.
  */
-const finishAsStandby = `: >"$data/standby.signal" &&
+const finishAsStandbyScript = `: >"$data/standby.signal" &&
 { [ -z "$options" ] || printf '%s\\n' "$options" >"$data/postmaster.opts"; } &&
-${appendSettings} && printf '%s\\n' "$mark" >"$data/standby.signal"`;
+${appendSettingsScript} && printf '%s\\n' "$mark" >"$data/standby.signal"`;
 
 /**
  * Builds the pg_rewind script. A crashed server must first recover in single-user mode, which the failover lock would
  * prevent, so the lock is removed and is restored on failure. standby.signal is not written after a failure, because it
  * also prevents single-user mode.
  */
-const buildRewindScript = (prepare: string): string => `source=$1 mark=$2; shift 2; lock=; ${saveOptions}
+const buildRewindScript = (prepare: string): string => `source=$1 mark=$2; shift 2; lock=; ${saveOptionsScript}
 [ ! -e "$data/recovery.conf" ] || { read -r lock <"$data/recovery.conf"; rm "$data/recovery.conf"; } || exit 1
 ${prepare}"$bin/pg_rewind" --target-pgdata="$data" --source-server="$source" "$@" </dev/null || {
  [ -z "$lock" ] || printf '%s\\n' "$lock" >"$data/recovery.conf"; exit 1; }
-${finishAsStandby}`;
+${finishAsStandbyScript}`;
 
 /**
  * Builds a command that runs crash recovery while retaining WAL. Since version 13 pg_rewind would run the recovery
@@ -49,18 +49,18 @@ function buildCrashRecovery(target: Server): string {
   return `${removePid}"$bin/postgres" --single -D "$data" \${config:+-c "config_file=$config"} -c ${keepWal} template1 </dev/null >/dev/null &&\n`;
 }
 
-export function rewindToPrimary(joining: Joining): Step {
-  const { target, primary, upstream, slot } = joining;
+export function buildRewindStep(joinContext: JoinContext): Step {
+  const { target, primary, upstream, slot } = joinContext;
   const { dataDirectory, configFile } = target.site.settings;
-  const mark = standbyMark("rewound", target, primary, upstream.connection, slot);
-  const isElsewhere = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`);
-  const login = chooseRewindLogin(joining);
+  const mark = buildResyncMarker("rewound", target, primary, upstream.connection, slot);
+  const isConfigExternal = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`);
+  const login = chooseRewindLogin(joinContext);
   const prepare = `${login.isReplicationUser ? "use_secret; " : ""}${buildCrashRecovery(target)}`;
-  return renewStep("postgresql/step.rewind", "postgresql/no-undo.rewound", joining, {
-    deadlineMs: rewindMs,
+  return buildResyncStep("postgresql/step.rewind", "postgresql/no-undo.rewound", joinContext, {
+    deadlineMs: rewindTimeoutMs,
     mark,
     script: buildRewindScript(prepare),
-    args: [login.connection, mark, ...(isElsewhere ? [`--config-file=${configFile}`] : [])],
+    args: [login.connection, mark, ...(isConfigExternal ? [`--config-file=${configFile}`] : [])],
   });
 }
 
@@ -69,7 +69,7 @@ export function rewindToPrimary(joining: Joining): Step {
  * renamed, such as a mount point or a container's volume, keeps the old data inside; base backups skip names that begin with pgsql_tmp.
  * A WAL directory on another disk stays in use: its old files join the old data.
  */
-const copyScript = `suffix=$1 source=$2 slot=$3 mark=$4; ${saveOptions}
+const baseBackupScript = `suffix=$1 source=$2 slot=$3 mark=$4; ${saveOptionsScript}
 data=$(cd "$data" && pwd -P) && cd / || exit 1; use_secret
 unused() { name=$1 number=1; while [ -e "$name" ] || [ -L "$name" ]; do number=$((number + 1)); name=$1-$number; done; echo "$name"; }
 copy() { mkdir -m 700 "$1" && "$bin/pg_basebackup" -D "$1" -d "$source" -X stream -c fast -S "$slot" </dev/null; }
@@ -87,20 +87,20 @@ else
 fi
 [ -z "$wal" ] || { : >"$data/standby.signal" && rm "$kept/pg_wal" && mkdir -m 700 "$kept/pg_wal" && move "$wal" "$kept/pg_wal" &&
  move "$data/pg_wal" "$wal" && rmdir "$data/pg_wal" && ln -s "$wal" "$data/pg_wal"; } || exit 1
-${finishAsStandby}`;
+${finishAsStandbyScript}`;
 
-export function copyFromPrimary(joining: Joining): Step {
-  const { target, primary, upstream, slot } = joining;
-  const mark = standbyMark("copied", target, primary, upstream.connection, slot);
-  return renewStep("postgresql/step.copy", "postgresql/no-undo.copied", joining, {
-    deadlineMs: copyMs,
+export function buildBaseBackupStep(joinContext: JoinContext): Step {
+  const { target, primary, upstream, slot } = joinContext;
+  const mark = buildResyncMarker("copied", target, primary, upstream.connection, slot);
+  return buildResyncStep("postgresql/step.copy", "postgresql/no-undo.copied", joinContext, {
+    deadlineMs: baseBackupTimeoutMs,
     mark,
-    script: copyScript,
+    script: baseBackupScript,
     args: [`before-timeline-${findTimeline(primary) ?? "unknown"}`, upstream.connection, slot, mark],
   });
 }
 
-interface Renewal {
+interface ResyncCommand {
   readonly script: string;
   readonly args: readonly string[];
   readonly mark: string;
@@ -111,19 +111,19 @@ interface Renewal {
  * Builds a rewind or rebuild step. The marker is written last and proves that the step finished. The following start
  * step verifies the result.
  */
-function renewStep(
-  title: Code,
-  noUndo: Code,
-  { target, primary, upstream, slot }: Joining,
-  { script, args, mark, deadlineMs }: Renewal,
+function buildResyncStep(
+  title: MessageCode,
+  noUndo: MessageCode,
+  { target, primary, upstream, slot }: JoinContext,
+  { script, args, mark, deadlineMs }: ResyncCommand,
 ): Step {
   const { member, node } = target;
   const otherSettings = { primary_slot_name: slot, recovery_min_apply_delay: findApplyDelay(target) };
   return {
-    title: sentence(title, { member, primary: primary.member }),
+    title: createMessage(title, { member, primary: primary.member }),
     node,
     effect: buildSettingsEffect(target, upstream, { script, args, otherSettings, state: "stopped" }),
-    undo: { kind: "none", reason: sentence(noUndo, { member }) },
+    undo: { kind: "none", reason: createMessage(noUndo, { member }) },
     changes: true,
     deadlineMs,
     preconditions: [holds.stopped(member), holds.solePrimary(primary.member)],
@@ -141,7 +141,7 @@ function findApplyDelay({ replay, storedSettings }: Server): string {
  * pg_rewind reads the primary's files through SQL. It logs in as the replication user if that role may, because its credentials are known
  * to work. Otherwise it logs in as Evenkeel's database user, whose password must be in the passfile of the server's account.
  */
-export function chooseRewindLogin({ primary, upstream }: Joining): {
+export function chooseRewindLogin({ primary, upstream }: JoinContext): {
   readonly connection: string;
   readonly user: string;
   readonly isReplicationUser: boolean;

@@ -1,52 +1,52 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { isLeftOutOf, solePrimary, standbysOf, upstreamOf, type ServersSnapshot } from "../snapshot";
-import { objectionsToHistory } from "../strangers";
-import { canBeModel, holds, layoutOf, serverIn } from "./judges";
-import { objectionsToDelay, objectionsToSlot, slotWarnings } from "./joining";
-import { follow, listJoinedConditions } from "./follow";
+import { isConfirmedNotStreaming, findSolePrimary, listStandbys, findUpstreamServer, type ServersSnapshot } from "../snapshot";
+import { checkSameIdentifier } from "../strangers";
+import { hasReadableConninfo, holds, listTopologyConditions, findServer } from "./judges";
+import { listApplyDelayBlockers, listLostSlotBlockers, listLostSlotWarnings } from "./joining";
+import { buildRepointSteps, listJoinedConditions } from "./follow";
 import { warnOfDelay } from "./promotion";
-import { provideUsedSlot } from "./steps";
-import { nothingToDo } from "../../shared/member-process";
+import { ensureConfiguredSlot } from "./steps";
+import { emptyPlannedSteps } from "../../shared/member-process";
 
 /** Points a standby at the current primary if it is not streaming from it, for example because it missed a failover. */
-export const repoint: RecoveryAction<ServersSnapshot> = {
+export const repointStandby: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/point-at-primary",
   risk: "R1",
   answers: ["postgresql/StandbyNotStreaming"],
   verifyWithinMs: 60_000,
   byItself: { kind: "rejoin", answers: ["postgresql/StandbyNotStreaming"] },
 
-  objections: (snapshot) => (solePrimary(snapshot) === null ? [sentence("postgresql/no-sole-primary")] : []),
+  objections: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
   targets: (snapshot) => {
-    const primary = solePrimary(snapshot);
-    return standbysOf(snapshot)
-      .filter(({ standing }) => primary === null || isLeftOutOf(standing.state, primary.standing.state))
+    const primary = findSolePrimary(snapshot);
+    return listStandbys(snapshot)
+      .filter(({ standing }) => primary === null || isConfirmedNotStreaming(standing.state, primary.standing.state))
       .map((server) => ({
         target: server.member,
         objections: [
-          ...(canBeModel(server) ? [] : [sentence("postgresql/connection-not-readable", { member: server.member })]),
-          ...(primary === null ? [] : objectionsToHistory(primary, server)),
-          ...objectionsToSlot(snapshot, server),
-          ...(upstreamOf(server.standing.state, snapshot.servers) === primary ? objectionsToDelay(server) : []),
+          ...(hasReadableConninfo(server) ? [] : [createMessage("postgresql/connection-not-readable", { member: server.member })]),
+          ...(primary === null ? [] : checkSameIdentifier(primary, server)),
+          ...listLostSlotBlockers(snapshot, server),
+          ...(findUpstreamServer(server.standing.state, snapshot.servers) === primary ? listApplyDelayBlockers(server) : []),
         ],
       }));
   },
 
   plan: (snapshot, targetName) => {
-    const primary = solePrimary(snapshot);
-    const target = serverIn(snapshot, targetName);
-    if (primary === null || target?.standing.kind !== "standby") return nothingToDo;
+    const primary = findSolePrimary(snapshot);
+    const target = findServer(snapshot, targetName);
+    if (primary === null || target?.standing.kind !== "standby") return emptyPlannedSteps;
     const before = target.standing.state.primaryConnection;
     return {
-      steps: [...provideUsedSlot(primary, target), ...follow(target, primary)],
+      steps: [...ensureConfiguredSlot(primary, target), ...buildRepointSteps(target, primary)],
       warnings: [
-        sentence("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
+        createMessage("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
         ...warnOfDelay(target, primary),
-        ...slotWarnings(snapshot, target),
+        ...listLostSlotWarnings(snapshot, target),
       ],
       assumptions: [
-        ...layoutOf(snapshot),
+        ...listTopologyConditions(snapshot),
         ...(before === null ? [] : [holds.pointsAt({ member: target.member, connection: before })]),
       ],
       goal: [holds.solePrimary(primary.member), ...listJoinedConditions(target, primary)],

@@ -1,14 +1,14 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { isDelayed, isStreamingFrom, solePrimary, type Server, type ServersSnapshot } from "../snapshot";
-import { holds, layoutOf, otherPrimaryInReach, serverIn } from "./judges";
-import { objectionsToStart } from "./joining";
-import { backToPrimary, checkpointBeforeStop, startServer, stopServer } from "./steps";
-import { managersBeside, managersNotSeen } from "./beside-managers";
-import { nothingToDo } from "../../shared/member-process";
+import { isDelayed, isStreamingFrom, findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
+import { holds, listTopologyConditions, checkNoReachablePrimary, findServer } from "./judges";
+import { listStartBlockers } from "./joining";
+import { getPrimaryRestartConditions, buildPreStopCheckpointStep, buildStartStep, buildStopStep } from "./steps";
+import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./beside-managers";
+import { emptyPlannedSteps } from "../../shared/member-process";
 
 /** Restarts a responding server in the same role. */
-export const restart: RecoveryAction<ServersSnapshot> = {
+export const restartServerAction: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/restart-server",
   risk: "R2",
   answers: ["postgresql/ConnectionsNearLimit"],
@@ -20,46 +20,46 @@ export const restart: RecoveryAction<ServersSnapshot> = {
       .filter(({ standing }) => standing.kind === "primary" || standing.kind === "standby")
       .map((server) => ({
         target: server.member,
-        objections: [...objectionsToStart(server), ...objectionsToRole(snapshot, server)],
+        objections: [...listStartBlockers(server), ...listRoleBlockers(snapshot, server)],
       })),
 
   plan: (snapshot, targetName) => {
-    const server = serverIn(snapshot, targetName);
-    const primary = solePrimary(snapshot);
-    if (server === null || primary === null) return nothingToDo;
+    const server = findServer(snapshot, targetName);
+    const primary = findSolePrimary(snapshot);
+    if (server === null || primary === null) return emptyPlannedSteps;
     const { member, standing } = server;
     const isPrimary = standing.kind === "primary";
     const streamed =
       standing.kind === "standby" && !isDelayed(server) && isStreamingFrom(standing.state, primary.standing.state);
-    const inRole = isPrimary
+    const roleConditions = isPrimary
       ? [holds.solePrimary(member)]
       : [holds.standby(member), ...(streamed ? [holds.streams({ member, primary: primary.member })] : [])];
     // Start the primary again only if no other server was promoted while it was stopped.
-    const nobodyElse = isPrimary ? backToPrimary(server).atOnce : [holds.solePrimary(primary.member)];
-    const beside = isPrimary ? managersBeside(snapshot) : { warnings: [] };
+    const startPreconditions = isPrimary ? getPrimaryRestartConditions(server).atOnce : [holds.solePrimary(primary.member)];
+    const haManagerRisk = isPrimary ? assessHaManagerRisk(snapshot) : { warnings: [] };
     return {
       steps: [
-        ...(isPrimary ? [checkpointBeforeStop(server)] : []),
+        ...(isPrimary ? [buildPreStopCheckpointStep(server)] : []),
         // If the shutdown outlasts this step's deadline, the server is still started again once it has stopped.
-        stopServer(server, isPrimary ? inRole : [...inRole, ...nobodyElse], nobodyElse),
-        startServer(server, nobodyElse, inRole),
+        buildStopStep(server, isPrimary ? roleConditions : [...roleConditions, ...startPreconditions], startPreconditions),
+        buildStartStep(server, startPreconditions, roleConditions),
       ],
       warnings: [
-        ...beside.warnings,
+        ...haManagerRisk.warnings,
         ...(isPrimary
-          ? [sentence("postgresql/warning.writes-stop-meanwhile", { primary: member }), ...managersNotSeen(snapshot)]
+          ? [createMessage("postgresql/warning.writes-stop-meanwhile", { primary: member }), ...warnOfHiddenHaManagers(snapshot)]
           : []),
       ],
-      assumptions: layoutOf(snapshot),
-      goal: inRole,
-      ...("risk" in beside && { risk: beside.risk }),
+      assumptions: listTopologyConditions(snapshot),
+      goal: roleConditions,
+      ...("risk" in haManagerRisk && { risk: haManagerRisk.risk }),
     };
   },
 };
 
 /** Blocks stopping a primary that could not be started again because another server's role is unknown. */
-function objectionsToRole(snapshot: ServersSnapshot, { standing, member }: Server): readonly Sentence[] {
-  if (solePrimary(snapshot) === null) return [sentence("postgresql/no-sole-primary")];
-  const other = standing.kind === "primary" ? otherPrimaryInReach(snapshot, member) : null;
+function listRoleBlockers(snapshot: ServersSnapshot, { standing, member }: Server): readonly Message[] {
+  if (findSolePrimary(snapshot) === null) return [createMessage("postgresql/no-sole-primary")];
+  const other = standing.kind === "primary" ? checkNoReachablePrimary(snapshot, member) : null;
   return other === null ? [] : [other];
 }

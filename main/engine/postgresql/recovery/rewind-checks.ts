@@ -1,35 +1,35 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseConnection } from "../conninfo";
 import { rewindFunctions } from "../recovery-probes";
 import type { Server } from "../snapshot";
-import type { Joining } from "./joining";
+import type { JoinContext } from "./joining";
 import { chooseRewindLogin } from "./renew-steps";
 
-export function checkProgram(
+export function checkProgramInstalled(
   { missingPrograms, node, site }: Server,
   program: "pg_rewind" | "pg_basebackup",
-): readonly Sentence[] {
+): readonly Message[] {
   return missingPrograms.kind === "value" && missingPrograms.value.includes(program)
-    ? [sentence("postgresql/program-missing", { node, path: `${site.settings.binDirectory}/${program}` })]
+    ? [createMessage("postgresql/program-missing", { node, path: `${site.settings.binDirectory}/${program}` })]
     : [];
 }
 
 /** Lists the problems that would certainly make pg_rewind fail. They do not affect a rebuild. */
-export function listRewindBlockers(joining: Joining): readonly Sentence[] {
-  const { primary, target } = joining;
+export function listRewindBlockers(joinContext: JoinContext): readonly Message[] {
+  const { primary, target } = joinContext;
   const isLockedOut = primary.isLocalOnlyUser.kind === "value" && primary.isLocalOnlyUser.value;
   return [
-    ...(lacksHintLogging(joining) ? [sentence("postgresql/rewind-needs-hints", { member: target.member })] : []),
-    ...(isLockedOut ? describeLogin(joining, "postgresql/rewind-cannot-log-in") : []),
+    ...(lacksHintLogging(joinContext) ? [createMessage("postgresql/rewind-needs-hints", { member: target.member })] : []),
+    ...(isLockedOut ? describeRewindLogin(joinContext, "postgresql/rewind-cannot-log-in") : []),
   ];
 }
 
-export function warnOfRewindLogin(joining: Joining): readonly Sentence[] {
-  return describeLogin(joining, "postgresql/warning.rewind-login");
+export function warnOfRewindLogin(joinContext: JoinContext): readonly Message[] {
+  return describeRewindLogin(joinContext, "postgresql/warning.rewind-login");
 }
 
 /** A stopped server that was never read is assumed to be configured like the primary, unless its own files turn the setting on. */
-function lacksHintLogging({ primary, target: { lastState, storedSettings } }: Joining): boolean {
+function lacksHintLogging({ primary, target: { lastState, storedSettings } }: JoinContext): boolean {
   if (storedSettings.kind === "value" && storedSettings.value.logsHints) return false;
   return (lastState ?? primary.lastState)?.logsHints === false;
 }
@@ -38,15 +38,15 @@ function lacksHintLogging({ primary, target: { lastState, storedSettings } }: Jo
  * Builds a message with the GRANT that lets the replication user run pg_rewind. A default installation has no password
  * for `postgres`, and the grant avoids creating a new role.
  */
-function describeLogin(
-  joining: Joining,
+function describeRewindLogin(
+  joinContext: JoinContext,
   code: "postgresql/rewind-cannot-log-in" | "postgresql/warning.rewind-login",
-): readonly Sentence[] {
-  const { primary, target, upstream } = joining;
-  const { user, isReplicationUser } = chooseRewindLogin(joining);
+): readonly Message[] {
+  const { primary, target, upstream } = joinContext;
+  const { user, isReplicationUser } = chooseRewindLogin(joinContext);
   if (isReplicationUser) return [];
   const role = parseConnection(upstream.connection).get("user") ?? target.site.settings.account;
   const grant = `GRANT EXECUTE ON FUNCTION ${rewindFunctions.join(", ")} TO "${role.replaceAll('"', '""')}";`;
   const { database } = primary.site.settings;
-  return [sentence(code, { member: target.member, primary: primary.member, database, user, role, grant })];
+  return [createMessage(code, { member: target.member, primary: primary.member, database, user, role, grant })];
 }

@@ -1,90 +1,90 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { followsArchive, isLeftOutOf, solePrimary, type Server, type ServersSnapshot } from "../snapshot";
-import { objectionsToHistory } from "../strangers";
-import { canBeAttested, holds, layoutOf, mayBePrimary } from "./judges";
+import { isLogShippingStandby, isConfirmedNotStreaming, findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
+import { checkSameIdentifier } from "../strangers";
+import { canBeAttestedOff, holds, listTopologyConditions, mayBePrimary } from "./judges";
 import {
-  findModel,
-  joiningOf,
-  objectionsToDelay,
-  objectionsToChangeFiles,
-  objectionsToJoin,
-  objectionsToSlot,
-  objectionsToStart,
-  slotWarnings,
+  findConninfoSource,
+  buildJoinContext,
+  listApplyDelayBlockers,
+  listFileAccessBlockers,
+  listJoinBlockers,
+  listLostSlotBlockers,
+  listStartBlockers,
+  listLostSlotWarnings,
 } from "./joining";
-import { chooseRewindLogin, copyFromPrimary, rewindToPrimary } from "./renew-steps";
-import { checkProgram, listRewindBlockers, warnOfRewindLogin } from "./rewind-checks";
-import { checkpoint, provideSlot, startServer, stopServer, dropLeftSlots } from "./steps";
-import { nothingToDo } from "../../shared/member-process";
+import { chooseRewindLogin, buildBaseBackupStep, buildRewindStep } from "./renew-steps";
+import { checkProgramInstalled, listRewindBlockers, warnOfRewindLogin } from "./rewind-checks";
+import { buildCheckpointStep, ensureSlot, buildStartStep, buildStopStep, dropLeftoverSlots } from "./steps";
+import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
  * pg_rewind has `--config-file` since PostgreSQL 15. Older versions cannot find a configuration file outside the data
  * directory, which is Debian's layout.
  */
-const configFileSince = 150_000;
+const configFileMinVersion = 150_000;
 
 /**
  * Uses pg_rewind to rejoin a server that has diverged from the primary, typically a former primary. Transactions that
  * exist only on that server are discarded.
  */
-export const rewind = renewal("postgresql/rewind-to-primary");
+export const rewindAction = createResyncAction("postgresql/rewind-to-primary");
 /** Rebuilds a server with pg_basebackup when a rewind is not possible. The old data is kept next to the new copy. */
-export const rebuild = renewal("postgresql/rebuild-from-primary");
+export const rebuildAction = createResyncAction("postgresql/rebuild-from-primary");
 
-function renewal(
+function createResyncAction(
   action: "postgresql/rewind-to-primary" | "postgresql/rebuild-from-primary",
 ): RecoveryAction<ServersSnapshot> {
-  const rewinds = action === "postgresql/rewind-to-primary";
+  const isRewind = action === "postgresql/rewind-to-primary";
   return {
     action,
     risk: "R3",
     answers: ["postgresql/ServerStopped", "postgresql/StandbyNotStreaming", "postgresql/TimelineDiffers"],
     verifyWithinMs: 120_000,
 
-    objections: (snapshot) => [...objectionsToJoin(snapshot), ...objectionsToSource(snapshot)],
+    objections: (snapshot) => [...listJoinBlockers(snapshot), ...listSourceBlockers(snapshot)],
     targets: (snapshot) =>
       snapshot.servers
-        .filter((server) => mayNeedIt(snapshot, server))
+        .filter((server) => mayNeedResync(snapshot, server))
         .map((server) => ({
           target: server.member,
           objections: [
-            ...objectionsToChangeFiles(server),
-            ...objectionsToStart(server),
-            ...objectionsToDelay(server),
-            ...objectionsToLogin(snapshot, server),
-            ...checkProgram(server, rewinds ? "pg_rewind" : "pg_basebackup"),
-            ...(rewinds ? objectionsToRewind(snapshot, server) : checkTablespaces(snapshot, server)),
+            ...listFileAccessBlockers(server),
+            ...listStartBlockers(server),
+            ...listApplyDelayBlockers(server),
+            ...listConninfoBlockers(snapshot, server),
+            ...checkProgramInstalled(server, isRewind ? "pg_rewind" : "pg_basebackup"),
+            ...(isRewind ? listRewindTargetBlockers(snapshot, server) : checkTablespaces(snapshot, server)),
           ],
         })),
 
     plan: (snapshot, targetName) => {
-      const joining = joiningOf(snapshot, targetName);
-      if (joining === null) return nothingToDo;
-      const { primary, target, slot, joined } = joining;
+      const joinContext = buildJoinContext(snapshot, targetName);
+      if (joinContext === null) return emptyPlannedSteps;
+      const { primary, target, slot, joined } = joinContext;
       const { member } = target;
       const isPrimary = [holds.solePrimary(primary.member)];
       return {
         steps: [
-          ...(target.standing.kind === "standby" ? [stopServer(target, isPrimary, isPrimary)] : []),
-          ...provideSlot(primary, slot),
+          ...(target.standing.kind === "standby" ? [buildStopStep(target, isPrimary, isPrimary)] : []),
+          ...ensureSlot(primary, slot),
           // Until the first checkpoint after a promotion, pg_rewind 13 to 15 sees the old timeline on both servers and
           // reports that no rewind is required.
-          ...(rewinds ? [checkpoint(primary)] : []),
-          rewinds ? rewindToPrimary(joining) : copyFromPrimary(joining),
-          startServer(target, isPrimary, joined),
-          ...(rewinds ? dropLeftSlots(snapshot, target) : []),
+          ...(isRewind ? [buildCheckpointStep(primary)] : []),
+          isRewind ? buildRewindStep(joinContext) : buildBaseBackupStep(joinContext),
+          buildStartStep(target, isPrimary, joined),
+          ...(isRewind ? dropLeftoverSlots(snapshot, target) : []),
         ],
         warnings: [
-          sentence(rewinds ? "postgresql/warning.rewinds" : "postgresql/warning.rebuilds", {
+          createMessage(isRewind ? "postgresql/warning.rewinds" : "postgresql/warning.rebuilds", {
             member,
             primary: primary.member,
-            user: chooseRewindLogin(joining).user,
+            user: chooseRewindLogin(joinContext).user,
             account: target.site.settings.account,
           }),
-          ...(rewinds ? [...warnOfRewindLogin(joining), ...slotWarnings(snapshot, target)] : []),
+          ...(isRewind ? [...warnOfRewindLogin(joinContext), ...listLostSlotWarnings(snapshot, target)] : []),
         ],
-        assumptions: layoutOf(snapshot),
+        assumptions: listTopologyConditions(snapshot),
         goal: [...isPrimary, ...joined],
       };
     },
@@ -92,17 +92,17 @@ function renewal(
 }
 
 /** pg_basebackup refuses a tablespace directory that is not empty, and only the data directory is set aside. */
-function checkTablespaces(snapshot: ServersSnapshot, { member }: Server): readonly Sentence[] {
-  const tablespaces = solePrimary(snapshot)?.tablespaces;
+function checkTablespaces(snapshot: ServersSnapshot, { member }: Server): readonly Message[] {
+  const tablespaces = findSolePrimary(snapshot)?.tablespaces;
   if (tablespaces?.kind !== "value" || tablespaces.value.length === 0) return [];
-  return [sentence("postgresql/rebuild-has-tablespaces", { member, tablespaces: tablespaces.value.join(", ") })];
+  return [createMessage("postgresql/rebuild-has-tablespaces", { member, tablespaces: tablespaces.value.join(", ") })];
 }
 
-function objectionsToLogin(snapshot: ServersSnapshot, server: Server): readonly Sentence[] {
-  const primary = solePrimary(snapshot);
-  const isOnlyModel = primary !== null && findModel(snapshot, primary) === server;
-  return isOnlyModel && findModel(snapshot, primary, server) === undefined
-    ? [sentence("postgresql/no-connection-to-copy")]
+function listConninfoBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+  const primary = findSolePrimary(snapshot);
+  const isOnlyConninfoSource = primary !== null && findConninfoSource(snapshot, primary) === server;
+  return isOnlyConninfoSource && findConninfoSource(snapshot, primary, server) === undefined
+    ? [createMessage("postgresql/no-connection-to-copy")]
     : [];
 }
 
@@ -110,33 +110,33 @@ function objectionsToLogin(snapshot: ServersSnapshot, server: Server): readonly 
  * Blocks the action if another reachable server's role is unknown. That server may be the real primary, so no data
  * should be discarded yet.
  */
-function objectionsToSource({ servers }: ServersSnapshot): readonly Sentence[] {
+function listSourceBlockers({ servers }: ServersSnapshot): readonly Message[] {
   const others = servers.filter(
-    (server) => server.standing.kind !== "primary" && mayBePrimary(server) && !canBeAttested(server),
+    (server) => server.standing.kind !== "primary" && mayBePrimary(server) && !canBeAttestedOff(server),
   );
   const members = others.map(({ member }) => member).join(", ");
-  return others.length === 0 ? [] : [sentence("postgresql/may-be-primary", { members })];
+  return others.length === 0 ? [] : [createMessage("postgresql/may-be-primary", { members })];
 }
 
 /** Returns true if the server is confirmed stopped, or is a standby that is not streaming from the primary. */
-function mayNeedIt(snapshot: ServersSnapshot, { standing }: Server): boolean {
-  const primary = solePrimary(snapshot);
+function mayNeedResync(snapshot: ServersSnapshot, { standing }: Server): boolean {
+  const primary = findSolePrimary(snapshot);
   if (standing.kind === "stopped") return true;
-  if (standing.kind !== "standby" || followsArchive(standing.state)) return false;
-  return primary !== null && isLeftOutOf(standing.state, primary.standing.state);
+  if (standing.kind !== "standby" || isLogShippingStandby(standing.state)) return false;
+  return primary !== null && isConfirmedNotStreaming(standing.state, primary.standing.state);
 }
 
-function objectionsToRewind(snapshot: ServersSnapshot, server: Server): readonly Sentence[] {
+function listRewindTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
   const { member, site } = server;
   const { configFile, dataDirectory } = site.settings;
-  const primary = solePrimary(snapshot);
-  const joining = joiningOf(snapshot, member);
+  const primary = findSolePrimary(snapshot);
+  const joinContext = buildJoinContext(snapshot, member);
   const version = primary?.standing.state.versionNumber ?? 0;
-  const findsNone = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`) && version < configFileSince;
+  const cannotFindConfig = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`) && version < configFileMinVersion;
   return [
-    ...(primary === null ? [] : objectionsToHistory(primary, server)),
-    ...(findsNone ? [sentence("postgresql/rewind-finds-no-configuration", { member, configFile })] : []),
-    ...objectionsToSlot(snapshot, server),
-    ...(joining === null ? [] : listRewindBlockers(joining)),
+    ...(primary === null ? [] : checkSameIdentifier(primary, server)),
+    ...(cannotFindConfig ? [createMessage("postgresql/rewind-finds-no-configuration", { member, configFile })] : []),
+    ...listLostSlotBlockers(snapshot, server),
+    ...(joinContext === null ? [] : listRewindBlockers(joinContext)),
   ];
 }

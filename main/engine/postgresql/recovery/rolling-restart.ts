@@ -1,17 +1,17 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { oneAfterTheOther, turnsBy } from "../../shared/one-after-the-other";
-import { waitedFor } from "../commits";
-import { solePrimary, standbysOf, type ServersSnapshot } from "../snapshot";
+import { createRollingRecovery, buildRollingTurns } from "../../shared/one-after-the-other";
+import { getSynchronousRequirement } from "../commits";
+import { findSolePrimary, listStandbys, type ServersSnapshot } from "../snapshot";
 import { checks, holds } from "./judges";
-import { restart } from "./restart";
+import { restartServerAction } from "./restart";
 
-const inTurn = oneAfterTheOther<ServersSnapshot>({
+const baseRollingRestart = createRollingRecovery<ServersSnapshot>({
   action: "postgresql/rolling-restart",
   between: { holds: holds.allStream, check: checks.allStream },
   turns: (snapshot) => {
-    const primary = solePrimary(snapshot);
-    return primary === null ? [] : turnsBy(restart, snapshot, [...standbysOf(snapshot), primary]);
+    const primary = findSolePrimary(snapshot);
+    return primary === null ? [] : buildRollingTurns(restartServerAction, snapshot, [...listStandbys(snapshot), primary]);
   },
 });
 
@@ -20,10 +20,10 @@ const inTurn = oneAfterTheOther<ServersSnapshot>({
  * to another server.
  */
 export const rollingRestart: RecoveryAction<ServersSnapshot> = {
-  ...inTurn,
+  ...baseRollingRestart,
   plan: (snapshot, target) => {
-    const [plan, primary] = [inTurn.plan(snapshot, target), solePrimary(snapshot)];
-    if (primary === null || waitedFor(primary.standing.state) === null) return plan;
-    return { ...plan, warnings: [sentence("postgresql/warning.commits-may-wait"), ...plan.warnings] };
+    const [plan, primary] = [baseRollingRestart.plan(snapshot, target), findSolePrimary(snapshot)];
+    if (primary === null || getSynchronousRequirement(primary.standing.state) === null) return plan;
+    return { ...plan, warnings: [createMessage("postgresql/warning.commits-may-wait"), ...plan.warnings] };
   },
 };

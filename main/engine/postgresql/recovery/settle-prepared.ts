@@ -1,18 +1,18 @@
-import { sentence, type Code } from "../../../../contract/i18n/message";
+import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import type { PreparedTransaction } from "../../shared/postgresql-server/probes";
-import { loginOf } from "../settings";
-import { solePrimary, type Server, type ServersSnapshot } from "../snapshot";
-import { holds, layoutOf } from "./judges";
-import { literal } from "./steps";
-import { nothingToDo } from "../../shared/member-process";
+import { buildPostgresLogin } from "../settings";
+import { findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
+import { holds, listTopologyConditions } from "./judges";
+import { quoteSqlLiteral } from "./steps";
+import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
  * Applies the transaction manager's decision manually when the manager is unavailable. The wrong choice leaves the
  * participating systems inconsistent.
  */
-export const commitPrepared = settle("postgresql/commit-prepared", "COMMIT PREPARED", "postgresql/warning.commits");
-export const rollBackPrepared = settle(
+export const commitPrepared = createResolveAction("postgresql/commit-prepared", "COMMIT PREPARED", "postgresql/warning.commits");
+export const rollBackPrepared = createResolveAction(
   "postgresql/roll-back-prepared",
   "ROLLBACK PREPARED",
   "postgresql/warning.rolls-back",
@@ -24,68 +24,68 @@ export const rollBackPrepared = settle(
  */
 const managersOwnMs = 60_000;
 
-type Settling = "postgresql/commit-prepared" | "postgresql/roll-back-prepared";
+type ResolveActionId = "postgresql/commit-prepared" | "postgresql/roll-back-prepared";
 
-function settle(action: Settling, words: string, warning: Code): RecoveryAction<ServersSnapshot> {
+function createResolveAction(action: ResolveActionId, sqlCommand: string, warning: MessageCode): RecoveryAction<ServersSnapshot> {
   return {
     action,
     risk: "R3",
     answers: ["postgresql/PreparedTransactionOld"],
     verifyWithinMs: 30_000,
 
-    objections: (snapshot) => (solePrimary(snapshot) === null ? [sentence("postgresql/no-sole-primary")] : []),
+    objections: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
     targets: (snapshot) =>
-      preparedOf(snapshot).map(({ gid, ageMs }) => ({
+      listPreparedTransactions(snapshot).map(({ gid, ageMs }) => ({
         target: gid,
-        objections: ageMs < managersOwnMs ? [sentence("postgresql/prepared-young", { gid, ageMs, managersOwnMs })] : [],
+        objections: ageMs < managersOwnMs ? [createMessage("postgresql/prepared-young", { gid, ageMs, managersOwnMs })] : [],
       })),
 
     plan: (snapshot, target) => {
-      const primary = solePrimary(snapshot);
-      const transaction = preparedOf(snapshot).find(({ gid }) => gid === target);
-      if (primary === null || transaction === undefined) return nothingToDo;
+      const primary = findSolePrimary(snapshot);
+      const transaction = listPreparedTransactions(snapshot).find(({ gid }) => gid === target);
+      if (primary === null || transaction === undefined) return emptyPlannedSteps;
       const { gid, owner, database, lockedCount } = transaction;
-      const isThere = holds.thisPrepared({ ...namedIn(primary, transaction), database });
+      const stillPrepared = holds.thisPrepared({ ...identifyTransaction(primary, transaction), database });
       return {
-        steps: [settleStep(action, words, primary, transaction)],
-        warnings: [sentence(warning, { gid, owner, database, lockedCount })],
-        assumptions: [...layoutOf(snapshot), isThere],
-        goal: [holds.solePrimary(primary.member), holds.thisNotPrepared(namedIn(primary, transaction))],
+        steps: [buildResolveStep(action, sqlCommand, primary, transaction)],
+        warnings: [createMessage(warning, { gid, owner, database, lockedCount })],
+        assumptions: [...listTopologyConditions(snapshot), stillPrepared],
+        goal: [holds.solePrimary(primary.member), holds.thisNotPrepared(identifyTransaction(primary, transaction))],
       };
     },
   };
 }
 
 /** A prepared transaction can be committed or rolled back only from a session in its own database. */
-function settleStep(action: Settling, words: string, primary: Server, transaction: PreparedTransaction): Step {
+function buildResolveStep(action: ResolveActionId, sqlCommand: string, primary: Server, transaction: PreparedTransaction): Step {
   const { gid, database } = transaction;
   const { member, node, site } = primary;
   return {
-    title: sentence(`${action}.step`, { gid, database, member }),
+    title: createMessage(`${action}.step`, { gid, database, member }),
     node,
     effect: {
       kind: "postgres",
-      login: { ...loginOf(site), database },
-      statement: `${words} ${literal(gid)}`,
+      login: { ...buildPostgresLogin(site), database },
+      statement: `${sqlCommand} ${quoteSqlLiteral(gid)}`,
       endsSession: true,
     },
-    undo: { kind: "none", reason: sentence("postgresql/no-undo.settled", { gid }) },
+    undo: { kind: "none", reason: createMessage("postgresql/no-undo.settled", { gid }) },
     changes: true,
     deadlineMs: 30_000,
-    preconditions: [holds.solePrimary(member), holds.thisPrepared({ ...namedIn(primary, transaction), database })],
-    postconditions: [holds.thisNotPrepared(namedIn(primary, transaction))],
+    preconditions: [holds.solePrimary(member), holds.thisPrepared({ ...identifyTransaction(primary, transaction), database })],
+    postconditions: [holds.thisNotPrepared(identifyTransaction(primary, transaction))],
   };
 }
 
 /** Returns the fields that distinguish this transaction from a later one with the same name. */
-function namedIn(
+function identifyTransaction(
   { member }: Server,
   { gid, transactionId, preparedAt }: PreparedTransaction,
 ): { readonly member: string; readonly gid: string; readonly transactionId: string; readonly preparedAt: number } {
   return { member, gid, transactionId, preparedAt };
 }
 
-function preparedOf(snapshot: ServersSnapshot): readonly PreparedTransaction[] {
-  const prepared = solePrimary(snapshot)?.prepared;
+function listPreparedTransactions(snapshot: ServersSnapshot): readonly PreparedTransaction[] {
+  const prepared = findSolePrimary(snapshot)?.prepared;
   return prepared?.kind === "value" ? prepared.value : [];
 }

@@ -1,10 +1,10 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
+import { emptyPlannedSteps } from "../../shared/member-process";
 import { wasStandby, type ServersSnapshot } from "../snapshot";
-import { objectionsToStart } from "./joining";
-import { holds, layoutOf, serverIn } from "./judges";
-import { startServer } from "./steps";
+import { listStartBlockers } from "./joining";
+import { holds, listTopologyConditions, findServer } from "./judges";
+import { buildStartStep } from "./steps";
 
 /**
  * Starts a stopped standby without changing its settings. It cannot become a second primary, whichever server is the
@@ -21,16 +21,16 @@ export const startStandby: RecoveryAction<ServersSnapshot> = {
   targets: (snapshot) =>
     snapshot.servers
       .filter((server) => server.standing.kind === "stopped" && wasStandby(server))
-      .map((server) => ({ target: server.member, objections: objectionsToStart(server) })),
+      .map((server) => ({ target: server.member, objections: listStartBlockers(server) })),
 
   plan: (snapshot, targetName) => {
-    const target = serverIn(snapshot, targetName);
-    if (target?.standing.kind !== "stopped" || !wasStandby(target)) return nothingToDo;
+    const target = findServer(snapshot, targetName);
+    if (target?.standing.kind !== "stopped" || !wasStandby(target)) return emptyPlannedSteps;
     const isStandby = [holds.standby(target.member)];
     return {
-      steps: [startServer(target, [holds.unlocked(target.member)], isStandby)],
-      warnings: [sentence("postgresql/warning.may-lag", { member: target.member })],
-      assumptions: layoutOf(snapshot),
+      steps: [buildStartStep(target, [holds.unlocked(target.member)], isStandby)],
+      warnings: [createMessage("postgresql/warning.may-lag", { member: target.member })],
+      assumptions: listTopologyConditions(snapshot),
       goal: isStandby,
     };
   },

@@ -1,83 +1,83 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import {
   isDelayed,
   isReplayPaused,
   isStreamingFrom,
-  solePrimary,
-  standbysOf,
+  findSolePrimary,
+  listStandbys,
   type Server,
   type ServersSnapshot,
 } from "../snapshot";
-import { canBeModel, followsPromoted, holds, layoutOf, receivesTooLate, serverIn, tooFarBehind } from "./judges";
-import { objectionsToChangeFiles, objectionsToStart } from "./joining";
+import { hasReadableConninfo, checkNoLaterTimeline, holds, listTopologyConditions, checkReceiveLag, findServer, checkReplayLag } from "./judges";
+import { listFileAccessBlockers, listStartBlockers } from "./joining";
 import { chooseStandbyName, findStandbyName } from "../standby-names";
-import { findLowLimit, findUnreachableListener } from "./candidates";
-import { listJoinedConditions, makeStandby, markOfStandby } from "./follow";
-import { planRegrouping, warnOfDelay, warnOfUnloggedTables } from "./promotion";
-import { findSynchronousShortage, warnOfLostGuarantee } from "./synchronous";
+import { findTooLowSetting, findUnreachableListener } from "./candidates";
+import { listJoinedConditions, buildMakeStandbyStep, buildStandbyMarker } from "./follow";
+import { planStandbyRepoint, warnOfDelay, warnOfUnloggedTables } from "./promotion";
+import { findSynchronousShortage, warnOfAsynchronousCommits } from "./synchronous";
 import { buildUpstream } from "./upstream";
 import {
-  checkpointBeforeStop,
-  promote,
-  provideSlot,
-  slotNameOf,
-  startServer,
-  stopServer,
-  dropLeftSlots,
+  buildPreStopCheckpointStep,
+  buildPromoteStep,
+  ensureSlot,
+  getSlotName,
+  buildStartStep,
+  buildStopStep,
+  dropLeftoverSlots,
 } from "./steps";
-import { followersOfClones } from "../strangers";
-import { lockStopped, unlock } from "./start-lock";
-import { managersBeside, managersNotSeen } from "./beside-managers";
-import { nothingToDo } from "../../shared/member-process";
+import { listStandbysOfClones } from "../strangers";
+import { lockStoppedPrimary, buildUnlockStep } from "./start-lock";
+import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./beside-managers";
+import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
  * The maximum standby lag when the primary's shutdown starts. The standby receives the remaining WAL during the
  * shutdown.
  */
-const lagAllowedBytes = 16 << 20;
+const maxSwitchoverLagBytes = 16 << 20;
 
 /** Moves the primary role to the chosen standby in a healthy cluster, without data loss. */
-export const switchover: RecoveryAction<ServersSnapshot> = {
+export const switchoverAction: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/switchover",
   risk: "R2",
   answers: [],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => (solePrimary(snapshot) === null ? [sentence("postgresql/no-sole-primary")] : []),
+  objections: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
   targets: (snapshot) =>
     snapshot.servers
       .filter((server) => server.standing.kind !== "primary")
       .map((server) => ({
         target: server.member,
-        objections: objectionsTo(snapshot, server),
-        relieves: solePrimary(snapshot)?.member,
+        objections: listTargetBlockers(snapshot, server),
+        relieves: findSolePrimary(snapshot)?.member,
       })),
 
   plan: (snapshot, targetName) => {
-    const primary = solePrimary(snapshot);
-    const target = serverIn(snapshot, targetName);
-    if (primary === null || target?.standing.kind !== "standby") return nothingToDo;
+    const primary = findSolePrimary(snapshot);
+    const target = findServer(snapshot, targetName);
+    if (primary === null || target?.standing.kind !== "standby") return emptyPlannedSteps;
     const rejoined = listJoinedConditions(primary, target);
-    const slot = slotNameOf(primary);
-    const beside = managersBeside(snapshot);
+    const slot = getSlotName(primary);
+    const haManagerRisk = assessHaManagerRisk(snapshot);
     const upstream = buildUpstream(target, target, chooseStandbyName(primary, target, snapshot.servers));
-    const regrouping = planRegrouping(snapshot, target, primary.member);
+    const repointPlan = planStandbyRepoint(snapshot, target, primary.member);
     return {
       steps: [
-        checkpointBeforeStop(primary),
-        stopServer(primary, [
+        buildPreStopCheckpointStep(primary),
+        buildStopStep(primary, [
           holds.solePrimary(primary.member),
           holds.streams({ member: target.member, primary: primary.member }),
-          holds.near({ member: target.member, allowedBytes: lagAllowedBytes }),
+          holds.near({ member: target.member, allowedBytes: maxSwitchoverLagBytes }),
           holds.replays(target.member),
-          ...standbysOf(snapshot)
+          ...listStandbys(snapshot)
             .filter(({ member }) => member !== target.member)
-            .map(({ member }) => holds.receivesClosely({ member, allowedBytes: lagAllowedBytes })),
+            .map(({ member }) => holds.receivesClosely({ member, allowedBytes: maxSwitchoverLagBytes })),
         ]),
         // The old primary stays locked against starting until it has been reconfigured as a standby.
-        lockStopped(primary),
-        promote(target, [
+        lockStoppedPrimary(primary),
+        buildPromoteStep(target, [
           holds.stopped(primary.member),
           // Another operator or an HA manager may have promoted a different standby as soon as the primary stopped.
           holds.noOtherPrimary(target.member),
@@ -85,76 +85,76 @@ export const switchover: RecoveryAction<ServersSnapshot> = {
           // again.
           holds.receivedAll({ member: target.member, primary: primary.member }),
         ]),
-        ...regrouping.steps,
-        ...provideSlot(target, slot),
-        makeStandby(primary, upstream, slot),
-        unlock(primary, [
-          holds.setAsStandby({ member: primary.member, mark: markOfStandby(primary, upstream.connection, slot) }),
+        ...repointPlan.steps,
+        ...ensureSlot(target, slot),
+        buildMakeStandbyStep(primary, upstream, slot),
+        buildUnlockStep(primary, [
+          holds.setAsStandby({ member: primary.member, mark: buildStandbyMarker(primary, upstream.connection, slot) }),
         ]),
-        startServer(primary, [holds.solePrimary(target.member)], rejoined),
-        ...dropLeftSlots(snapshot, primary),
+        buildStartStep(primary, [holds.solePrimary(target.member)], rejoined),
+        ...dropLeftoverSlots(snapshot, primary),
       ],
       warnings: [
-        ...beside.warnings,
-        sentence("postgresql/warning.writes-stop", { primary: primary.member }),
-        ...regrouping.warnings,
+        ...haManagerRisk.warnings,
+        createMessage("postgresql/warning.writes-stop", { primary: primary.member }),
+        ...repointPlan.warnings,
         ...warnOfDelay(primary, target),
-        ...warnOfLostGuarantee(primary, target),
+        ...warnOfAsynchronousCommits(primary, target),
         ...warnOfUnloggedTables(primary),
-        ...logicalSlotWarnings(primary, target),
-        ...managersNotSeen(snapshot),
+        ...listLogicalSlotWarnings(primary, target),
+        ...warnOfHiddenHaManagers(snapshot),
       ],
-      assumptions: layoutOf(snapshot),
-      goal: [...regrouping.goal, ...rejoined, holds.commitsComplete(target.member)],
-      ...(beside.risk !== undefined && { risk: beside.risk }),
+      assumptions: listTopologyConditions(snapshot),
+      goal: [...repointPlan.goal, ...rejoined, holds.commitsComplete(target.member)],
+      ...(haManagerRisk.risk !== undefined && { risk: haManagerRisk.risk }),
     };
   },
 };
 
 /** Warns that logical slots do not move to the new primary, so their consumers must be set up again. */
-function logicalSlotWarnings({ slots, member }: Server, target: Server): readonly Sentence[] {
+function listLogicalSlotWarnings({ slots, member }: Server, target: Server): readonly Message[] {
   const logical = slots.kind === "value" ? slots.value.filter(({ kind }) => kind === "logical") : [];
   const names = logical.map(({ name }) => name).join(", ");
   return logical.length === 0
     ? []
-    : [sentence("postgresql/warning.logical-slots-stay", { slots: names, primary: member, target: target.member })];
+    : [createMessage("postgresql/warning.logical-slots-stay", { slots: names, primary: member, target: target.member })];
 }
 
-function objectionsTo(snapshot: ServersSnapshot, server: Server): readonly Sentence[] {
-  const primary = solePrimary(snapshot);
+function listTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+  const primary = findSolePrimary(snapshot);
   const { member } = server;
   if (primary === null || server.standing.kind !== "standby")
-    return [sentence("postgresql/is-not-standby", { member })];
-  const reasons: Sentence[] = [];
-  const promoted = followsPromoted(snapshot, primary.standing.state.timeline ?? Infinity);
+    return [createMessage("postgresql/is-not-standby", { member })];
+  const reasons: Message[] = [];
+  const promoted = checkNoLaterTimeline(snapshot, primary.standing.state.timeline ?? Infinity);
   if (promoted !== null) reasons.push(promoted);
   if (!isStreamingFrom(server.standing.state, primary.standing.state))
-    reasons.push(sentence("postgresql/does-not-stream", { member, primary: primary.member }));
-  if (followersOfClones(snapshot).includes(server))
-    reasons.push(sentence("postgresql/follows-another", { member, primary: primary.member }));
-  const behind = tooFarBehind(snapshot, member, lagAllowedBytes);
+    reasons.push(createMessage("postgresql/does-not-stream", { member, primary: primary.member }));
+  if (listStandbysOfClones(snapshot).includes(server))
+    reasons.push(createMessage("postgresql/follows-another", { member, primary: primary.member }));
+  const behind = checkReplayLag(snapshot, member, maxSwitchoverLagBytes);
   if (behind !== null) reasons.push(behind);
-  for (const { member: other } of standbysOf(snapshot).filter((one) => one.member !== member)) {
-    const late = receivesTooLate(snapshot, other, lagAllowedBytes);
-    if (late !== null) reasons.push(sentence("postgresql/stop-would-wait", { primary: primary.member, other }), late);
+  for (const { member: other } of listStandbys(snapshot).filter((one) => one.member !== member)) {
+    const late = checkReceiveLag(snapshot, other, maxSwitchoverLagBytes);
+    if (late !== null) reasons.push(createMessage("postgresql/stop-would-wait", { primary: primary.member, other }), late);
   }
   // A standby that paused because its settings are lower than the primary's cannot be promoted, which would leave the
   // cluster without a primary.
-  if (isReplayPaused(server)) reasons.push(sentence("postgresql/replay-is-paused", { member }));
-  if (isDelayed(server)) reasons.push(sentence("postgresql/is-delayed", { member }));
+  if (isReplayPaused(server)) reasons.push(createMessage("postgresql/replay-is-paused", { member }));
+  if (isDelayed(server)) reasons.push(createMessage("postgresql/is-delayed", { member }));
   const names = [
     chooseStandbyName(primary, server, snapshot.servers),
-    ...planRegrouping(snapshot, server, primary.member).direct.map(findStandbyName),
+    ...planStandbyRepoint(snapshot, server, primary.member).direct.map(findStandbyName),
   ];
   reasons.push(
     ...[
-      findLowLimit(snapshot, server),
+      findTooLowSetting(snapshot, server),
       findUnreachableListener(snapshot, server),
       findSynchronousShortage(server, names),
     ].filter((one) => one !== null),
   );
-  if (!canBeModel(server)) reasons.push(sentence("postgresql/connection-not-readable", { member }));
-  reasons.push(...objectionsToChangeFiles(primary), ...objectionsToStart(primary));
-  if (standbysOf(snapshot).length + 1 < snapshot.servers.length) reasons.push(sentence("postgresql/not-all-well"));
+  if (!hasReadableConninfo(server)) reasons.push(createMessage("postgresql/connection-not-readable", { member }));
+  reasons.push(...listFileAccessBlockers(primary), ...listStartBlockers(primary));
+  if (listStandbys(snapshot).length + 1 < snapshot.servers.length) reasons.push(createMessage("postgresql/not-all-well"));
   return reasons;
 }

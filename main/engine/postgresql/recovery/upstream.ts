@@ -1,11 +1,11 @@
-import type { Effect } from "../../engine";
-import { formatConnection, isConnectionUri, parseConnection, secretKeywords, secretsStatement } from "../conninfo";
-import { loginOf } from "../settings";
+import type { StepEffect } from "../../engine";
+import { formatConnection, isConnectionUri, parseConnection, secretKeywords, conninfoSecretsSql } from "../conninfo";
+import { buildPostgresLogin } from "../settings";
 import type { Server } from "../snapshot";
-import { buildTool } from "../tools";
+import { buildServerCommand } from "../tools";
 
 /** How a server connects to its primary. */
-export interface Upstream {
+export interface UpstreamConnection {
   /** `primary_conninfo` without its secrets. */
   readonly connection: string;
   /** The server whose `primary_conninfo` holds the secrets; null if there are none. */
@@ -17,7 +17,7 @@ export function readConnection({ state }: Server): string | null {
 }
 
 /** Returns the server's current connection to its upstream. */
-export function findCurrentUpstream(server: Server): Upstream {
+export function findCurrentUpstream(server: Server): UpstreamConnection {
   const hasSecrets = server.state.kind === "value" && server.state.value.primaryConnectionHasPassword;
   return {
     connection: formatConnection(parseConnection(readConnection(server))),
@@ -29,8 +29,8 @@ export function findCurrentUpstream(server: Server): Upstream {
  * Copies the connection string of `model` and points it at `primary`. If `name` is omitted, `application_name` is left
  * as it is.
  */
-export function buildUpstream(primary: Server, model: Server, name?: string): Upstream {
-  const options = new Map(parseConnection(readConnection(model)));
+export function buildUpstream(primary: Server, conninfoSource: Server, name?: string): UpstreamConnection {
+  const options = new Map(parseConnection(readConnection(conninfoSource)));
   const applicationName = name ?? options.get("application_name");
   for (const keyword of ["host", "hostaddr", "port", "application_name"]) options.delete(keyword);
   const { host, port } = primary.site.settings;
@@ -40,11 +40,11 @@ export function buildUpstream(primary: Server, model: Server, name?: string): Up
     ...(applicationName === undefined ? [] : [["application_name", applicationName] as const]),
     ...options,
   ]);
-  return { ...findCurrentUpstream(model), connection };
+  return { ...findCurrentUpstream(conninfoSource), connection };
 }
 
 /** Whether a script can take a server's secrets from that server's own files, also after it was stopped. */
-export function holdsOwnSecrets(server: Server): boolean {
+export function canReadOwnSecrets(server: Server): boolean {
   return !isConnectionUri(readConnection(server) ?? "");
 }
 
@@ -52,7 +52,7 @@ export function holdsOwnSecrets(server: Server): boolean {
  * A shell snippet that sets `$hidden` to the secret options of the connection string in `$given`, one per line.
  * `printf` is a builtin, so the secrets do not appear in `ps`.
  */
-const extractSecrets = String.raw`hidden=$(printf '%s\n' "$given" | grep -oE "[a-z_]+ *= *('([^'\\\\]|\\\\.)*'|([^ \\\\]|\\\\.)*)" | grep -E '^(${secretKeywords}) *=') ||
+const extractSecretsScript = String.raw`hidden=$(printf '%s\n' "$given" | grep -oE "[a-z_]+ *= *('([^'\\\\]|\\\\.)*'|([^ \\\\]|\\\\.)*)" | grep -E '^(${secretKeywords}) *=') ||
  { echo "The secret of primary_conninfo was not found." >&2; exit 1; }
 use_secret() { IFS= read -r PGPASSWORD <<END
 $(printf '%s\n' "$hidden" | sed -n "s/^password *= *//p" | sed "s/^'\(.*\)'$/\1/; s/\\\\\(.\)/\1/g")
@@ -60,7 +60,7 @@ END
  export PGPASSWORD; }
 settings() { IFS= read -r line; printf "%s %s'\n" "${"${line%?}"}" "$(printf '%s' "$hidden" | tr '\n' ' ' | sed "s/['\\\\]/&&/g")"; cat; }`;
 
-const withoutSecrets = "use_secret() { :; }; settings() { cat; }";
+const noSecretsScript = "use_secret() { :; }; settings() { cat; }";
 
 /**
  * Builds an effect that runs a script to write a standby's settings. The script gets `$bin`, `$data` and two functions:
@@ -70,26 +70,26 @@ const withoutSecrets = "use_secret() { :; }; settings() { cat; }";
  */
 export function buildSettingsEffect(
   server: Server,
-  { connection, secretsFrom }: Upstream,
+  { connection, secretsFrom }: UpstreamConnection,
   run: {
     readonly script: string;
     readonly args?: readonly string[];
     readonly otherSettings?: Readonly<Record<string, string>>;
     readonly state: "running" | "stopped";
   },
-): Effect {
+): StepEffect {
   const { binDirectory, dataDirectory, configFile } = server.site.settings;
-  const isOwn = secretsFrom?.member === server.member && holdsOwnSecrets(server);
+  const isOwn = secretsFrom?.member === server.member && canReadOwnSecrets(server);
   const readOwn = `given=$("$bin/postgres" -D "$data" \${config:+-c "config_file=$config"} -C primary_conninfo </dev/null) || exit 1`;
   const functions =
-    secretsFrom === null ? withoutSecrets : `${isOwn ? readOwn : "IFS= read -r given"}\n${extractSecrets}`;
+    secretsFrom === null ? noSecretsScript : `${isOwn ? readOwn : "IFS= read -r given"}\n${extractSecretsScript}`;
   const script = `bin=$1 data=$2 config=$3; shift 3\n${functions}\n${run.script}`;
   const argv = ["/bin/sh", "-c", script, "sh", binDirectory, dataDirectory, configFile, ...(run.args ?? [])] as const;
   const stdin = Object.entries({ primary_conninfo: connection, ...run.otherSettings })
     .map(([name, value]) => `${name} = '${value.replace(/['\\]/g, "$&$&")}'\n`)
     .join("");
-  const command = { ...buildTool(server.site, argv, run.state), stdin };
+  const command = { ...buildServerCommand(server.site, argv, run.state), stdin };
   if (secretsFrom === null || isOwn) return { kind: "run", command };
-  const call = { kind: "postgres", login: loginOf(secretsFrom.site), statement: secretsStatement } as const;
+  const call = { kind: "postgres", login: buildPostgresLogin(secretsFrom.site), statement: conninfoSecretsSql } as const;
   return { kind: "run", command, secretInput: { node: secretsFrom.node, call } };
 }

@@ -1,19 +1,19 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Detection } from "../../engine";
-import { numberOf } from "../../shared/figure-of";
-import { isCopying, lastHeardFacts, linkDownFacts, memberSubject } from "../../shared/redis-server/health";
-import { replicationOf } from "../../shared/redis-server/server";
-import { lagBytes } from "../members";
-import { isEligible, isFit, isHeldOff, isUnknown, nameOf, nameOfId, nodeById } from "../snapshot";
-import { showRanges } from "../topology";
-import { shardEvidence } from "./shards";
-import { cluster, type Rule, viewEvidence } from "./views";
+import { getMetricNumber } from "../../shared/figure-of";
+import { isFullSyncInProgress, buildLastContactParams, buildLinkDownParams, createMemberSubject } from "../../shared/redis-server/health";
+import { getReplicationInfo } from "../../shared/redis-server/server";
+import { getClusterLagMetric } from "../members";
+import { canAutoFailOver, isPromotableReplica, hasNoFailoverFlag, isReplicaStateUnknown, getNodeName, getNodeNameById, findNodeById } from "../snapshot";
+import { formatSlotRanges } from "../topology";
+import { listShardEvidence } from "./shards";
+import { clusterSubject, type RedisClusterRule, listViewEvidence } from "./views";
 
 /**
  * Lag threshold as a fraction of the replication backlog. If lag exceeds the whole backlog, the next disconnect forces
  * a full resync.
  */
-const lagWatchShare = 0.1;
+const lagWatchBacklogRatio = 0.1;
 
 /**
  * Threshold for the time since a replica last received data from its master. The master pings every 10 seconds
@@ -21,88 +21,88 @@ const lagWatchShare = 0.1;
  */
 const lagWatchSeconds = 20;
 
-export const replicaLinkDown: Rule = {
+export const replicaLinkDownRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaLinkDown",
   level: "degraded",
   find: (snapshot) =>
     snapshot.nodes.flatMap((node): readonly Detection[] => {
-      const replication = replicationOf(node);
-      if (replication?.role !== "replica" || replication.isLinkUp || isCopying(replication)) return [];
+      const replication = getReplicationInfo(node);
+      if (replication?.role !== "replica" || replication.isLinkUp || isFullSyncInProgress(replication)) return [];
       const facts = {
         member: node.member,
-        master: node.own?.masterId == null ? "?" : nameOfId(snapshot, node.own.masterId),
-        ...linkDownFacts("redis-cluster", replication),
+        master: node.own?.masterId == null ? "?" : getNodeNameById(snapshot, node.own.masterId),
+        ...buildLinkDownParams("redis-cluster", replication),
       };
-      return [{ subject: memberSubject(node), facts, evidence: [node.info.evidence.id] }];
+      return [{ subject: createMemberSubject(node), facts, evidence: [node.info.evidence.id] }];
     }),
 };
 
-export const replicaLagging: Rule = {
+export const replicaLaggingRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaLagging",
   level: "watch",
   find: (snapshot) =>
     snapshot.nodes.flatMap((node): readonly Detection[] => {
-      const replication = replicationOf(node);
-      const bytes = numberOf(lagBytes(snapshot, node));
+      const replication = getReplicationInfo(node);
+      const bytes = getMetricNumber(getClusterLagMetric(snapshot, node));
       if (replication?.role !== "replica" || bytes === null) return [];
-      const isSilent = replication.isLinkUp && (replication.lastHeardSeconds ?? 0) > lagWatchSeconds;
-      if (bytes <= replication.backlogBytes * lagWatchShare && !isSilent) return [];
+      const isUnresponsive = replication.isLinkUp && (replication.lastHeardSeconds ?? 0) > lagWatchSeconds;
+      if (bytes <= replication.backlogBytes * lagWatchBacklogRatio && !isUnresponsive) return [];
       const facts = {
         member: node.member,
         lagBytes: bytes,
         backlogBytes: replication.backlogBytes,
-        ...lastHeardFacts("redis-cluster", replication),
+        ...buildLastContactParams("redis-cluster", replication),
       };
       const level = bytes > replication.backlogBytes ? "degraded" : "watch";
-      return [{ subject: memberSubject(node), facts, evidence: [node.info.evidence.id], level }];
+      return [{ subject: createMemberSubject(node), facts, evidence: [node.info.evidence.id], level }];
     }),
 };
 
-export const shardWithoutReplica: Rule = {
+export const shardWithoutReplicaRule: RedisClusterRule = {
   code: "redis-cluster/ShardWithoutReplica",
   level: "degraded",
   find: (snapshot) =>
     snapshot.shards
-      .filter(({ replicas }) => !replicas.some((one) => isFit(snapshot, one)))
+      .filter(({ replicas }) => !replicas.some((one) => isPromotableReplica(snapshot, one)))
       .map(({ master, replicas }) => {
-        const unseen = replicas.filter((one) => isUnknown(snapshot, one)).map((one) => nameOf(snapshot, one));
+        const unreachable = replicas.filter((one) => isReplicaStateUnknown(snapshot, one)).map((one) => getNodeName(snapshot, one));
         const spare = snapshot.shards.filter(
-          (other) => other.replicas.filter((one) => isEligible(snapshot, one)).length > 1,
+          (other) => other.replicas.filter((one) => canAutoFailOver(snapshot, one)).length > 1,
         );
         return {
-          subject: { kind: "object", object: showRanges(master.ranges), member: nameOf(snapshot, master) },
+          subject: { kind: "object", object: formatSlotRanges(master.ranges), member: getNodeName(snapshot, master) },
           facts: {
-            member: nameOf(snapshot, master),
-            slots: showRanges(master.ranges),
-            spare: spare.map((other) => nameOf(snapshot, other.master)).join(", "),
+            member: getNodeName(snapshot, master),
+            slots: formatSlotRanges(master.ranges),
+            spare: spare.map((other) => getNodeName(snapshot, other.master)).join(", "),
           },
-          evidence: shardEvidence(snapshot, master),
-          ...(unseen.length > 0 && {
-            cannotTell: sentence("redis-cluster/not-all-seen", { members: unseen.join(", ") }),
+          evidence: listShardEvidence(snapshot, master),
+          ...(unreachable.length > 0 && {
+            cannotTell: createMessage("redis-cluster/not-all-seen", { members: unreachable.join(", ") }),
           }),
         };
       }),
 };
 
-export const failoverOff: Rule = {
+export const failoverDisabledRule: RedisClusterRule = {
   code: "redis-cluster/FailoverOff",
   level: "degraded",
   find: (snapshot) => {
-    const replicas = snapshot.shards.flatMap((shard) => shard.replicas.filter((one) => isHeldOff(one)));
+    const replicas = snapshot.shards.flatMap((shard) => shard.replicas.filter((one) => hasNoFailoverFlag(one)));
     if (snapshot.leading === null || replicas.length === 0) return [];
-    const members = replicas.map((one) => nameOf(snapshot, one)).join(", ");
-    return [{ subject: cluster, facts: { members }, evidence: viewEvidence(snapshot.leading.node) }];
+    const members = replicas.map((one) => getNodeName(snapshot, one)).join(", ");
+    return [{ subject: clusterSubject, facts: { members }, evidence: listViewEvidence(snapshot.leading.node) }];
   },
 };
 
 /** Reports a host that runs at least half of the voting masters. If that host fails, the whole cluster goes down. */
-export const votesOnOneHost: Rule = {
+export const votesOnOneHostRule: RedisClusterRule = {
   code: "redis-cluster/VotesOnOneHost",
   level: "watch",
   find: (snapshot) => {
     const hosts = new Map<string, string[]>();
     for (const { master } of snapshot.shards) {
-      const node = nodeById(snapshot, master.id);
+      const node = findNodeById(snapshot, master.id);
       if (node !== null) hosts.set(node.node, [...(hosts.get(node.node) ?? []), node.member]);
     }
     if (snapshot.shards.length < 2) return [];
@@ -111,30 +111,30 @@ export const votesOnOneHost: Rule = {
       .map(([host, masters]) => ({
         subject: { kind: "node", node: host },
         facts: { node: host, masters: masters.join(", "), count: masters.length, all: snapshot.shards.length },
-        evidence: snapshot.leading === null ? [] : viewEvidence(snapshot.leading.node),
+        evidence: snapshot.leading === null ? [] : listViewEvidence(snapshot.leading.node),
       }));
   },
 };
 
-export const replicaBesideMaster: Rule = {
+export const replicaOnMasterHostRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaBesideMaster",
   level: "watch",
   find: (snapshot) =>
     snapshot.shards.flatMap(({ master, replicas }) => {
-      const host = nodeById(snapshot, master.id)?.node ?? null;
-      const eligible = replicas.filter((one) => isEligible(snapshot, one));
-      const isAlone = eligible.length > 0 && eligible.every((one) => nodeById(snapshot, one.id)?.node === host);
+      const host = findNodeById(snapshot, master.id)?.node ?? null;
+      const eligible = replicas.filter((one) => canAutoFailOver(snapshot, one));
+      const isAlone = eligible.length > 0 && eligible.every((one) => findNodeById(snapshot, one.id)?.node === host);
       if (host === null || !isAlone) return [];
       const facts = {
-        member: nameOf(snapshot, master),
+        member: getNodeName(snapshot, master),
         node: host,
-        replicas: eligible.map((one) => nameOf(snapshot, one)).join(", "),
+        replicas: eligible.map((one) => getNodeName(snapshot, one)).join(", "),
       };
       return [
         {
-          subject: { kind: "member", member: nameOf(snapshot, master) },
+          subject: { kind: "member", member: getNodeName(snapshot, master) },
           facts,
-          evidence: shardEvidence(snapshot, master),
+          evidence: listShardEvidence(snapshot, master),
         },
       ];
     }),

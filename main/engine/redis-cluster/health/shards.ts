@@ -1,21 +1,21 @@
 import type { Detection } from "../../engine";
-import { evidenceOf, isGone, isUndetermined } from "../../shared/redis-server/server";
+import { listServerEvidence, isServerDown, isServerStateUnknown } from "../../shared/redis-server/server";
 import {
-  claimants,
-  nameOf,
-  nameOfId,
-  nodeById,
-  nodeTimeoutMs,
-  unowned,
+  listSlotOwningMasters,
+  getNodeName,
+  getNodeNameById,
+  findNodeById,
+  getNodeTimeoutMs,
+  findUnassignedSlots,
   type ClusterNode,
   type ClusterSnapshot,
   type Shard,
 } from "../snapshot";
-import { countSlots, showRanges, without, type KnownNode } from "../topology";
-import { cluster, type Rule, viewEvidence, saysFail } from "./views";
+import { countSlots, formatSlotRanges, subtractSlotRanges, type KnownNode } from "../topology";
+import { clusterSubject, type RedisClusterRule, listViewEvidence, reportsClusterFail } from "./views";
 
 /** Reports a shard whose master is down, according to the cluster or to its host, and has not been replaced. */
-export const shardWithoutMaster: Rule = {
+export const shardWithoutMasterRule: RedisClusterRule = {
   code: "redis-cluster/ShardWithoutMaster",
   level: "critical",
   explains: [
@@ -27,47 +27,47 @@ export const shardWithoutMaster: Rule = {
   ],
   find: (snapshot) =>
     snapshot.shards
-      .filter((shard) => isLost(snapshot, shard))
+      .filter((shard) => isShardMasterDown(snapshot, shard))
       .map(({ master, replicas }) => ({
-        subject: { kind: "object", object: showRanges(master.ranges), member: nameOf(snapshot, master) },
+        subject: { kind: "object", object: formatSlotRanges(master.ranges), member: getNodeName(snapshot, master) },
         facts: {
-          member: nameOf(snapshot, master),
-          slots: showRanges(master.ranges),
+          member: getNodeName(snapshot, master),
+          slots: formatSlotRanges(master.ranges),
           count: countSlots(master.ranges),
           replicas: replicas
             .filter((one) => isReachable(snapshot, one))
-            .map((one) => nameOf(snapshot, one))
+            .map((one) => getNodeName(snapshot, one))
             .join(", "),
         },
-        evidence: shardEvidence(snapshot, master),
+        evidence: listShardEvidence(snapshot, master),
       })),
 };
 
 /** Returns true if the node is serving, reports `cluster_state:ok` and has no peer flagged as failed. */
-function isBack(node: ClusterNode): boolean {
+function hasRejoined(node: ClusterNode): boolean {
   const known = node.nodes.kind === "value" ? node.nodes.value : [];
-  return node.standing.kind === "serving" && !saysFail(node) && known.every(({ failure }) => failure !== "agreed");
+  return node.standing.kind === "serving" && !reportsClusterFail(node) && known.every(({ failure }) => failure !== "agreed");
 }
 
 /**
  * Reports a master that has returned after hanging or being partitioned for longer than the node timeout. The other
  * nodes clear its fail flag two node timeouts after it returns.
  */
-export const masterBack: Rule = {
+export const masterRecoveringRule: RedisClusterRule = {
   code: "redis-cluster/MasterBack",
   level: "critical",
   explains: ["redis-cluster/ClusterDown", "redis-cluster/NodeCutOff", "redis-cluster/PeerFailed"],
   find: (snapshot) =>
     snapshot.shards.flatMap(({ master }): readonly Detection[] => {
-      const node = nodeById(snapshot, master.id);
-      if (node === null || master.failure !== "agreed" || !isBack(node) || !isOwnedByNoOther(snapshot, master))
+      const node = findNodeById(snapshot, master.id);
+      if (node === null || master.failure !== "agreed" || !hasRejoined(node) || !hasUnreassignedSlots(snapshot, master))
         return [];
-      const slots = showRanges(master.ranges);
+      const slots = formatSlotRanges(master.ranges);
       return [
         {
           subject: { kind: "object", object: slots, member: node.member },
-          facts: { member: node.member, slots, waitMs: 2 * nodeTimeoutMs(snapshot) },
-          evidence: [...shardEvidence(snapshot, master), ...viewEvidence(node)],
+          facts: { member: node.member, slots, waitMs: 2 * getNodeTimeoutMs(snapshot) },
+          evidence: [...listShardEvidence(snapshot, master), ...listViewEvidence(node)],
         },
       ];
     }),
@@ -78,7 +78,7 @@ export const masterBack: Rule = {
  * cluster has flagged it as failed or it reports `cluster_state:fail`. If no node is serving, ClusterDown is reported
  * instead.
  */
-export const shardNotServed: Rule = {
+export const shardNotServedRule: RedisClusterRule = {
   code: "redis-cluster/ShardNotServed",
   level: "critical",
   explains: ["redis-cluster/NodeCutOff", "redis-cluster/PeerFailed"],
@@ -86,41 +86,41 @@ export const shardNotServed: Rule = {
     snapshot.leading?.state.isOk !== true
       ? []
       : snapshot.shards.flatMap(({ master }): readonly Detection[] => {
-          const node = nodeById(snapshot, master.id);
-          if (node?.standing.kind !== "serving" || !isOwnedByNoOther(snapshot, master)) return [];
-          if (master.failure === "agreed" && isBack(node)) return [];
-          if (master.failure !== "agreed" && !saysFail(node)) return [];
-          const slots = showRanges(master.ranges);
+          const node = findNodeById(snapshot, master.id);
+          if (node?.standing.kind !== "serving" || !hasUnreassignedSlots(snapshot, master)) return [];
+          if (master.failure === "agreed" && hasRejoined(node)) return [];
+          if (master.failure !== "agreed" && !reportsClusterFail(node)) return [];
+          const slots = formatSlotRanges(master.ranges);
           return [
             {
               subject: { kind: "object", object: slots, member: node.member },
               facts: { member: node.member, slots, count: countSlots(master.ranges) },
-              evidence: [...shardEvidence(snapshot, master), ...viewEvidence(node)],
+              evidence: [...listShardEvidence(snapshot, master), ...listViewEvidence(node)],
             },
           ];
         }),
 };
 
-export function isLost(snapshot: ClusterSnapshot, { master }: Shard): boolean {
-  const node = nodeById(snapshot, master.id);
-  if (!isOwnedByNoOther(snapshot, master)) return false;
+export function isShardMasterDown(snapshot: ClusterSnapshot, { master }: Shard): boolean {
+  const node = findNodeById(snapshot, master.id);
+  if (!hasUnreassignedSlots(snapshot, master)) return false;
   // If peers are still linked to the node, it was polled at the wrong address or was only slow. A killed node loses its
   // links immediately but is flagged as suspect only later.
-  if (node !== null && isGone(node))
-    return master.failure !== "none" || (node.standing.kind === "stopped" && !isHeard(snapshot, master));
-  return master.failure === "agreed" && (node === null || isUndetermined(node));
+  if (node !== null && isServerDown(node))
+    return master.failure !== "none" || (node.standing.kind === "stopped" && !isLinkedToAnyPeer(snapshot, master));
+  return master.failure === "agreed" && (node === null || isServerStateUnknown(node));
 }
 
 /**
  * Returns true if at least one of the master's slots is not claimed by another node. Other nodes may already own some
  * of them while a node's view is out of date.
  */
-function isOwnedByNoOther(snapshot: ClusterSnapshot, master: KnownNode): boolean {
-  const others = claimants(snapshot).flatMap(({ id, own }) => (id === master.id ? [] : own.ranges));
-  return without(master.ranges, others).length > 0;
+function hasUnreassignedSlots(snapshot: ClusterSnapshot, master: KnownNode): boolean {
+  const others = listSlotOwningMasters(snapshot).flatMap(({ id, own }) => (id === master.id ? [] : own.ranges));
+  return subtractSlotRanges(master.ranges, others).length > 0;
 }
 
-function isHeard({ nodes }: ClusterSnapshot, { id }: KnownNode): boolean {
+function isLinkedToAnyPeer({ nodes }: ClusterSnapshot, { id }: KnownNode): boolean {
   return nodes.some(
     (viewer) =>
       viewer.nodes.kind === "value" && viewer.nodes.value.some((one) => one.id === id && !one.isMyself && one.isLinked),
@@ -128,35 +128,35 @@ function isHeard({ nodes }: ClusterSnapshot, { id }: KnownNode): boolean {
 }
 
 function isReachable(snapshot: ClusterSnapshot, { id }: KnownNode): boolean {
-  return nodeById(snapshot, id)?.standing.kind === "serving";
+  return findNodeById(snapshot, id)?.standing.kind === "serving";
 }
 
-export function shardEvidence(snapshot: ClusterSnapshot, { id }: KnownNode): readonly string[] {
-  const node = nodeById(snapshot, id);
+export function listShardEvidence(snapshot: ClusterSnapshot, { id }: KnownNode): readonly string[] {
+  const node = findNodeById(snapshot, id);
   return [
-    ...(node === null ? [] : evidenceOf(node)),
-    ...(snapshot.leading === null ? [] : viewEvidence(snapshot.leading.node)),
+    ...(node === null ? [] : listServerEvidence(node)),
+    ...(snapshot.leading === null ? [] : listViewEvidence(snapshot.leading.node)),
   ];
 }
 
-export const slotsUnowned: Rule = {
+export const slotsUnassignedRule: RedisClusterRule = {
   code: "redis-cluster/SlotsUnowned",
   level: "critical",
   explains: ["redis-cluster/ClusterDown", "redis-cluster/NodeCutOff"],
   find: (snapshot) => {
-    const ranges = unowned(snapshot);
+    const ranges = findUnassignedSlots(snapshot);
     if (snapshot.leading === null || ranges.length === 0) return [];
     return [
       {
-        subject: cluster,
-        facts: { slots: showRanges(ranges), count: countSlots(ranges) },
-        evidence: snapshot.nodes.flatMap(viewEvidence),
+        subject: clusterSubject,
+        facts: { slots: formatSlotRanges(ranges), count: countSlots(ranges) },
+        evidence: snapshot.nodes.flatMap(listViewEvidence),
       },
     ];
   },
 };
 
-export const slotOpen: Rule = {
+export const openSlotRule: RedisClusterRule = {
   code: "redis-cluster/SlotOpen",
   level: "degraded",
   find: ({ nodes, ...rest }) =>
@@ -167,7 +167,7 @@ export const slotOpen: Rule = {
           member: node.member,
           slot,
           direction: `redis-cluster/${direction}`,
-          peer: nameOfId({ nodes, ...rest }, peerId),
+          peer: getNodeNameById({ nodes, ...rest }, peerId),
         },
         evidence: [node.nodes.evidence.id],
       })),

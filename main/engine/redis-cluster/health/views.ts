@@ -1,53 +1,53 @@
-import type { Subject } from "../../../../contract/model/health";
-import { sentence } from "../../../../contract/i18n/message";
+import type { FindingSubject } from "../../../../contract/model/health";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../../engine";
-import { wherePartlyRead } from "../../shared/member-rule";
-import { memberSubject } from "../../shared/redis-server/health";
-import { isUndetermined, namesOf, isGone } from "../../shared/redis-server/server";
-import { contested, nameOf, isOutside, nodeById, type ClusterNode, type ClusterSnapshot } from "../snapshot";
-import { showRanges, type KnownNode } from "../topology";
+import { createPartialReadRule } from "../../shared/member-rule";
+import { createMemberSubject } from "../../shared/redis-server/health";
+import { isServerStateUnknown, joinMemberNames, isServerDown } from "../../shared/redis-server/server";
+import { findSlotConflicts, getNodeName, isOutsideCluster, findNodeById, type ClusterNode, type ClusterSnapshot } from "../snapshot";
+import { formatSlotRanges, type KnownNode } from "../topology";
 import { markUnmonitoredRule } from "../../shared/unmonitored";
 
-export const cluster: Subject = { kind: "cluster" };
+export const clusterSubject: FindingSubject = { kind: "cluster" };
 
-export type Rule = HealthRule<ClusterSnapshot>;
+export type RedisClusterRule = HealthRule<ClusterSnapshot>;
 
-export function viewEvidence(node: ClusterNode): readonly string[] {
+export function listViewEvidence(node: ClusterNode): readonly string[] {
   return [node.nodes.evidence.id, node.state.evidence.id];
 }
 
-export function saysFail(node: ClusterNode): boolean {
+export function reportsClusterFail(node: ClusterNode): boolean {
   return node.state.kind === "value" && !node.state.value.isOk;
 }
 
-export const clusterDown: Rule = {
+export const clusterDownRule: RedisClusterRule = {
   code: "redis-cluster/ClusterDown",
   level: "critical",
   explains: ["redis-cluster/NodeCutOff"],
   find: ({ nodes }) => {
-    const failing = nodes.filter(saysFail);
+    const failing = nodes.filter(reportsClusterFail);
     const isServedSomewhere = nodes.some((node) => node.state.kind === "value" && node.state.value.isOk);
     if (failing.length === 0 || isServedSomewhere) return [];
-    const unseen = nodes.filter(isUndetermined);
+    const unreachable = nodes.filter(isServerStateUnknown);
     return [
       {
-        subject: cluster,
-        facts: { members: namesOf(failing) },
-        evidence: nodes.flatMap(viewEvidence),
+        subject: clusterSubject,
+        facts: { members: joinMemberNames(failing) },
+        evidence: nodes.flatMap(listViewEvidence),
         // The nodes that Evenkeel cannot reach may be the partition that is still serving.
-        ...(unseen.length > 0 && { cannotTell: sentence("redis-cluster/not-all-seen", { members: namesOf(unseen) }) }),
+        ...(unreachable.length > 0 && { cannotTell: createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreachable) }) }),
       },
     ];
   },
 };
 
 /** Reports that every node is down. No shard is known in that case, so no other rule detects the outage. */
-export const allNodesDown: Rule = {
+export const allNodesDownRule: RedisClusterRule = {
   code: "redis-cluster/AllNodesDown",
   level: "critical",
   find: ({ nodes }) =>
-    nodes.length > 0 && nodes.every(isGone)
-      ? [{ subject: cluster, facts: { members: namesOf(nodes) }, evidence: nodes.flatMap(viewEvidence) }]
+    nodes.length > 0 && nodes.every(isServerDown)
+      ? [{ subject: clusterSubject, facts: { members: joinMemberNames(nodes) }, evidence: nodes.flatMap(listViewEvidence) }]
       : [],
 };
 
@@ -55,15 +55,15 @@ export const allNodesDown: Rule = {
  * Reports a node with `cluster_state:fail`. A node also reports that state when slots are unassigned, and for a few
  * seconds after a partition heals. The list of unreachable peers is empty in those cases.
  */
-export const nodeCutOff: Rule = {
+export const nodePartitionedRule: RedisClusterRule = {
   code: "redis-cluster/NodeCutOff",
   level: "degraded",
   find: (snapshot) =>
-    snapshot.nodes.filter(saysFail).map((node) => {
+    snapshot.nodes.filter(reportsClusterFail).map((node) => {
       const known = node.nodes.kind === "value" ? node.nodes.value : [];
-      const lost = known.filter(({ failure }) => failure !== "none").map((one) => nameOf(snapshot, one));
+      const lost = known.filter(({ failure }) => failure !== "none").map((one) => getNodeName(snapshot, one));
       const facts = { member: node.member, lost: lost.join(", ") };
-      return { subject: memberSubject(node), facts, evidence: viewEvidence(node) };
+      return { subject: createMemberSubject(node), facts, evidence: listViewEvidence(node) };
     }),
 };
 
@@ -71,18 +71,18 @@ export const nodeCutOff: Rule = {
  * Reports a node that knows none of the other nodes: it was reset with CLUSTER RESET, lost its nodes.conf or belongs to
  * another cluster. Such a node may still report a healthy state.
  */
-export const nodeOutside: Rule = {
+export const nodeNotInClusterRule: RedisClusterRule = {
   code: "redis-cluster/NodeOutside",
   level: "degraded",
   explains: ["redis-cluster/NodeCutOff", "redis-cluster/ViewsDiffer", "redis-cluster/NodeUnwatched"],
   find: (snapshot) =>
     snapshot.nodes
-      .filter((node) => isOutside(snapshot, node))
-      .map((node) => ({ subject: memberSubject(node), facts: { member: node.member }, evidence: viewEvidence(node) })),
+      .filter((node) => isOutsideCluster(snapshot, node))
+      .map((node) => ({ subject: createMemberSubject(node), facts: { member: node.member }, evidence: listViewEvidence(node) })),
 };
 
 /** Reports slots that two masters both claim in their own CLUSTER NODES entries. */
-export const splitView: Rule = {
+export const slotConflictRule: RedisClusterRule = {
   code: "redis-cluster/SplitView",
   level: "critical",
   explains: [
@@ -92,17 +92,17 @@ export const splitView: Rule = {
     "redis-cluster/ViewsDiffer",
   ],
   find: (snapshot) => {
-    const pairs = new Map(contested(snapshot).map((one) => [namesOf(one.by), one.by] as const));
+    const pairs = new Map(findSlotConflicts(snapshot).map((one) => [joinMemberNames(one.by), one.by] as const));
     return [...pairs.values()].map((by) => {
-      const ranges = contested(snapshot)
-        .filter((one) => namesOf(one.by) === namesOf(by))
+      const ranges = findSlotConflicts(snapshot)
+        .filter((one) => joinMemberNames(one.by) === joinMemberNames(by))
         .map(({ range }) => range);
       const epochs = by.map((node) => `${node.member} ${node.own?.configEpoch ?? 0}`).join(", ");
-      const serving = namesOf(by.filter((node) => !saysFail(node)));
+      const serving = joinMemberNames(by.filter((node) => !reportsClusterFail(node)));
       return {
-        subject: { kind: "object", object: showRanges(ranges), member: by[0]?.member ?? "" },
-        facts: { members: namesOf(by), slots: showRanges(ranges), epochs, serving },
-        evidence: by.flatMap(viewEvidence),
+        subject: { kind: "object", object: formatSlotRanges(ranges), member: by[0]?.member ?? "" },
+        facts: { members: joinMemberNames(by), slots: formatSlotRanges(ranges), epochs, serving },
+        evidence: by.flatMap(listViewEvidence),
       };
     });
   },
@@ -110,36 +110,36 @@ export const splitView: Rule = {
 
 /**
  * Reports a node whose slot map differs from the reference view. Slots claimed by two masters are reported by
- * `splitView`.
+ * `slotConflictRule`.
  */
-export const viewsDiffer: Rule = {
+export const slotMapMismatchRule: RedisClusterRule = {
   code: "redis-cluster/ViewsDiffer",
   level: "watch",
   find: (snapshot) => {
     const { leading } = snapshot;
     if (leading === null) return [];
-    const layout = layoutText(snapshot, leading.known);
+    const layout = formatSlotLayout(snapshot, leading.known);
     return snapshot.nodes.flatMap((node): readonly Detection[] => {
-      if (node.nodes.kind !== "value" || layoutText(snapshot, node.nodes.value) === layout) return [];
+      if (node.nodes.kind !== "value" || formatSlotLayout(snapshot, node.nodes.value) === layout) return [];
       const facts = {
         member: node.member,
-        says: layoutText(snapshot, node.nodes.value),
+        says: formatSlotLayout(snapshot, node.nodes.value),
         leading: leading.node.member,
         layout,
       };
       return [
-        { subject: memberSubject(node), facts, evidence: [node.nodes.evidence.id, leading.node.nodes.evidence.id] },
+        { subject: createMemberSubject(node), facts, evidence: [node.nodes.evidence.id, leading.node.nodes.evidence.id] },
       ];
     });
   },
 };
 
 /** Formats the slots of each master, for example `r1: 0-5460; r2: 5461-10922`. */
-export function layoutText(snapshot: ClusterSnapshot, known: readonly KnownNode[]): string {
+export function formatSlotLayout(snapshot: ClusterSnapshot, known: readonly KnownNode[]): string {
   return known
     .filter(({ role, ranges }) => role === "master" && ranges.length > 0)
     .sort((one, other) => (one.ranges[0]?.from ?? 0) - (other.ranges[0]?.from ?? 0))
-    .map((node) => `${nameOf(snapshot, node)}: ${showRanges(node.ranges)}`)
+    .map((node) => `${getNodeName(snapshot, node)}: ${formatSlotRanges(node.ranges)}`)
     .join("; ");
 }
 
@@ -147,14 +147,14 @@ export function layoutText(snapshot: ClusterSnapshot, known: readonly KnownNode[
  * Lists the nodes in the given failure state, each with the nodes that report it. A fail flag reported by fewer than
  * half of the responding peers counts only as a suspicion.
  */
-function accused(
+function listFlaggedNodes(
   snapshot: ClusterSnapshot,
   failure: KnownNode["failure"],
 ): readonly { readonly node: KnownNode; readonly by: readonly ClusterNode[] }[] {
   const byId = new Map<string, { node: KnownNode; by: ClusterNode[] }>();
   for (const viewer of snapshot.nodes) {
     if (viewer.nodes.kind !== "value") continue;
-    for (const node of viewer.nodes.value.filter((one) => heldFor(snapshot, one) === failure)) {
+    for (const node of viewer.nodes.value.filter((one) => resolveFailureState(snapshot, one) === failure)) {
       const entry = byId.get(node.id) ?? { node, by: [] };
       entry.by.push(viewer);
       byId.set(node.id, entry);
@@ -163,46 +163,46 @@ function accused(
   return [...byId.values()];
 }
 
-function heldFor(snapshot: ClusterSnapshot, { id, failure }: KnownNode): KnownNode["failure"] {
+function resolveFailureState(snapshot: ClusterSnapshot, { id, failure }: KnownNode): KnownNode["failure"] {
   if (failure !== "agreed") return failure;
-  const told = snapshot.nodes.flatMap(({ nodes }) =>
+  const reports = snapshot.nodes.flatMap(({ nodes }) =>
     nodes.kind === "value" ? nodes.value.filter((one) => one.id === id && !one.isMyself) : [],
   );
-  const agreeing = told.filter((one) => one.failure === "agreed").length;
-  return agreeing * 2 >= told.length ? "agreed" : "suspected";
+  const agreeing = reports.filter((one) => one.failure === "agreed").length;
+  return agreeing * 2 >= reports.length ? "agreed" : "suspected";
 }
 
-export function accusation(
+export function createPeerFailureRule(
   code: "PeerSuspected" | "PeerFailed",
   level: "watch" | "degraded",
   failure: KnownNode["failure"],
-): Rule {
+): RedisClusterRule {
   return {
     code: `redis-cluster/${code}`,
     level,
     find: (snapshot) =>
-      accused(snapshot, failure).map(({ node, by }) => ({
-        subject: { kind: "object", object: node.id, member: nameOf(snapshot, node) },
-        facts: { member: nameOf(snapshot, node), by: namesOf(by), count: by.length },
+      listFlaggedNodes(snapshot, failure).map(({ node, by }) => ({
+        subject: { kind: "object", object: node.id, member: getNodeName(snapshot, node) },
+        facts: { member: getNodeName(snapshot, node), by: joinMemberNames(by), count: by.length },
         evidence: by.map((viewer) => viewer.nodes.evidence.id),
       })),
   };
 }
 
-export const nodeUnwatched = markUnmonitoredRule<ClusterSnapshot>({
+export const nodeUnmonitoredRule = markUnmonitoredRule<ClusterSnapshot>({
   code: "redis-cluster/NodeUnwatched",
   level: "watch",
   find: (snapshot) =>
     (snapshot.leading?.known ?? [])
-      .filter((node) => nodeById(snapshot, node.id) === null)
+      .filter((node) => findNodeById(snapshot, node.id) === null)
       .map((node) => ({
-        subject: { kind: "object", object: node.id, member: nameOf(snapshot, node) },
-        facts: { member: nameOf(snapshot, node), id: node.id },
+        subject: { kind: "object", object: node.id, member: getNodeName(snapshot, node) },
+        facts: { member: getNodeName(snapshot, node), id: node.id },
         evidence: [snapshot.leading?.node.nodes.evidence.id ?? ""],
       })),
 });
 
-export const nodePartlyRead = wherePartlyRead<ClusterSnapshot>("redis-cluster/NodePartlyRead", ({ nodes }) =>
+export const nodePartlyReadRule = createPartialReadRule<ClusterSnapshot>("redis-cluster/NodePartlyRead", ({ nodes }) =>
   nodes
     .filter(({ info }) => info.kind === "value")
     .map((node) => ({ member: node.member, readings: [node.nodes, node.state, node.settings, node.replicas] })),

@@ -1,70 +1,70 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { layout, nothingToDo } from "../../shared/member-process";
-import { isGone, isUndetermined, namesOf } from "../../shared/redis-server/server";
-import { loginOf } from "../../shared/redis-server/settings";
-import { isLost } from "../health/shards";
-import { claimants, nameOfId, nodeById, type ClusterNode, type ClusterSnapshot } from "../snapshot";
-import { ownersOf, rangesWhere, showRanges, type SlotRange } from "../topology";
-import { copiesOfLost, holds, lostMasters } from "./judges";
-import { slotsCall } from "./slots";
+import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
+import { getRedisLogin } from "../../shared/redis-server/settings";
+import { isShardMasterDown } from "../health/shards";
+import { listSlotOwningMasters, getNodeNameById, findNodeById, type ClusterNode, type ClusterSnapshot } from "../snapshot";
+import { buildSlotOwnerTable, findMatchingSlotRanges, formatSlotRanges, type SlotRange } from "../topology";
+import { listSurvivingReplicas, holds, listFailedMasters } from "./judges";
+import { buildSlotsCommand } from "./slots";
 
-const callMs = 15_000;
+const commandTimeoutMs = 15_000;
 
 /**
  * Reassigns the slots of shards that have lost their master and all replicas to the remaining masters, abandoning the
  * data. It avoids redis-cli's `fix --cluster-fix-with-unreachable-masters`, which reassigns the slots of every master
  * that it cannot reach, even a healthy one.
  */
-export const giveUpLostSlots: RecoveryAction<ClusterSnapshot> = {
+export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/give-up-lost-slots",
   risk: "R3",
   answers: ["redis-cluster/ShardWithoutMaster"],
   verifyWithinMs: 60_000,
   objections: (snapshot) => {
-    if (lostMasters(snapshot).length === 0) return [sentence("redis-cluster/no-shard-lost")];
-    if (claimants(snapshot).length === 0) return [sentence("redis-cluster/nobody-tells")];
-    const unseen = snapshot.nodes.filter((node) => isUndetermined(node) && node.reachability.state === "reachable");
-    if (unseen.length > 0) return [sentence("redis-cluster/host-answers", { members: namesOf(unseen) })];
-    const saved = copiesOfLost(snapshot);
-    return saved.length === 0 ? [] : [sentence("redis-cluster/a-copy-lives", { members: saved.join(", ") })];
+    if (listFailedMasters(snapshot).length === 0) return [createMessage("redis-cluster/no-shard-lost")];
+    if (listSlotOwningMasters(snapshot).length === 0) return [createMessage("redis-cluster/nobody-tells")];
+    const undetermined = snapshot.nodes.filter((node) => isServerStateUnknown(node) && node.reachability.state === "reachable");
+    if (undetermined.length > 0) return [createMessage("redis-cluster/host-answers", { members: joinMemberNames(undetermined) })];
+    const survivingReplicas = listSurvivingReplicas(snapshot);
+    return survivingReplicas.length === 0 ? [] : [createMessage("redis-cluster/a-copy-lives", { members: survivingReplicas.join(", ") })];
   },
   targets: (snapshot) =>
-    lostMasters(snapshot).length === 0 ? [] : [{ target: lostMasters(snapshot).join(", "), objections: [] }],
+    listFailedMasters(snapshot).length === 0 ? [] : [{ target: listFailedMasters(snapshot).join(", "), objections: [] }],
   plan: (snapshot, target) => {
-    const lost = snapshot.shards.filter((shard) => isLost(snapshot, shard)).map(({ master }) => master);
-    const taken = shareOut(snapshot, lost);
-    if (taken.length === 0) return nothingToDo;
-    const gone = lost.flatMap(({ id }) => {
-      const node = nodeById(snapshot, id);
-      return node !== null && isGone(node) ? layout("redis-cluster", [node]) : [];
+    const lost = snapshot.shards.filter((shard) => isShardMasterDown(snapshot, shard)).map(({ master }) => master);
+    const assignments = distributeLostSlots(snapshot, lost);
+    if (assignments.length === 0) return emptyPlannedSteps;
+    const downConditions = lost.flatMap(({ id }) => {
+      const node = findNodeById(snapshot, id);
+      return node !== null && isServerDown(node) ? listRoleAssumptions("redis-cluster", [node]) : [];
     });
     // The remaining masters must keep the slots that they already own.
-    const kept = claimants(snapshot).map(({ member, own }) => holds.owns({ member, slots: showRanges(own.ranges) }));
-    const given = taken.map(({ node, ranges }) => holds.owns({ member: node.member, slots: showRanges(ranges) }));
+    const unchangedOwnership = listSlotOwningMasters(snapshot).map(({ member, own }) => holds.owns({ member, slots: formatSlotRanges(own.ranges) }));
+    const newOwnership = assignments.map(({ node, ranges }) => holds.owns({ member: node.member, slots: formatSlotRanges(ranges) }));
     return {
-      steps: taken.map(({ node, ranges }) => ({
-        title: sentence("redis-cluster/step.giveUp", {
-          members: lost.map(({ id }) => nameOfId(snapshot, id)).join(", "),
-          slots: showRanges(ranges),
+      steps: assignments.map(({ node, ranges }) => ({
+        title: createMessage("redis-cluster/step.giveUp", {
+          members: lost.map(({ id }) => getNodeNameById(snapshot, id)).join(", "),
+          slots: formatSlotRanges(ranges),
           member: node.member,
         }),
         node: node.node,
-        effect: { kind: "calls", calls: takeOver(node, ranges) },
+        effect: { kind: "calls", calls: buildSlotTakeoverCalls(node, ranges) },
         changes: true,
-        deadlineMs: callMs,
-        preconditions: [holds.unserved({ slots: showRanges(ranges) }), holds.master(node.member), ...gone],
-        postconditions: [holds.owns({ member: node.member, slots: showRanges(ranges) })],
-        undo: { kind: "none", reason: sentence("redis-cluster/no-undo.given-up") },
+        deadlineMs: commandTimeoutMs,
+        preconditions: [holds.unserved({ slots: formatSlotRanges(ranges) }), holds.master(node.member), ...downConditions],
+        postconditions: [holds.owns({ member: node.member, slots: formatSlotRanges(ranges) })],
+        undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.given-up") },
       })),
-      warnings: [sentence("redis-cluster/warning.data-given-up", { members: target })],
-      assumptions: [...gone, ...kept],
-      goal: [...kept, ...given, holds.allOwned(), holds.mastersServe()],
+      warnings: [createMessage("redis-cluster/warning.data-given-up", { members: target })],
+      assumptions: [...downConditions, ...unchangedOwnership],
+      goal: [...unchangedOwnership, ...newOwnership, holds.allOwned(), holds.mastersServe()],
     };
   },
 };
 
-interface Taken {
+interface SlotAssignment {
   readonly node: ClusterNode;
   readonly ranges: readonly SlotRange[];
 }
@@ -73,12 +73,12 @@ interface Taken {
  * Assigns each slot that was being migrated from a lost master to its migration target. The other slots are divided
  * evenly among the serving masters.
  */
-function shareOut(
+function distributeLostSlots(
   snapshot: ClusterSnapshot,
   lost: readonly { readonly id: string; readonly ranges: readonly SlotRange[] }[],
-): readonly Taken[] {
-  const receivers = claimants(snapshot);
-  const owners = ownersOf(lost);
+): readonly SlotAssignment[] {
+  const receivers = listSlotOwningMasters(snapshot);
+  const owners = buildSlotOwnerTable(lost);
   const arriving = new Map(
     receivers.flatMap(({ id, own }) =>
       own.openSlots
@@ -92,7 +92,7 @@ function shareOut(
   return receivers
     .map((node) => ({
       node,
-      ranges: rangesWhere((slot) => (arriving.get(slot) ?? receiverOf.get(slot)) === node.id),
+      ranges: findMatchingSlotRanges((slot) => (arriving.get(slot) ?? receiverOf.get(slot)) === node.id),
     }))
     .filter(({ ranges }) => ranges.length > 0);
 }
@@ -102,14 +102,14 @@ function shareOut(
  * lower than the previous owner's. DELSLOTS is sent only for slots that have an owner in this node's view, because it
  * fails for the others.
  */
-function takeOver(node: ClusterNode, ranges: readonly SlotRange[]) {
-  const wanted = ownersOf([{ id: "wanted", ranges }]);
-  const seen = ownersOf(node.nodes.kind === "value" ? node.nodes.value : []);
-  const owned = rangesWhere((slot) => wanted[slot] != null && seen[slot] != null);
-  const bump = { kind: "redis", login: loginOf(node.site), command: ["CLUSTER", "BUMPEPOCH"] } as const;
+function buildSlotTakeoverCalls(node: ClusterNode, ranges: readonly SlotRange[]) {
+  const wanted = buildSlotOwnerTable([{ id: "wanted", ranges }]);
+  const seen = buildSlotOwnerTable(node.nodes.kind === "value" ? node.nodes.value : []);
+  const owned = findMatchingSlotRanges((slot) => wanted[slot] != null && seen[slot] != null);
+  const bump = { kind: "redis", login: getRedisLogin(node.site), command: ["CLUSTER", "BUMPEPOCH"] } as const;
   return [
     bump,
-    ...(owned.length === 0 ? [] : [slotsCall(node, "DEL", owned)]),
-    slotsCall(node, "ADD", ranges),
+    ...(owned.length === 0 ? [] : [buildSlotsCommand(node, "DEL", owned)]),
+    buildSlotsCommand(node, "ADD", ranges),
   ] as const;
 }

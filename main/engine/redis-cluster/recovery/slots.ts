@@ -1,29 +1,29 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import type { Condition, Effect, RecoveryAction, Step } from "../../engine";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { Condition, StepEffect, RecoveryAction, Step } from "../../engine";
 import type { RedisCall } from "../../../probe/probe";
-import { isUndetermined, infoOf, namesOf } from "../../shared/redis-server/server";
-import { controlOfServer, loginOf } from "../../shared/redis-server/settings";
-import { nothingToDo } from "../../shared/member-process";
-import { movesFor, steady, wholeCluster, type Evened, type SlotMove } from "../balance";
-import { claimants, contested, nodeIn, unowned, type ClusterNode, type ClusterSnapshot } from "../snapshot";
-import { countSlots, showRanges, type SlotRange } from "../topology";
-import { holds, lacksRoom, mastersServe, openSlots } from "./judges";
-import { findContainer, toolCommand } from "../../shared/control/container";
+import { isServerStateUnknown, getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
+import { getRedisServiceControl, getRedisLogin } from "../../shared/redis-server/settings";
+import { emptyPlannedSteps } from "../../shared/member-process";
+import { planSlotMoves, roundToStableCount, allMastersTarget, type BalanceMeasure, type SlotMove } from "../balance";
+import { listSlotOwningMasters, findSlotConflicts, findClusterNode, findUnassignedSlots, type ClusterNode, type ClusterSnapshot } from "../snapshot";
+import { countSlots, formatSlotRanges, type SlotRange } from "../topology";
+import { holds, checkMemoryHeadroom, checkAllMastersServing, checkNoOpenSlots } from "./judges";
+import { findContainer, buildToolCommand } from "../../shared/control/container";
 
-const callMs = 15_000;
-const fixMs = 600_000;
-const chunkMs = 600_000;
+const commandTimeoutMs = 15_000;
+const fixTimeoutMs = 600_000;
+const chunkTimeoutMs = 600_000;
 /** Slots are moved in chunks. If the operator stops the run, the current chunk still finishes. */
 const chunkBytes = 256 << 20;
 const chunkSlots = 512;
-const mostChunks = 40;
+const maxChunks = 40;
 
 /**
  * Builds a `redis-cli --cluster` command, which runs on a cluster host and migrates keys in batches. The node must be
  * given by the address that its peers use. redis-cli tells masters to send keys to that exact address, and 127.0.0.1
  * would point at the sender itself.
  */
-function manager(node: ClusterNode, ...words: readonly string[]): Extract<Effect, { readonly kind: "run" }> {
+function buildClusterManagerCommand(node: ClusterNode, ...words: readonly string[]): Extract<StepEffect, { readonly kind: "run" }> {
   const { programDirectory, host, port, tls, certFile, keyFile } = node.site.settings;
   const address = node.own === null || node.own.host === "" ? `${host}:${port}` : `${node.own.host}:${node.own.port}`;
   const [verb = "", ...rest] = words;
@@ -31,12 +31,12 @@ function manager(node: ClusterNode, ...words: readonly string[]): Extract<Effect
   // address, without certificate verification.
   const files = tls && certFile.startsWith("host:") ? ["--cert", certFile.slice(5), "--key", keyFile.slice(5)] : [];
   const secured = tls ? ["--tls", "--insecure", ...files] : [];
-  const program = `${programDirectory}/${infoOf(node)?.product === "Valkey" ? "valkey-cli" : "redis-cli"}`;
+  const program = `${programDirectory}/${getServerInfo(node)?.product === "Valkey" ? "valkey-cli" : "redis-cli"}`;
   const argv = [program, ...secured, "--cluster", verb, address, ...rest, "--cluster-yes"] as const;
-  const control = controlOfServer(node.site);
+  const control = getRedisServiceControl(node.site);
   return {
     kind: "run",
-    command: findContainer(control) === null ? { argv } : toolCommand(control, "", argv, "running"),
+    command: findContainer(control) === null ? { argv } : buildToolCommand(control, "", argv, "running"),
   };
 }
 
@@ -44,63 +44,63 @@ function manager(node: ClusterNode, ...words: readonly string[]): Extract<Effect
  * Builds the command that adds slots to, or removes them from, a node's own slot table. The range commands need Redis
  * 7.0, so older servers receive each slot number.
  */
-export function slotsCall(node: ClusterNode, verb: "ADD" | "DEL", ranges: readonly SlotRange[]): RedisCall {
-  const takesRanges = Number.parseInt(infoOf(node)?.version ?? "0", 10) >= 7;
+export function buildSlotsCommand(node: ClusterNode, verb: "ADD" | "DEL", ranges: readonly SlotRange[]): RedisCall {
+  const takesRanges = Number.parseInt(getServerInfo(node)?.version ?? "0", 10) >= 7;
   const words = ranges.flatMap(({ from, to }) =>
     takesRanges ? [from, to] : Array.from({ length: to - from + 1 }, (_, at) => from + at),
   );
   return {
     kind: "redis",
-    login: loginOf(node.site),
+    login: getRedisLogin(node.site),
     command: ["CLUSTER", takesRanges ? `${verb}SLOTSRANGE` : `${verb}SLOTS`, ...words.map(String)],
   };
 }
 
 /** Returns a master on whose host redis-cli can run. Any serving master will do. */
-function anyMaster(snapshot: ClusterSnapshot): ClusterNode | null {
-  return claimants(snapshot)[0] ?? null;
+function findAnyMaster(snapshot: ClusterSnapshot): ClusterNode | null {
+  return listSlotOwningMasters(snapshot)[0] ?? null;
 }
 
 /** Assigns the unassigned slots to a master. Existing keys are not moved. */
-export const assignSlots: RecoveryAction<ClusterSnapshot> = {
+export const assignSlotsAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/assign-slots",
   risk: "R2",
   answers: ["redis-cluster/SlotsUnowned"],
   verifyWithinMs: 30_000,
   objections: (snapshot) => {
-    if (snapshot.leading === null) return [sentence("redis-cluster/nobody-tells")];
-    if (unowned(snapshot).length === 0) return [sentence("redis-cluster/no-slot-unowned")];
-    const unseen = snapshot.nodes.filter(isUndetermined);
-    return unseen.length === 0 ? [] : [sentence("redis-cluster/not-all-seen", { members: namesOf(unseen) })];
+    if (snapshot.leading === null) return [createMessage("redis-cluster/nobody-tells")];
+    if (findUnassignedSlots(snapshot).length === 0) return [createMessage("redis-cluster/no-slot-unowned")];
+    const unreachable = snapshot.nodes.filter(isServerStateUnknown);
+    return unreachable.length === 0 ? [] : [createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreachable) })];
   },
-  targets: (snapshot) => serving(snapshot).map(({ member }) => ({ target: member, objections: [] })),
+  targets: (snapshot) => listRespondingMasters(snapshot).map(({ member }) => ({ target: member, objections: [] })),
   plan: (snapshot, target) => {
-    const node = nodeIn(snapshot, target);
-    const ranges = unowned(snapshot);
-    if (node === null || ranges.length === 0) return nothingToDo;
-    const slots = showRanges(ranges);
+    const node = findClusterNode(snapshot, target);
+    const ranges = findUnassignedSlots(snapshot);
+    if (node === null || ranges.length === 0) return emptyPlannedSteps;
+    const slots = formatSlotRanges(ranges);
     return {
       steps: [
         {
-          title: sentence("redis-cluster/step.assign", { member: target, slots }),
+          title: createMessage("redis-cluster/step.assign", { member: target, slots }),
           node: node.node,
-          effect: slotsCall(node, "ADD", ranges),
+          effect: buildSlotsCommand(node, "ADD", ranges),
           changes: true,
-          deadlineMs: callMs,
+          deadlineMs: commandTimeoutMs,
           preconditions: [holds.unowned({ slots }), holds.master(target)],
           postconditions: [holds.owns({ member: target, slots })],
           undo: {
             kind: "by",
-            title: sentence("redis-cluster/step.unassign", { member: target, slots }),
+            title: createMessage("redis-cluster/step.unassign", { member: target, slots }),
             node: node.node,
-            effect: slotsCall(node, "DEL", ranges),
-            deadlineMs: callMs,
+            effect: buildSlotsCommand(node, "DEL", ranges),
+            deadlineMs: commandTimeoutMs,
             preconditions: [holds.owns({ member: target, slots })],
             postconditions: [holds.unowned({ slots })],
           },
         },
       ],
-      warnings: [sentence("redis-cluster/warning.hidden-keys", { member: target })],
+      warnings: [createMessage("redis-cluster/warning.hidden-keys", { member: target })],
       assumptions: [holds.unowned({ slots })],
       goal: [holds.owns({ member: target, slots }), holds.allOwned()],
     };
@@ -108,164 +108,164 @@ export const assignSlots: RecoveryAction<ClusterSnapshot> = {
 };
 
 /** Lists the masters that respond, including those without slots. */
-function serving(snapshot: ClusterSnapshot): readonly ClusterNode[] {
-  return snapshot.nodes.filter((node) => node.own?.role === "master" && infoOf(node)?.replication?.role === "master");
+function listRespondingMasters(snapshot: ClusterSnapshot): readonly ClusterNode[] {
+  return snapshot.nodes.filter((node) => node.own?.role === "master" && getServerInfo(node)?.replication?.role === "master");
 }
 
 /** Completes unfinished slot migrations. */
-export const finishOpenSlots: RecoveryAction<ClusterSnapshot> = {
+export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/finish-open-slots",
   risk: "R2",
   answers: ["redis-cluster/SlotOpen"],
   verifyWithinMs: 60_000,
   objections: (snapshot) => {
     if (!snapshot.nodes.some(({ own }) => (own?.openSlots.length ?? 0) > 0))
-      return [sentence("redis-cluster/no-slot-open")];
-    return [mastersServe(snapshot), claimedTwice(snapshot)].filter((reason) => reason !== null);
+      return [createMessage("redis-cluster/no-slot-open")];
+    return [checkAllMastersServing(snapshot), checkNoSlotConflict(snapshot)].filter((reason) => reason !== null);
   },
-  targets: () => [{ target: wholeCluster, objections: [] }],
+  targets: () => [{ target: allMastersTarget, objections: [] }],
   plan: (snapshot) => {
-    const node = anyMaster(snapshot);
-    if (node === null) return nothingToDo;
+    const node = findAnyMaster(snapshot);
+    if (node === null) return emptyPlannedSteps;
     return {
       steps: [
         {
-          title: sentence("redis-cluster/step.finish", { member: node.member }),
+          title: createMessage("redis-cluster/step.finish", { member: node.member }),
           node: node.node,
-          effect: manager(node, "fix"),
+          effect: buildClusterManagerCommand(node, "fix"),
           changes: true,
-          deadlineMs: fixMs,
+          deadlineMs: fixTimeoutMs,
           preconditions: [holds.mastersServe()],
           postconditions: [holds.noneOpen(), holds.allOwned()],
-          undo: { kind: "none", reason: sentence("redis-cluster/no-undo.moved") },
+          undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.moved") },
         },
       ],
-      warnings: [sentence("redis-cluster/warning.moving-slots")],
+      warnings: [createMessage("redis-cluster/warning.moving-slots")],
       assumptions: [holds.mastersServe()],
       goal: [holds.noneOpen(), holds.allOwned()],
     };
   },
 };
 
-function claimedTwice(snapshot: ClusterSnapshot): Sentence | null {
-  const twice = contested(snapshot)[0];
-  return twice === undefined ? null : sentence("redis-cluster/claimed-twice", { members: namesOf(twice.by) });
+function checkNoSlotConflict(snapshot: ClusterSnapshot): Message | null {
+  const twice = findSlotConflicts(snapshot)[0];
+  return twice === undefined ? null : createMessage("redis-cluster/claimed-twice", { members: joinMemberNames(twice.by) });
 }
 
-export const rebalanceBySlots = rebalance("slots");
-export const rebalanceByBytes = rebalance("bytes");
+export const rebalanceBySlotsAction = createRebalanceAction("slots");
+export const rebalanceByBytesAction = createRebalanceAction("bytes");
 
 /**
  * Moves slots in chunks until the masters are balanced. The cluster is consistent after each chunk, so the run can be
  * stopped there.
  */
-function rebalance(evened: Evened): RecoveryAction<ClusterSnapshot> {
+function createRebalanceAction(balanceBy: BalanceMeasure): RecoveryAction<ClusterSnapshot> {
   return {
-    action: `redis-cluster/rebalance-by-${evened}`,
+    action: `redis-cluster/rebalance-by-${balanceBy}`,
     risk: "R2",
     answers: [],
     verifyWithinMs: 60_000,
     objections: (snapshot) => {
-      const moves = movesFor(snapshot, evened);
+      const moves = planSlotMoves(snapshot, balanceBy);
       const reason =
         moves === null
-          ? sentence("redis-cluster/shares-unknown")
+          ? createMessage("redis-cluster/shares-unknown")
           : moves.length === 0
-            ? sentence("redis-cluster/balanced-already")
+            ? createMessage("redis-cluster/balanced-already")
             : null;
       return [
         reason,
-        noRoom(snapshot, moves ?? []),
-        mastersServe(snapshot),
-        openSlots(snapshot),
-        claimedTwice(snapshot),
+        checkDestinationMemory(snapshot, moves ?? []),
+        checkAllMastersServing(snapshot),
+        checkNoOpenSlots(snapshot),
+        checkNoSlotConflict(snapshot),
       ].filter((one) => one !== null);
     },
-    targets: () => [{ target: wholeCluster, objections: [] }],
+    targets: () => [{ target: allMastersTarget, objections: [] }],
     plan: (snapshot) => {
-      const chunks = (movesFor(snapshot, evened) ?? []).flatMap(chunksOf);
-      const made = chunks.slice(0, mostChunks);
-      const counts = new Map(serving(snapshot).map(({ member, own }) => [member, countSlots(own?.ranges ?? [])]));
-      const claimsOf = (members: readonly string[]): readonly Condition[] =>
+      const chunks = (planSlotMoves(snapshot, balanceBy) ?? []).flatMap(splitIntoChunks);
+      const made = chunks.slice(0, maxChunks);
+      const counts = new Map(listRespondingMasters(snapshot).map(({ member, own }) => [member, countSlots(own?.ranges ?? [])]));
+      const buildSlotCountConditions = (members: readonly string[]): readonly Condition[] =>
         members.map((member) => holds.ownsCount({ member, count: counts.get(member) ?? 0 }));
-      const assumptions = claimsOf([...counts.keys()]);
+      const assumptions = buildSlotCountConditions([...counts.keys()]);
       const steps = made.flatMap((move): readonly Step[] => {
-        const before = claimsOf([move.from, move.to]);
+        const before = buildSlotCountConditions([move.from, move.to]);
         counts.set(move.from, (counts.get(move.from) ?? 0) - move.count);
         counts.set(move.to, (counts.get(move.to) ?? 0) + move.count);
-        return moveStep(snapshot, move, before, claimsOf([move.from, move.to]));
+        return buildSlotMoveSteps(snapshot, move, before, buildSlotCountConditions([move.from, move.to]));
       });
       return {
         steps,
         warnings: [
-          sentence("redis-cluster/warning.moving-slots"),
+          createMessage("redis-cluster/warning.moving-slots"),
           ...(made.length < chunks.length
-            ? [sentence("redis-cluster/warning.more-chunks", { made: made.length, all: chunks.length })]
+            ? [createMessage("redis-cluster/warning.more-chunks", { made: made.length, all: chunks.length })]
             : []),
         ],
         assumptions: [...assumptions, holds.noneOpen()],
-        goal: [...claimsOf([...counts.keys()]), holds.allOwned(), holds.noneOpen()],
+        goal: [...buildSlotCountConditions([...counts.keys()]), holds.allOwned(), holds.noneOpen()],
       };
     },
   };
 }
 
 /** Fails if a destination master lacks the memory for all the slots that it would receive. */
-function noRoom(snapshot: ClusterSnapshot, moves: readonly SlotMove[]): Sentence | null {
-  const takers = [...new Set(moves.map(({ to }) => to))];
-  const reasons = takers.map((taker) => {
-    const incoming = moves.filter(({ to }) => to === taker).map(({ bytes }) => bytes);
+function checkDestinationMemory(snapshot: ClusterSnapshot, moves: readonly SlotMove[]): Message | null {
+  const destinations = [...new Set(moves.map(({ to }) => to))];
+  const reasons = destinations.map((destination) => {
+    const incoming = moves.filter(({ to }) => to === destination).map(({ bytes }) => bytes);
     const known = incoming.filter((bytes) => bytes !== null);
-    return lacksRoom(
+    return checkMemoryHeadroom(
       snapshot,
-      taker,
+      destination,
       known.length < incoming.length ? null : known.reduce((sum, bytes) => sum + bytes, 0),
     );
   });
   return reasons.find((reason) => reason !== null) ?? null;
 }
 
-function chunksOf(move: SlotMove): readonly SlotMove[] {
+function splitIntoChunks(move: SlotMove): readonly SlotMove[] {
   const bytesPerSlot = move.bytes === null || move.count === 0 ? 0 : move.bytes / move.count;
-  const size = Math.max(1, Math.min(chunkSlots, bytesPerSlot === 0 ? chunkSlots : steady(chunkBytes / bytesPerSlot)));
+  const size = Math.max(1, Math.min(chunkSlots, bytesPerSlot === 0 ? chunkSlots : roundToStableCount(chunkBytes / bytesPerSlot)));
   return Array.from({ length: Math.ceil(move.count / size) }, (_, at) => {
     const count = Math.min(size, move.count - at * size);
     return { ...move, count, bytes: move.bytes === null ? null : Math.round(bytesPerSlot * count) };
   });
 }
 
-function moveStep(
+function buildSlotMoveSteps(
   snapshot: ClusterSnapshot,
   { from, to, count, bytes }: SlotMove,
   before: readonly Condition[],
   after: readonly Condition[],
 ): readonly Step[] {
-  const giver = nodeIn(snapshot, from);
-  const taker = nodeIn(snapshot, to);
-  if (giver === null || taker === null) return [];
+  const sourceNode = findClusterNode(snapshot, from);
+  const destination = findClusterNode(snapshot, to);
+  if (sourceNode === null || destination === null) return [];
   const move = (source: ClusterNode, sink: ClusterNode) => ({
-    title: sentence("redis-cluster/step.move", { count, from: source.member, to: sink.member }),
+    title: createMessage("redis-cluster/step.move", { count, from: source.member, to: sink.member }),
     node: source.node,
-    effect: manager(
+    effect: buildClusterManagerCommand(
       source,
       "reshard",
       ...["--cluster-from", source.id, "--cluster-to", sink.id, "--cluster-slots", String(count)],
       ...["--cluster-pipeline", "10", "--cluster-timeout", "60000"],
     ),
-    deadlineMs: chunkMs,
+    deadlineMs: chunkTimeoutMs,
   });
-  const room = (member: string): Condition =>
+  const buildMemoryCondition = (member: string): Condition =>
     bytes === null ? holds.unlimited(member) : holds.hasRoom({ member, bytes });
   return [
     {
-      ...move(giver, taker),
+      ...move(sourceNode, destination),
       changes: true,
-      preconditions: [room(to), ...before, holds.noneOpen(), holds.mastersServe()],
+      preconditions: [buildMemoryCondition(to), ...before, holds.noneOpen(), holds.mastersServe()],
       postconditions: [...after, holds.noneOpen()],
       undo: {
         kind: "by",
-        ...move(taker, giver),
-        preconditions: [room(from), ...after, holds.noneOpen(), holds.mastersServe()],
+        ...move(destination, sourceNode),
+        preconditions: [buildMemoryCondition(from), ...after, holds.noneOpen(), holds.mastersServe()],
         postconditions: [...before, holds.noneOpen()],
       },
     },

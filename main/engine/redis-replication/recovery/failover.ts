@@ -1,109 +1,109 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { copiesLeftOut } from "../../shared/copies-left-out";
-import { keepDown } from "../../shared/keep-down";
-import { layout, nothingToDo } from "../../shared/member-process";
+import { assessUnreadableReplicas } from "../../shared/copies-left-out";
+import { planMemberFencing } from "../../shared/keep-down";
+import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { formatAddress } from "../../shared/redis-server/address";
-import { infoOf, isGone, isUndetermined, namesOf } from "../../shared/redis-server/server";
+import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getOffset, hasNeverSynced, rankCandidates, sharesHistory } from "../candidates";
 import { listUnmonitoredMasters } from "../health";
 import {
   fenceAddress,
   findServer,
-  findSource,
+  findReplicationSource,
   getReplicaState,
   isFenced,
   listMasters,
   listReplicas,
   type ReplicationSnapshot,
-  type Server,
+  type ReplicationServer,
 } from "../snapshot";
-import { checks, collectObjections, holds } from "./conditions";
+import { checks, collectBlockers, holds } from "./conditions";
 import { readSavedMaster } from "./saved-role";
 import {
   buildPromoteStep,
   checkCanFollow,
   checkEnoughFollowers,
   checkReadOnlyAsReplica,
-  getAddress,
-  joinFragments,
-  repoint,
-  resyncMs,
-  saveRole,
-  type Fragment,
+  getAnnouncedAddress,
+  joinPlanFragments,
+  planRepoint,
+  resyncTimeoutMs,
+  planSaveRole,
+  type PlanFragment,
 } from "./steps";
 
 /** Promotes the most advanced replica when no master is left, after fencing every stopped server that would start as a master. */
-export const failover: RecoveryAction<ReplicationSnapshot> = {
+export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/failover",
   risk: "R2",
   answers: ["redis-replication/NoMaster"],
   byItself: { kind: "fail-over", answers: ["redis-replication/NoMaster"] },
-  verifyWithinMs: resyncMs,
+  verifyWithinMs: resyncTimeoutMs,
   objections: (snapshot) => {
-    if (listMasters(snapshot).length > 0) return [sentence("redis-replication/master-is-up")];
-    const undecided = snapshot.servers.filter((one) => isUndetermined(one) && one.reachability.state === "reachable");
-    return collectObjections(
+    if (listMasters(snapshot).length > 0) return [createMessage("redis-replication/master-is-up")];
+    const undecided = snapshot.servers.filter((one) => isServerStateUnknown(one) && one.reachability.state === "reachable");
+    return collectBlockers(
       checks.noSentinel(snapshot),
-      listReplicas(snapshot).length === 0 ? sentence("redis-replication/no-replica") : null,
-      undecided.length === 0 ? null : sentence("redis-replication/not-proven-down", { members: namesOf(undecided) }),
+      listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
+      undecided.length === 0 ? null : createMessage("redis-replication/not-proven-down", { members: joinMemberNames(undecided) }),
       checks.noLiveSource(snapshot),
     );
   },
   targets: (snapshot) =>
     [...new Set([...rankCandidates(snapshot), ...listReplicas(snapshot)])].map(({ member }) => ({
       target: member,
-      objections: collectObjections(checks.mostAdvanced(snapshot, { member })),
+      objections: collectBlockers(checks.mostAdvanced(snapshot, { member })),
     })),
   plan: (snapshot, target) => {
     const candidate = findServer(snapshot, target);
-    if (candidate === null) return nothingToDo;
-    const down = snapshot.servers.filter(isGone);
+    if (candidate === null) return emptyPlannedSteps;
+    const down = snapshot.servers.filter(isServerDown);
     const fences = down.filter((server) => mayBeMaster(snapshot, server)).map(planFence);
     const others = listReplicas(snapshot).filter((one) => one !== candidate && needsRepointing(snapshot, one));
     const cutOff = new Map(others.map((replica) => [replica, checkCanFollow(replica, candidate)]));
     const followers = others.filter((replica) => cutOff.get(replica) === null);
-    const kept = listReplicas(snapshot).filter((replica) => findSource(snapshot, replica) === candidate);
+    const existingFollowers = listReplicas(snapshot).filter((replica) => findReplicationSource(snapshot, replica) === candidate);
     const fenced = fences.flatMap(({ goal = [] }) => goal);
     return {
-      assumptions: [holds.noMaster(), ...layout("redis-replication", snapshot.servers)],
+      assumptions: [holds.noMaster(), ...listRoleAssumptions("redis-replication", snapshot.servers)],
       watchMs: Math.max(0, ...fences.map(({ watchMs }) => watchMs)),
-      ...joinFragments(
+      ...joinPlanFragments(
         describeLoss(snapshot, candidate),
         ...fences,
         {
           steps: [buildPromoteStep(candidate, [holds.noLiveSource(), holds.mostAdvanced(target), ...fenced])],
           goal: [holds.acceptsWrites(target)],
-          objections: collectObjections(checkEnoughFollowers(candidate, followers.length + kept.length)),
-          warnings: collectObjections(...cutOff.values()),
+          objections: collectBlockers(checkEnoughFollowers(candidate, followers.length + existingFollowers.length)),
+          warnings: collectBlockers(...cutOff.values()),
         },
         // Replication is restored before any file is written, because a failed write ends the run.
-        ...followers.map((replica) => repoint(replica, candidate)),
-        saveRole(candidate, null, [holds.soleMaster(target)]),
-        ...followers.map((replica) => saveRole(replica, getAddress(candidate), [holds.replica(replica.member)])),
+        ...followers.map((replica) => planRepoint(replica, candidate)),
+        planSaveRole(candidate, null, [holds.soleMaster(target)]),
+        ...followers.map((replica) => planSaveRole(replica, getAnnouncedAddress(candidate), [holds.replica(replica.member)])),
       ),
     };
   },
 };
 
 /** Chained replicas keep their current source, and a fenced server keeps its data until the operator rejoins it. */
-function needsRepointing(snapshot: ReplicationSnapshot, replica: Server): boolean {
-  const source = findSource(snapshot, replica);
+function needsRepointing(snapshot: ReplicationSnapshot, replica: ReplicationServer): boolean {
+  const source = findReplicationSource(snapshot, replica);
   return !isFenced(replica) && (source === null || getReplicaState(source) === null || isFenced(source));
 }
 
 /** The replicas may have missed an earlier failover, so a server that they do not follow may also be a master. */
-function mayBeMaster(snapshot: ReplicationSnapshot, server: Server): boolean {
-  const isFollowed = listReplicas(snapshot).some((replica) => findSource(snapshot, replica) === server);
+function mayBeMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): boolean {
+  const isFollowed = listReplicas(snapshot).some((replica) => findReplicationSource(snapshot, replica) === server);
   return isFollowed || server.standing.kind === "hung" || (readSavedMaster(server) ?? "") === "";
 }
 
 /** The configuration file fences a server across restarts and reboots. Stopping its service alone lasts only until the next boot. */
-function planFence(server: Server): Fragment & { readonly watchMs: number } {
-  const saved = saveRole(server, fenceAddress, [holds.noMaster(), ...layout("redis-replication", [server])]);
+function planFence(server: ReplicationServer): PlanFragment & { readonly watchMs: number } {
+  const saved = planSaveRole(server, fenceAddress, [holds.noMaster(), ...listRoleAssumptions("redis-replication", [server])]);
   const [lock] = saved.steps ?? [];
-  const down = keepDown("redis-replication", server, lock === undefined ? {} : { lock });
-  const writable = collectObjections(checkReadOnlyAsReplica(server));
+  const down = planMemberFencing("redis-replication", server, lock === undefined ? {} : { lock });
+  const writable = collectBlockers(checkReadOnlyAsReplica(server));
   const isSaved = saved.risk === undefined && writable.length === 0;
   return {
     steps: down.steps,
@@ -111,39 +111,39 @@ function planFence(server: Server): Fragment & { readonly watchMs: number } {
     warnings: [
       ...(saved.warnings ?? []),
       ...writable,
-      ...(isSaved ? [sentence("redis-replication/warning.fenced", { member: server.member })] : down.warnings),
+      ...(isSaved ? [createMessage("redis-replication/warning.fenced", { member: server.member })] : down.warnings),
     ],
     watchMs: isSaved ? 0 : down.watchMs,
     ...(!isSaved && { risk: "R3" }),
   };
 }
 
-function describeLoss(snapshot: ReplicationSnapshot, candidate: Server): Fragment {
+function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServer): PlanFragment {
   const { member } = candidate;
-  const source = findSource(snapshot, candidate);
+  const source = findReplicationSource(snapshot, candidate);
   const unfenced = [
-    ...snapshot.servers.filter(isUndetermined).map((server) => server.member),
+    ...snapshot.servers.filter(isServerStateUnknown).map((server) => server.member),
     ...listUnmonitoredMasters(snapshot),
   ];
   const leftOut = snapshot.servers.filter(
-    (server) => server !== source && isGone(server) && readSavedMaster(server) !== formatAddress(fenceAddress),
+    (server) => server !== source && isServerDown(server) && readSavedMaster(server) !== formatAddress(fenceAddress),
   );
   const rivals = listReplicas(snapshot).filter(
     (other) =>
       !isFenced(other) &&
-      infoOf(other)?.keyCount !== 0 &&
+      getServerInfo(other)?.keyCount !== 0 &&
       (!sharesHistory(candidate, other) || getOffset(other) > getOffset(candidate)),
   );
-  const risks: readonly Sentence[] = [
-    ...(unfenced.length > 0 ? [sentence("redis-replication/warning.unfenced", { members: unfenced.join(", ") })] : []),
-    ...copiesLeftOut(
+  const risks: readonly Message[] = [
+    ...(unfenced.length > 0 ? [createMessage("redis-replication/warning.unfenced", { members: unfenced.join(", ") })] : []),
+    ...assessUnreadableReplicas(
       "redis-replication",
       member,
       leftOut.map((server) => server.member),
     ).warnings,
-    ...(rivals.length > 0 ? [sentence("redis-replication/warning.rivals", { member, members: namesOf(rivals) })] : []),
+    ...(rivals.length > 0 ? [createMessage("redis-replication/warning.rivals", { member, members: joinMemberNames(rivals) })] : []),
     ...(hasNeverSynced(candidate) || isFenced(candidate)
-      ? [sentence("redis-replication/warning.old-data", { member })]
+      ? [createMessage("redis-replication/warning.old-data", { member })]
       : []),
   ];
   const state = getReplicaState(candidate);
@@ -152,7 +152,7 @@ function describeLoss(snapshot: ReplicationSnapshot, candidate: Server): Fragmen
     warnings: [
       ...(silentSeconds === null
         ? []
-        : [sentence("redis-replication/warning.unreplicated", { member, silentMs: silentSeconds * 1000 })]),
+        : [createMessage("redis-replication/warning.unreplicated", { member, silentMs: silentSeconds * 1000 })]),
       ...risks,
     ],
     ...(risks.length > 0 && { risk: "R3" }),

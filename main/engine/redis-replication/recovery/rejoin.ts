@@ -1,7 +1,7 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { controlObjections, layout, nothingToDo } from "../../shared/member-process";
-import { infoOf, replicationOf } from "../../shared/redis-server/server";
+import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { getServerInfo, getReplicationInfo } from "../../shared/redis-server/server";
 import {
   fenceAddress,
   findServer,
@@ -11,37 +11,37 @@ import {
   listFollowers,
   listMasters,
   type ReplicationSnapshot,
-  type Server,
+  type ReplicationServer,
 } from "../snapshot";
-import { checks, collectObjections, holds } from "./conditions";
+import { checks, collectBlockers, holds } from "./conditions";
 import { planStartAsReplica } from "./start";
 import {
   buildReplicaOfCall,
   checkCanFollow,
   checkReadOnlyAsReplica,
-  commandMs,
-  joinFragments,
-  repointAndSave,
-  resyncMs,
-  saveRole,
+  commandTimeoutMs,
+  joinPlanFragments,
+  planRepointAndSave,
+  resyncTimeoutMs,
+  planSaveRole,
 } from "./steps";
-import { quote } from "../../../ssh/quote";
-import { findContainer, runtimeCommand } from "../../shared/control/container";
-import { controlOfServer } from "../../shared/redis-server/settings";
+import { quoteShellArgs } from "../../../ssh/quote";
+import { findContainer, buildRuntimeCommand } from "../../shared/control/container";
+import { getRedisServiceControl } from "../../shared/redis-server/settings";
 
 /**
  * Makes one of several masters read-only. The server keeps its data, so the operator can export writes that exist only
  * there.
  */
-export const fence: RecoveryAction<ReplicationSnapshot> = {
+export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/fence",
   risk: "R2",
   answers: ["redis-replication/SeveralMasters"],
-  verifyWithinMs: commandMs,
+  verifyWithinMs: commandTimeoutMs,
   objections: (snapshot) =>
-    collectObjections(
+    collectBlockers(
       checks.noSentinel(snapshot),
-      listMasters(snapshot).length < 2 ? sentence("redis-replication/no-second-master") : null,
+      listMasters(snapshot).length < 2 ? createMessage("redis-replication/no-second-master") : null,
     ),
   // List the master with the fewest replicas first, because a stale master that returns after a failover has none.
   targets: (snapshot) =>
@@ -50,45 +50,45 @@ export const fence: RecoveryAction<ReplicationSnapshot> = {
       .map(({ member }) => ({ target: member, objections: [] })),
   plan: (snapshot, member) => {
     const server = findServer(snapshot, member);
-    if (server === null) return nothingToDo;
+    if (server === null) return emptyPlannedSteps;
     const masters = listMasters(snapshot);
     const assumptions = [holds.noSentinel(), ...masters.map((master) => holds.master(master.member))];
     const isClearlyStale =
       countReplicas(server) === 0 && masters.some((other) => other !== server && countReplicas(other) > 0);
     return {
       assumptions,
-      ...joinFragments(
+      ...joinPlanFragments(
         {
           steps: [
             {
-              title: sentence("redis-replication/step.fence", { member }),
+              title: createMessage("redis-replication/step.fence", { member }),
               node: server.node,
               effect: buildReplicaOfCall(server, fenceAddress),
               changes: true,
-              deadlineMs: commandMs,
+              deadlineMs: commandTimeoutMs,
               preconditions: assumptions,
               postconditions: [holds.fenced(member)],
-              undo: { kind: "none", reason: sentence("redis-replication/no-undo.fenced", { member }) },
+              undo: { kind: "none", reason: createMessage("redis-replication/no-undo.fenced", { member }) },
             },
           ],
           goal: [holds.fenced(member)],
-          objections: collectObjections(checkReadOnlyAsReplica(server)),
-          warnings: [...masters.map(describeMaster), sentence("redis-replication/warning.fenced", { member })],
+          objections: collectBlockers(checkReadOnlyAsReplica(server)),
+          warnings: [...masters.map(describeMaster), createMessage("redis-replication/warning.fenced", { member })],
           ...(!isClearlyStale && { risk: "R3" }),
         },
-        saveRole(server, fenceAddress, [holds.fenced(member)]),
+        planSaveRole(server, fenceAddress, [holds.fenced(member)]),
       ),
     };
   },
 };
 
-function countReplicas(server: Server): number {
-  return replicationOf(server)?.replicas.length ?? 0;
+function countReplicas(server: ReplicationServer): number {
+  return getReplicationInfo(server)?.replicas.length ?? 0;
 }
 
-function describeMaster(server: Server): Sentence {
-  const info = infoOf(server);
-  return sentence("redis-replication/warning.master-state", {
+function describeMaster(server: ReplicationServer): Message {
+  const info = getServerInfo(server);
+  return createMessage("redis-replication/warning.master-state", {
     member: server.member,
     keys: info?.keyCount ?? 0,
     replicas: countReplicas(server),
@@ -98,38 +98,38 @@ function describeMaster(server: Server): Sentence {
 }
 
 /** Makes a fenced, stopped or misdirected server a replica of the master. */
-export const rejoin: RecoveryAction<ReplicationSnapshot> = {
+export const rejoinAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/rejoin",
   risk: "R2",
   answers: ["redis-replication/ServerFenced", "redis-replication/ReplicaAstray"],
   byItself: { kind: "rejoin", answers: ["redis-replication/ReplicaAstray"] },
-  verifyWithinMs: resyncMs,
+  verifyWithinMs: resyncTimeoutMs,
   objections: (snapshot) =>
-    collectObjections(
+    collectBlockers(
       checks.noSentinel(snapshot),
-      findSoleMaster(snapshot) === null ? sentence("redis-replication/needs-one-master") : null,
+      findSoleMaster(snapshot) === null ? createMessage("redis-replication/needs-one-master") : null,
     ),
   targets: (snapshot) => {
     const master = findSoleMaster(snapshot);
     return snapshot.servers
       .filter((server) => server !== master && ["serving", "stopped"].includes(server.standing.kind))
-      .map((server) => ({ target: server.member, objections: listRejoinObjections(snapshot, server, master) }));
+      .map((server) => ({ target: server.member, objections: listRejoinBlockers(snapshot, server, master) }));
   },
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
     const master = findSoleMaster(snapshot);
-    if (server === null || master === null) return nothingToDo;
-    const assumptions = [holds.soleMaster(master.member), ...layout("redis-replication", [server])];
+    if (server === null || master === null) return emptyPlannedSteps;
+    const assumptions = [holds.soleMaster(master.member), ...listRoleAssumptions("redis-replication", [server])];
     if (server.standing.kind === "stopped") return { assumptions, ...planStartAsReplica(snapshot, server, master) };
-    const keys = infoOf(server)?.keyCount ?? 0;
-    const masterKeys = infoOf(master)?.keyCount ?? 0;
+    const keys = getServerInfo(server)?.keyCount ?? 0;
+    const masterKeys = getServerInfo(master)?.keyCount ?? 0;
     const facts = { member: target, master: master.member, keys, masterKeys };
     const mayLoseData = isFenced(server) || (keys > 0 && !isMasterDescendant(server, master));
     return {
       assumptions,
-      ...joinFragments(repointAndSave(server, master), {
-        warnings: [sentence("redis-replication/warning.resync", facts), ...describeRestartPolicy(server)],
-        objections: collectObjections(checkCanFollow(server, master)),
+      ...joinPlanFragments(planRepointAndSave(server, master), {
+        warnings: [createMessage("redis-replication/warning.resync", facts), ...describeRestartPolicy(server)],
+        objections: collectBlockers(checkCanFollow(server, master)),
         ...(mayLoseData && { risk: "R3" }),
       }),
     };
@@ -139,29 +139,29 @@ export const rejoin: RecoveryAction<ReplicationSnapshot> = {
 /**
  * A failover disables a container's restart policy, and Evenkeel restores the policy only when it starts the container.
  */
-function describeRestartPolicy(server: Server): readonly Sentence[] {
-  const container = findContainer(controlOfServer(server.site));
+function describeRestartPolicy(server: ReplicationServer): readonly Message[] {
+  const container = findContainer(getRedisServiceControl(server.site));
   if (container === null || !isFenced(server) || ["", "no"].includes(container.restartPolicy)) return [];
-  const command = quote(runtimeCommand(container, "update", "--restart", container.restartPolicy, container.name).argv);
-  return [sentence("redis-replication/warning.restart-policy", { node: server.node, command })];
+  const command = quoteShellArgs(buildRuntimeCommand(container, "update", "--restart", container.restartPolicy, container.name).argv);
+  return [createMessage("redis-replication/warning.restart-policy", { node: server.node, command })];
 }
 
 /** Returns true if the replica's replication ID matches the master's current or previous ID. */
-function isMasterDescendant(replica: Server, master: Server): boolean {
-  const own = replicationOf(replica);
-  const current = replicationOf(master);
+function isMasterDescendant(replica: ReplicationServer, master: ReplicationServer): boolean {
+  const own = getReplicationInfo(replica);
+  const current = getReplicationInfo(master);
   if (own === null || current === null) return false;
   return [current.replicationId, current.earlierReplicationId].includes(own.replicationId);
 }
 
-function listRejoinObjections(
+function listRejoinBlockers(
   snapshot: ReplicationSnapshot,
-  server: Server,
-  master: Server | null,
-): readonly Sentence[] {
-  if (server.standing.kind === "stopped") return controlObjections("redis-replication", server);
+  server: ReplicationServer,
+  master: ReplicationServer | null,
+): readonly Message[] {
+  if (server.standing.kind === "stopped") return listControlBlockers("redis-replication", server);
   if (master === null || !isDownstream(snapshot, server, master)) return [];
   const isDirect = listFollowers(snapshot, master).includes(server);
   const facts = { member: server.member, master: master.member };
-  return [sentence(isDirect ? "redis-replication/copies-it-already" : "redis-replication/in-cascade", facts)];
+  return [createMessage(isDirect ? "redis-replication/copies-it-already" : "redis-replication/in-cascade", facts)];
 }

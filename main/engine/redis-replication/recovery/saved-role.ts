@@ -1,14 +1,14 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import type { Effect } from "../../engine";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { StepEffect } from "../../engine";
 import { formatAddress, type Address } from "../../shared/redis-server/address";
-import { rewriteFile } from "../../shared/rewrite-file";
-import type { Server } from "../snapshot";
+import { buildRewriteFileArgv } from "../../shared/rewrite-file";
+import type { ReplicationServer } from "../snapshot";
 
 /**
  * Returns the master named in the configuration file, as `host:port`. Returns an empty string if the server would start
  * as a master, or null if the file was not read.
  */
-export function readSavedMaster({ config }: Server): string | null {
+export function readSavedMaster({ config }: ReplicationServer): string | null {
   if (config?.kind !== "value") return null;
   const [host = "", port = ""] = (config.value.directives.get("replicaof") ?? "").split(/\s+/);
   return host === "" || host.toLowerCase() === "no" ? "" : formatAddress({ host, port: Number(port) });
@@ -18,23 +18,23 @@ export function readSavedMaster({ config }: Server): string | null {
  * Changes only the `replicaof` directive. CONFIG REWRITE would also save every other runtime setting, and needs a
  * running server.
  */
-const replaceRole = `tolower($1) != "replicaof" && tolower($1) != "slaveof" { print }
+const replaceRoleAwkScript = `tolower($1) != "replicaof" && tolower($1) != "slaveof" { print }
 END { if (word[1] != "") print "replicaof", word[1], word[2] }`;
 
 /**
  * Builds the file edit that makes a server start as a replica of `master`, or as a master if `master` is null. Returns
  * the reason if the file cannot be edited.
  */
-export function planRoleEdit(server: Server, master: Address | null): Effect | Sentence {
+export function planRoleEdit(server: ReplicationServer, master: Address | null): StepEffect | Message {
   const { member, config, configAccount, site } = server;
-  if (config === null) return sentence("redis-replication/unsaved.no-file", { member });
+  if (config === null) return createMessage("redis-replication/unsaved.no-file", { member });
   if (config.kind !== "value")
-    return sentence("redis-replication/unsaved.unreadable", { member, file: site.settings.configFile });
+    return createMessage("redis-replication/unsaved.unreadable", { member, file: site.settings.configFile });
   const { roleFiles, writableFiles } = config.value;
   if (roleFiles.length > 1)
-    return sentence("redis-replication/unsaved.several-files", { member, files: roleFiles.join(", ") });
+    return createMessage("redis-replication/unsaved.several-files", { member, files: roleFiles.join(", ") });
   const file = roleFiles[0] ?? site.settings.configFile;
-  if (!writableFiles.includes(file)) return sentence("redis-replication/unsaved.read-only", { member, file });
-  const argv = rewriteFile(file, replaceRole, master === null ? [] : [master.host, String(master.port)]);
+  if (!writableFiles.includes(file)) return createMessage("redis-replication/unsaved.read-only", { member, file });
+  const argv = buildRewriteFileArgv(file, replaceRoleAwkScript, master === null ? [] : [master.host, String(master.port)]);
   return { kind: "run", command: { argv, runAs: configAccount } };
 }

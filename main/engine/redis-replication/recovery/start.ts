@@ -1,66 +1,66 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps } from "../../engine";
-import { processSteps } from "../../shared/member-process";
+import { createProcessSteps } from "../../shared/member-process";
 import { formatAddress, parseAddress } from "../../shared/redis-server/address";
-import { infoOf, namesOf } from "../../shared/redis-server/server";
-import { serverTimes } from "../../shared/redis-server/steps";
+import { getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
+import { redisServerTimeouts } from "../../shared/redis-server/steps";
 import {
   fenceAddress,
   getReplicaState,
   isDownstream,
   listFollowers,
-  matchAddress,
+  findMemberByAddress,
   type ReplicationSnapshot,
-  type Server,
+  type ReplicationServer,
 } from "../snapshot";
-import { collectObjections, holds } from "./conditions";
+import { collectBlockers, holds } from "./conditions";
 import { readSavedMaster } from "./saved-role";
-import { checkCanFollow, getAddress, joinFragments, repoint, saveRole, type Fragment } from "./steps";
+import { checkCanFollow, getAnnouncedAddress, joinPlanFragments, planRepoint, planSaveRole, type PlanFragment } from "./steps";
 
 type Plan = Omit<PlannedSteps, "assumptions">;
 
-export const serverSteps = processSteps("redis-replication", { ...holds, runs: holds.serving }, serverTimes);
+export const serverSteps = createProcessSteps("redis-replication", { ...holds, runs: holds.serving }, redisServerTimeouts);
 
 /** Allows for the short delay between a server saving its RDB file and closing its replica links at shutdown. */
 const shutdownSlackSeconds = 2;
 
-function planStart(server: Server, preconditions: readonly Condition[]): Fragment {
+function planStart(server: ReplicationServer, preconditions: readonly Condition[]): PlanFragment {
   const goal = [holds.serving(server.member)];
   const step = serverSteps.start(server, goal);
   return { steps: [{ ...step, preconditions: [holds.stopped(server.member), ...preconditions] }], goal };
 }
 
 /** Returns the monitored server that this server's configuration file names as its master. */
-export function findSavedSource(snapshot: ReplicationSnapshot, server: Server): Server | null {
+export function findSavedSource(snapshot: ReplicationSnapshot, server: ReplicationServer): ReplicationServer | null {
   const saved = readSavedMaster(server) ?? "";
-  return saved === "" ? null : matchAddress(snapshot.servers, server.site, parseAddress(saved));
+  return saved === "" ? null : findMemberByAddress(snapshot.servers, server.site, parseAddress(saved));
 }
 
 /** Starts a stopped server while a master is running. Its role is saved first, so that it never runs as a second master. */
-export function planStartAsReplica(snapshot: ReplicationSnapshot, server: Server, master: Server): Plan {
+export function planStartAsReplica(snapshot: ReplicationSnapshot, server: ReplicationServer, master: ReplicationServer): Plan {
   const { member } = server;
   const isSoleMaster = [holds.soleMaster(master.member), holds.noSentinel()];
   const facts = { member, master: master.member };
-  const emptying: Fragment =
-    infoOf(master)?.keyCount === 0 && hasDataFiles(server) !== false
-      ? { warnings: [sentence("redis-replication/warning.master-empty", facts)], risk: "R3" }
+  const emptying: PlanFragment =
+    getServerInfo(master)?.keyCount === 0 && hasDataFiles(server) !== false
+      ? { warnings: [createMessage("redis-replication/warning.master-empty", facts)], risk: "R3" }
       : {};
   const source = findSavedSource(snapshot, server);
   if (source !== null && (source === master || isDownstream(snapshot, source, master)))
-    return joinFragments(emptying, planStart(server, isSoleMaster), {
+    return joinPlanFragments(emptying, planStart(server, isSoleMaster), {
       goal: [holds.copies({ member, master: source.member })],
     });
-  const saved = saveRole(server, getAddress(master), [holds.stopped(member), ...isSoleMaster]);
+  const saved = planSaveRole(server, getAnnouncedAddress(master), [holds.stopped(member), ...isSoleMaster]);
   const followers = listFollowers(snapshot, server);
   const mayStartAsMaster = saved.risk !== undefined;
-  return joinFragments(
+  return joinPlanFragments(
     emptying,
     {
-      warnings: [sentence("redis-replication/warning.discards", facts)],
-      objections: collectObjections(
+      warnings: [createMessage("redis-replication/warning.discards", facts)],
+      objections: collectBlockers(
         checkCanFollow(server, master),
         mayStartAsMaster && followers.length > 0
-          ? sentence("redis-replication/rejoin-followers-first", { member, replicas: namesOf(followers) })
+          ? createMessage("redis-replication/rejoin-followers-first", { member, replicas: joinMemberNames(followers) })
           : null,
       ),
       risk: "R3",
@@ -68,7 +68,7 @@ export function planStartAsReplica(snapshot: ReplicationSnapshot, server: Server
     saved,
     planStart(server, isSoleMaster),
     // A --replicaof option overrides the file.
-    repoint(server, master),
+    planRepoint(server, master),
   );
 }
 
@@ -76,21 +76,21 @@ export function planStartAsReplica(snapshot: ReplicationSnapshot, server: Server
  * Starts a stopped server while no master is running. If it starts as a master, its replicas replace their data with
  * the data that it loads.
  */
-export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: Server): Plan {
+export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): Plan {
   const { member } = server;
   const start = planStart(server, [holds.noMaster(), holds.noSentinel()]);
   const saved = readSavedMaster(server);
   if (saved === formatAddress(fenceAddress))
-    return joinFragments(start, { warnings: [sentence("redis-replication/warning.fenced", { member })] });
+    return joinPlanFragments(start, { warnings: [createMessage("redis-replication/warning.fenced", { member })] });
   const followers = listFollowers(snapshot, server);
-  if (saved === null ? isKnownReplica(server) : saved !== "") return joinFragments(start);
-  const holders = followers.filter((replica) => infoOf(replica)?.keyCount !== 0);
-  const unread = snapshot.servers.filter((other) => other !== server && infoOf(other) === null);
-  const facts = { member, replicas: namesOf([...holders, ...unread]) };
+  if (saved === null ? isKnownReplica(server) : saved !== "") return joinPlanFragments(start);
+  const holders = followers.filter((replica) => getServerInfo(replica)?.keyCount !== 0);
+  const unreadable = snapshot.servers.filter((other) => other !== server && getServerInfo(other) === null);
+  const facts = { member, replicas: joinMemberNames([...holders, ...unreadable]) };
   const isCurrent = hasCurrentData(server, holders);
-  const objections: readonly Sentence[] =
-    holders.length > 0 && !isCurrent ? [sentence("redis-replication/would-wipe", facts)] : [];
-  return joinFragments(
+  const objections: readonly Message[] =
+    holders.length > 0 && !isCurrent ? [createMessage("redis-replication/would-wipe", facts)] : [];
+  return joinPlanFragments(
     start,
     {
       objections,
@@ -98,26 +98,26 @@ export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: Se
         ...(saved === "" || followers.length > 0 ? [holds.acceptsWrites(member)] : []),
         ...followers.map((replica) => holds.copies({ member: replica.member, master: member })),
       ],
-      warnings: isCurrent || unread.length > 0 ? [] : [sentence("redis-replication/warning.last-snapshot", { member })],
+      warnings: isCurrent || unreadable.length > 0 ? [] : [createMessage("redis-replication/warning.last-snapshot", { member })],
     },
-    holders.length > 0 ? { warnings: [sentence("redis-replication/warning.replicas-reload", facts)] } : {},
-    unread.length === 0 ? {} : describeUnreadPeers(server, unread),
+    holders.length > 0 ? { warnings: [createMessage("redis-replication/warning.replicas-reload", facts)] } : {},
+    unreadable.length === 0 ? {} : describeUnreadablePeers(server, unreadable),
   );
 }
 
-function describeUnreadPeers(server: Server, unread: readonly Server[]): Fragment {
-  const facts = { member: server.member, replicas: namesOf(unread) };
-  if (hasDataFiles(server) === false && unread.some((other) => hasDataFiles(other) === true))
-    return { objections: [sentence("redis-replication/start-other-first", facts)] };
-  return { warnings: [sentence("redis-replication/warning.peers-unread", facts)], risk: "R3" };
+function describeUnreadablePeers(server: ReplicationServer, unreadable: readonly ReplicationServer[]): PlanFragment {
+  const facts = { member: server.member, replicas: joinMemberNames(unreadable) };
+  if (hasDataFiles(server) === false && unreadable.some((other) => hasDataFiles(other) === true))
+    return { objections: [createMessage("redis-replication/start-other-first", facts)] };
+  return { warnings: [createMessage("redis-replication/warning.peers-unread", facts)], risk: "R3" };
 }
 
-function isKnownReplica({ before }: Server): boolean {
+function isKnownReplica({ before }: ReplicationServer): boolean {
   return before?.info.replication?.role === "replica";
 }
 
 /** Whether the server has a file that it would load; null if unknown. With `appendonly yes`, Redis ignores the snapshot. */
-function hasDataFiles({ config }: Server): boolean | null {
+function hasDataFiles({ config }: ReplicationServer): boolean | null {
   if (config?.kind !== "value" || config.value.dataFiles === null) return null;
   const { hasAppendOnlyFile, snapshotAgeSeconds } = config.value.dataFiles;
   return config.value.directives.get("appendonly")?.toLowerCase() === "yes"
@@ -128,7 +128,7 @@ function hasDataFiles({ config }: Server): boolean | null {
 /**
  * Returns true if the server would load an append-only file, or an RDB file at least as recent as its replicas' data.
  */
-function hasCurrentData(server: Server, replicas: readonly Server[]): boolean {
+function hasCurrentData(server: ReplicationServer, replicas: readonly ReplicationServer[]): boolean {
   const { config } = server;
   if (config?.kind !== "value" || hasDataFiles(server) !== true) return false;
   if (config.value.directives.get("appendonly")?.toLowerCase() === "yes") return true;

@@ -1,61 +1,61 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction, Step } from "../../engine";
-import { nothingToDo } from "../../shared/member-process";
+import { emptyPlannedSteps } from "../../shared/member-process";
 import { canPauseWrites } from "../../shared/redis-server/version";
 import { checkPromotable, listSuccessors } from "../candidates";
 import { listUnmonitoredReplicas } from "../health";
 import {
-  findListing,
+  findReplicaInfoEntry,
   findServer,
   findSoleMaster,
   listFollowers,
   listReplicas,
   type ReplicationSnapshot,
-  type Server,
+  type ReplicationServer,
 } from "../snapshot";
-import { checks, collectObjections, holds } from "./conditions";
+import { checks, collectBlockers, holds } from "./conditions";
 import {
-  buildCall,
+  buildRedisCall,
   buildPromoteStep,
   buildReplicaOfCall,
   canRewriteConfig,
   checkCanFollow,
   checkEnoughFollowers,
   checkReadOnlyAsReplica,
-  commandMs,
-  getAddress,
-  joinFragments,
-  repoint,
-  repointAndSave,
-  resyncMs,
-  saveRole,
-  type Fragment,
+  commandTimeoutMs,
+  getAnnouncedAddress,
+  joinPlanFragments,
+  planRepoint,
+  planRepointAndSave,
+  resyncTimeoutMs,
+  planSaveRole,
+  type PlanFragment,
 } from "./steps";
 
 const allowedBytes = 1 << 20;
 /** The master resumes writes if the replica has not caught up within this time. */
-const catchUpMs = 5_000;
+const catchUpTimeoutMs = 5_000;
 /** A `min-replicas-to-write` value that no master can satisfy, used to block writes. */
 const blockingReplicaCount = 9_999;
 
 /** Exchanges the roles of the master and one replica without losing an acknowledged write. */
-export const switchover: RecoveryAction<ReplicationSnapshot> = {
+export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/switchover",
   risk: "R2",
   answers: [],
-  verifyWithinMs: resyncMs,
+  verifyWithinMs: resyncTimeoutMs,
   objections: (snapshot) =>
-    collectObjections(
+    collectBlockers(
       checks.noSentinel(snapshot),
-      findSoleMaster(snapshot) === null ? sentence("redis-replication/needs-one-master") : null,
-      listReplicas(snapshot).length === 0 ? sentence("redis-replication/no-replica") : null,
+      findSoleMaster(snapshot) === null ? createMessage("redis-replication/needs-one-master") : null,
+      listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
     ),
   targets: (snapshot) => {
     const master = findSoleMaster(snapshot)?.member;
     return [...new Set([...listSuccessors(snapshot), ...listReplicas(snapshot)])].map((replica) => ({
       target: replica.member,
       relieves: master,
-      objections: collectObjections(
+      objections: collectBlockers(
         checkPromotable(replica),
         checks.copies(snapshot, { member: replica.member, master: master ?? "" }) ??
           checks.near(snapshot, { member: replica.member, allowedBytes }),
@@ -65,7 +65,7 @@ export const switchover: RecoveryAction<ReplicationSnapshot> = {
   plan: (snapshot, target) => {
     const master = findSoleMaster(snapshot);
     const candidate = findServer(snapshot, target);
-    if (master === null || candidate === null) return nothingToDo;
+    if (master === null || candidate === null) return emptyPlannedSteps;
     const others = listFollowers(snapshot, master).filter((replica) => replica !== candidate);
     const assumptions = [
       holds.noSentinel(),
@@ -76,25 +76,25 @@ export const switchover: RecoveryAction<ReplicationSnapshot> = {
     const unmonitored = listUnmonitoredReplicas(snapshot, master).join(", ");
     return {
       assumptions,
-      ...joinFragments(
+      ...joinPlanFragments(
         {
           steps: [master, candidate].filter(canRewriteConfig).map((server) => buildRewriteCheck(server, assumptions)),
-          objections: collectObjections(
+          objections: collectBlockers(
             checkCanFollow(master, candidate),
             checkReadOnlyAsReplica(master),
             checkEnoughFollowers(candidate, others.length + 1),
           ),
         },
         planFailoverCommand(snapshot, master, candidate, ready) ?? planWriteBlock(master, candidate, ready),
-        saveRole(candidate, null, [holds.soleMaster(target)]),
-        saveRole(master, getAddress(candidate), [holds.replica(master.member)]),
-        ...others.map((replica) => repointAndSave(replica, candidate)),
+        planSaveRole(candidate, null, [holds.soleMaster(target)]),
+        planSaveRole(master, getAnnouncedAddress(candidate), [holds.replica(master.member)]),
+        ...others.map((replica) => planRepointAndSave(replica, candidate)),
         {
           goal: [holds.acceptsWrites(target), holds.copies({ member: master.member, master: target })],
           warnings:
             unmonitored === ""
               ? []
-              : [sentence("redis-replication/warning.unmonitored", { addresses: unmonitored, master: master.member })],
+              : [createMessage("redis-replication/warning.unmonitored", { addresses: unmonitored, master: master.member })],
         },
       ),
     };
@@ -102,17 +102,17 @@ export const switchover: RecoveryAction<ReplicationSnapshot> = {
 };
 
 /** Proves that CONFIG REWRITE works before any role changes. */
-function buildRewriteCheck(server: Server, preconditions: readonly Condition[]): Step {
+function buildRewriteCheck(server: ReplicationServer, preconditions: readonly Condition[]): Step {
   const { member, node } = server;
   return {
-    title: sentence("redis-replication/step.checkRewrite", { member }),
+    title: createMessage("redis-replication/step.checkRewrite", { member }),
     node,
-    effect: buildCall(server, "CONFIG", "REWRITE"),
+    effect: buildRedisCall(server, "CONFIG", "REWRITE"),
     changes: false,
-    deadlineMs: commandMs,
+    deadlineMs: commandTimeoutMs,
     preconditions,
     postconditions: [],
-    undo: { kind: "needless", reason: sentence("redis-replication/no-undo.saved", { member }) },
+    undo: { kind: "needless", reason: createMessage("redis-replication/no-undo.saved", { member }) },
   };
 }
 
@@ -122,77 +122,77 @@ function buildRewriteCheck(server: Server, preconditions: readonly Condition[]):
  */
 function planFailoverCommand(
   snapshot: ReplicationSnapshot,
-  master: Server,
-  candidate: Server,
+  master: ReplicationServer,
+  candidate: ReplicationServer,
   preconditions: readonly Condition[],
-): Fragment | null {
-  const listed = findListing(snapshot, master, candidate);
+): PlanFragment | null {
+  const listed = findReplicaInfoEntry(snapshot, master, candidate);
   if (listed === null || !canPauseWrites(master) || !canPauseWrites(candidate)) return null;
   const facts = { member: candidate.member, master: master.member };
   const step: Step = {
-    title: sentence("redis-replication/step.handOver", facts),
+    title: createMessage("redis-replication/step.handOver", facts),
     node: master.node,
-    effect: buildCall(master, "FAILOVER", "TO", listed.host, String(listed.port), "TIMEOUT", String(catchUpMs)),
+    effect: buildRedisCall(master, "FAILOVER", "TO", listed.host, String(listed.port), "TIMEOUT", String(catchUpTimeoutMs)),
     changes: true,
-    deadlineMs: catchUpMs * 2,
+    deadlineMs: catchUpTimeoutMs * 2,
     preconditions,
     postconditions: [holds.soleMaster(candidate.member), holds.handedOver(master.member)],
     takesBack: true,
     // TIMEOUT covers only the catch-up. A master that cannot connect to the replica stays paused until FAILOVER ABORT.
     undo: {
       kind: "by",
-      title: sentence("redis-replication/step.abort", facts),
+      title: createMessage("redis-replication/step.abort", facts),
       node: master.node,
-      effect: buildCall(master, "FAILOVER", "ABORT"),
-      deadlineMs: commandMs,
+      effect: buildRedisCall(master, "FAILOVER", "ABORT"),
+      deadlineMs: commandTimeoutMs,
       preconditions: [holds.noMaster(), holds.replica(candidate.member)],
       postconditions: [holds.acceptsWrites(master.member)],
     },
   };
-  return joinFragments(
+  return joinPlanFragments(
     {
       steps: [step],
-      warnings: [sentence("redis-replication/warning.writes-paused", { master: master.member, pauseMs: catchUpMs })],
+      warnings: [createMessage("redis-replication/warning.writes-paused", { master: master.member, pauseMs: catchUpTimeoutMs })],
     },
     // Repoint the old master, because the address in INFO may differ from the announced one. The run cannot be rolled
     // back after this step.
-    repoint(master, candidate),
+    planRepoint(master, candidate),
   );
 }
 
 /** If FAILOVER is unavailable, an unsatisfiable `min-replicas-to-write` blocks writes while replication continues. */
-function planWriteBlock(master: Server, candidate: Server, preconditions: readonly Condition[]): Fragment {
+function planWriteBlock(master: ReplicationServer, candidate: ReplicationServer, preconditions: readonly Condition[]): PlanFragment {
   const { member, node, replicasNeeded } = master;
   if (replicasNeeded?.kind !== "value")
-    return { objections: [sentence("redis-replication/needs-config-command", { member })] };
-  const setMinReplicas = (count: number) => buildCall(master, "CONFIG", "SET", "min-replicas-to-write", String(count));
+    return { objections: [createMessage("redis-replication/needs-config-command", { member })] };
+  const setMinReplicas = (count: number) => buildRedisCall(master, "CONFIG", "SET", "min-replicas-to-write", String(count));
   const restore = {
-    title: sentence("redis-replication/step.unblock", { member }),
+    title: createMessage("redis-replication/step.unblock", { member }),
     node,
     effect: setMinReplicas(replicasNeeded.value),
-    deadlineMs: commandMs,
+    deadlineMs: commandTimeoutMs,
     postconditions: [holds.minReplicas({ member, count: replicasNeeded.value })],
   };
   const caughtUp = [holds.rejectsWrites(member), holds.near({ member: candidate.member, allowedBytes: 0 })];
   const follows = holds.follows({ member, master: candidate.member });
   const steps: readonly Step[] = [
     {
-      title: sentence("redis-replication/step.block", { member }),
+      title: createMessage("redis-replication/step.block", { member }),
       node,
       effect: setMinReplicas(blockingReplicaCount),
       changes: true,
-      deadlineMs: catchUpMs,
+      deadlineMs: catchUpTimeoutMs,
       preconditions,
       postconditions: caughtUp,
       takesBack: true,
       undo: { kind: "by", ...restore, preconditions: [holds.replica(candidate.member)] },
     },
     {
-      title: sentence("redis-replication/step.repoint", { member, master: candidate.member }),
+      title: createMessage("redis-replication/step.repoint", { member, master: candidate.member }),
       node,
-      effect: buildReplicaOfCall(master, getAddress(candidate)),
+      effect: buildReplicaOfCall(master, getAnnouncedAddress(candidate)),
       changes: true,
-      deadlineMs: commandMs,
+      deadlineMs: commandTimeoutMs,
       preconditions: [holds.rejectsWrites(member), holds.replica(candidate.member)],
       awaited: caughtUp,
       postconditions: [follows],
@@ -206,16 +206,16 @@ function planWriteBlock(master: Server, candidate: Server, preconditions: readon
       ...restore,
       changes: true,
       preconditions: [holds.replica(member)],
-      undo: { kind: "needless", reason: sentence("redis-replication/no-undo.promoted", { member: candidate.member }) },
+      undo: { kind: "needless", reason: createMessage("redis-replication/no-undo.promoted", { member: candidate.member }) },
     },
   ];
   // Lua scripts ignore min-replicas-to-write in Redis 5 and in early releases of 6.0.
   return canPauseWrites(master)
-    ? { steps, warnings: [sentence("redis-replication/warning.writes-rejected", { master: member })] }
-    : { steps, warnings: [sentence("redis-replication/warning.scripts-write", { master: member })], risk: "R3" };
+    ? { steps, warnings: [createMessage("redis-replication/warning.writes-rejected", { master: member })] }
+    : { steps, warnings: [createMessage("redis-replication/warning.scripts-write", { master: member })], risk: "R3" };
 }
 
-function buildPromoteOperation(server: Server, extra: readonly Condition[]) {
+function buildPromoteOperation(server: ReplicationServer, extra: readonly Condition[]) {
   const { title, node, effect, deadlineMs, preconditions, postconditions } = buildPromoteStep(server, extra);
   return { title, node, effect, deadlineMs, preconditions, postconditions };
 }

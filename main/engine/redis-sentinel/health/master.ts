@@ -1,36 +1,36 @@
-import type { Subject } from "../../../../contract/model/health";
-import { sentence } from "../../../../contract/i18n/message";
+import type { FindingSubject } from "../../../../contract/model/health";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../../engine";
 import { isLoopback } from "../../shared/loopback";
-import { memberSubject } from "../../shared/redis-server/health";
-import { evidenceOf, infoOf, isGone, isUndetermined, namesOf, replicationOf } from "../../shared/redis-server/server";
-import { dataAt, mastersOf, nameAt, type Sentinel, type SentinelSnapshot } from "../snapshot";
+import { createMemberSubject } from "../../shared/redis-server/health";
+import { listServerEvidence, getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
+import { findDataServerByAddress, listMasters, getServerNameByAddress, type Sentinel, type SentinelSnapshot } from "../snapshot";
 
-export const cluster: Subject = { kind: "cluster" };
+export const clusterSubject: FindingSubject = { kind: "cluster" };
 
-export type Rule = HealthRule<SentinelSnapshot>;
+export type SentinelRule = HealthRule<SentinelSnapshot>;
 
-export type Level = NonNullable<Detection["level"]>;
+export type DetectionLevel = NonNullable<Detection["level"]>;
 
-export const splitView: Rule = {
+export const splitBrainRule: SentinelRule = {
   code: "redis-sentinel/SplitView",
   level: "critical",
   explains: ["redis-sentinel/ReplicaAstray", "redis-sentinel/MasterNotAsTold", "redis-sentinel/MasterUntold"],
   find: (snapshot) => {
-    const masters = mastersOf(snapshot);
+    const masters = listMasters(snapshot);
     if (masters.length < 2) return [];
-    const told = snapshot.told === null ? "?" : nameAt(snapshot, snapshot.told.address);
+    const told = snapshot.told === null ? "?" : getServerNameByAddress(snapshot, snapshot.told.address);
     return [
       {
-        subject: cluster,
-        facts: { members: namesOf(masters), told },
+        subject: clusterSubject,
+        facts: { members: joinMemberNames(masters), told },
         evidence: masters.map(({ info }) => info.evidence.id),
       },
     ];
   },
 };
 
-export const noMaster: Rule = {
+export const noMasterRule: SentinelRule = {
   code: "redis-sentinel/NoMaster",
   level: "critical",
   explains: [
@@ -42,28 +42,28 @@ export const noMaster: Rule = {
     "redis-sentinel/NoGoodReplica",
   ],
   find: (snapshot) => {
-    if (mastersOf(snapshot).length > 0) return [];
+    if (listMasters(snapshot).length > 0) return [];
     const { told } = snapshot;
     // The master that the sentinels advertise may be missing from the inventory, in which case it was not polled.
-    const isElsewhere = told !== null && !snapshot.data.some(({ member }) => member === nameAt(snapshot, told.address));
-    const unseen = [
-      ...snapshot.data.filter(isUndetermined).map(({ member }) => member),
+    const isElsewhere = told !== null && !snapshot.data.some(({ member }) => member === getServerNameByAddress(snapshot, told.address));
+    const unreachable = [
+      ...snapshot.data.filter(isServerStateUnknown).map(({ member }) => member),
       ...(isElsewhere ? [told.address] : []),
     ];
     return [
       {
-        subject: cluster,
-        facts: { gone: namesOf(snapshot.data.filter(isGone)) },
-        evidence: snapshot.data.flatMap(evidenceOf),
-        ...(unseen.length > 0 && {
-          cannotTell: sentence("redis-sentinel/not-all-seen", { members: unseen.join(", ") }),
+        subject: clusterSubject,
+        facts: { gone: joinMemberNames(snapshot.data.filter(isServerDown)) },
+        evidence: snapshot.data.flatMap(listServerEvidence),
+        ...(unreachable.length > 0 && {
+          cannotTell: createMessage("redis-sentinel/not-all-seen", { members: unreachable.join(", ") }),
         }),
       },
     ];
   },
 };
 
-export function isActing({ master }: Sentinel): boolean {
+export function isFailoverInProgress({ master }: Sentinel): boolean {
   return master.kind === "value" && master.value.flags.includes("failover_in_progress");
 }
 
@@ -71,26 +71,26 @@ export function isActing({ master }: Sentinel): boolean {
  * Reports a master that is monitored at a loopback address. Sentinels give that address to clients, and on any other
  * host it points at the client's own machine.
  */
-export const masterOnLoopback: Rule = {
+export const masterOnLoopbackRule: SentinelRule = {
   code: "redis-sentinel/MasterOnLoopback",
   level: "critical",
   find: ({ told, data, sentinels }) => {
     const isShared = new Set([...data, ...sentinels].map(({ node }) => node)).size > 1;
     if (told === null || !isShared || !isLoopback(told.address.replace(/:\d+$/, ""))) return [];
-    return [{ subject: cluster, facts: { address: told.address }, evidence: [told.by.master.evidence.id] }];
+    return [{ subject: clusterSubject, facts: { address: told.address }, evidence: [told.by.master.evidence.id] }];
   },
 };
 
 /** Reports that the sentinels send clients to a server that is actually a replica. */
-export const masterNotAsTold: Rule = {
+export const advertisedMasterIsReplicaRule: SentinelRule = {
   code: "redis-sentinel/MasterNotAsTold",
   level: "critical",
   find: (snapshot) => {
     const { told } = snapshot;
-    const server = told === null ? null : dataAt(snapshot, told.address);
-    if (told === null || server === null || replicationOf(server)?.role !== "replica") return [];
-    const facts = { member: server.member, masters: namesOf(mastersOf(snapshot)) };
-    return [{ subject: memberSubject(server), facts, evidence: [server.info.evidence.id, told.by.master.evidence.id] }];
+    const server = told === null ? null : findDataServerByAddress(snapshot, told.address);
+    if (told === null || server === null || getReplicationInfo(server)?.role !== "replica") return [];
+    const facts = { member: server.member, masters: joinMemberNames(listMasters(snapshot)) };
+    return [{ subject: createMemberSubject(server), facts, evidence: [server.info.evidence.id, told.by.master.evidence.id] }];
   },
 };
 
@@ -99,23 +99,23 @@ export const masterNotAsTold: Rule = {
  * or not in the inventory. Its writes are discarded once the sentinels reconfigure it. During a failover this is
  * expected briefly, because the new master is advertised after its promotion.
  */
-export const masterUntold: Rule = {
+export const unadvertisedMasterRule: SentinelRule = {
   code: "redis-sentinel/MasterUntold",
   level: "critical",
   find: (snapshot) => {
     const { told } = snapshot;
-    const server = told === null ? null : dataAt(snapshot, told.address);
-    if (told === null || (server !== null && infoOf(server) !== null)) return [];
-    const standing = server === null ? "no-member" : isGone(server) ? "gone" : "unseen";
-    return mastersOf(snapshot).map((one) => ({
-      subject: memberSubject(one),
+    const server = told === null ? null : findDataServerByAddress(snapshot, told.address);
+    if (told === null || (server !== null && getServerInfo(server) !== null)) return [];
+    const standing = server === null ? "no-member" : isServerDown(server) ? "gone" : "unseen";
+    return listMasters(snapshot).map((one) => ({
+      subject: createMemberSubject(one),
       facts: {
         member: one.member,
-        told: nameAt(snapshot, told.address),
+        told: getServerNameByAddress(snapshot, told.address),
         standing: `redis-sentinel/told.${standing}`,
       },
       evidence: [one.info.evidence.id, told.by.master.evidence.id],
-      ...(snapshot.sentinels.some(isActing) && { level: "watch" }),
+      ...(snapshot.sentinels.some(isFailoverInProgress) && { level: "watch" }),
     }));
   },
 };

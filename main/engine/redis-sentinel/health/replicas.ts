@@ -1,83 +1,83 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Detection } from "../../engine";
-import { numberOf } from "../../shared/figure-of";
-import { memberSubject } from "../../shared/redis-server/health";
+import { getMetricNumber } from "../../shared/figure-of";
+import { createMemberSubject } from "../../shared/redis-server/health";
 import { detectLag, detectLinkDown } from "../../shared/redis-server/replica-health";
-import { isUndetermined, namesOf, replicationOf } from "../../shared/redis-server/server";
-import { lagBytes } from "../members";
+import { isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
+import { getReplicaLagMetric } from "../members";
 import {
-  dataAt,
-  isChained,
-  isEligible,
-  nameAt,
-  replicasOf,
-  sourceOf,
+  findDataServerByAddress,
+  isChainedReplica,
+  isPromotableReplica,
+  getServerNameByAddress,
+  listReplicas,
+  getReplicationSource,
   type DataServer,
   type SentinelSnapshot,
 } from "../snapshot";
-import { cluster, type Rule } from "./master";
+import { clusterSubject, type SentinelRule } from "./master";
 
-function eachReplica(
-  see: (server: DataServer, snapshot: SentinelSnapshot) => Omit<Detection, "subject" | "evidence"> | null,
+function detectPerReplica(
+  detect: (server: DataServer, snapshot: SentinelSnapshot) => Omit<Detection, "subject" | "evidence"> | null,
 ): (snapshot: SentinelSnapshot) => readonly Detection[] {
   return (snapshot) =>
-    replicasOf(snapshot).flatMap((server) => {
-      const seen = see(server, snapshot);
-      return seen === null ? [] : [{ subject: memberSubject(server), evidence: [server.info.evidence.id], ...seen }];
+    listReplicas(snapshot).flatMap((server) => {
+      const detected = detect(server, snapshot);
+      return detected === null ? [] : [{ subject: createMemberSubject(server), evidence: [server.info.evidence.id], ...detected }];
     });
 }
 
 /** Reports a replica that replicates from a server other than the master that the sentinels advertise. */
-export const replicaAstray: Rule = {
+export const wrongMasterRule: SentinelRule = {
   code: "redis-sentinel/ReplicaAstray",
   level: "degraded",
-  find: eachReplica((server, snapshot) => {
-    const source = sourceOf(server);
+  find: detectPerReplica((server, snapshot) => {
+    const source = getReplicationSource(server);
     const { told } = snapshot;
-    const master = told === null ? null : dataAt(snapshot, told.address);
+    const master = told === null ? null : findDataServerByAddress(snapshot, told.address);
     if (told === null || source === told.address || master === server) return null;
     // If neither address matches a monitored server, they may be two names for the same server.
-    if (dataAt(snapshot, source ?? "") === master) return null;
-    if (isChained(snapshot, server)) return null;
+    if (findDataServerByAddress(snapshot, source ?? "") === master) return null;
+    if (isChainedReplica(snapshot, server)) return null;
     return {
-      facts: { member: server.member, copies: nameAt(snapshot, source ?? "?"), told: nameAt(snapshot, told.address) },
+      facts: { member: server.member, copies: getServerNameByAddress(snapshot, source ?? "?"), told: getServerNameByAddress(snapshot, told.address) },
     };
   }),
 };
 
-export const replicaLinkDown: Rule = {
+export const replicaLinkDownRule: SentinelRule = {
   code: "redis-sentinel/ReplicaLinkDown",
   level: "degraded",
-  find: eachReplica((server, snapshot) =>
-    detectLinkDown("redis-sentinel", server, nameAt(snapshot, sourceOf(server) ?? "?")),
+  find: detectPerReplica((server, snapshot) =>
+    detectLinkDown("redis-sentinel", server, getServerNameByAddress(snapshot, getReplicationSource(server) ?? "?")),
   ),
 };
 
-export const replicaLagging: Rule = {
+export const replicaLaggingRule: SentinelRule = {
   code: "redis-sentinel/ReplicaLagging",
   level: "watch",
-  find: eachReplica((server, snapshot) => detectLag("redis-sentinel", server, numberOf(lagBytes(snapshot, server)))),
+  find: detectPerReplica((server, snapshot) => detectLag("redis-sentinel", server, getMetricNumber(getReplicaLagMetric(snapshot, server)))),
 };
 
 function hasLostLink(server: DataServer): boolean {
-  const replication = replicationOf(server);
+  const replication = getReplicationInfo(server);
   return replication?.role === "replica" && !replication.isLinkUp;
 }
 
-export const noGoodReplica: Rule = {
+export const noPromotableReplicaRule: SentinelRule = {
   code: "redis-sentinel/NoGoodReplica",
   level: "degraded",
   find: (snapshot) => {
-    if (snapshot.data.some((one) => isEligible(snapshot, one))) return [];
+    if (snapshot.data.some((one) => isPromotableReplica(snapshot, one))) return [];
     // Only a sentinel can determine whether a disconnected replica is still eligible for promotion.
-    const judges = replicasOf(snapshot).some(hasLostLink) ? snapshot.sentinels : [];
-    const unseen = [...snapshot.data, ...judges].filter(isUndetermined);
+    const requiredSentinels = listReplicas(snapshot).some(hasLostLink) ? snapshot.sentinels : [];
+    const unreachable = [...snapshot.data, ...requiredSentinels].filter(isServerStateUnknown);
     return [
       {
-        subject: cluster,
-        facts: { replicas: namesOf(replicasOf(snapshot)) },
+        subject: clusterSubject,
+        facts: { replicas: joinMemberNames(listReplicas(snapshot)) },
         evidence: snapshot.data.map(({ info }) => info.evidence.id),
-        ...(unseen.length > 0 && { cannotTell: sentence("redis-sentinel/not-all-seen", { members: namesOf(unseen) }) }),
+        ...(unreachable.length > 0 && { cannotTell: createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unreachable) }) }),
       },
     ];
   },

@@ -1,9 +1,9 @@
 import { formatAddress } from "../../shared/redis-server/address";
-import { isGone, replicationOf } from "../../shared/redis-server/server";
+import { isServerDown, getReplicationInfo } from "../../shared/redis-server/server";
 import { createUnmonitoredRule, type UnmonitoredMember } from "../../shared/unmonitored";
-import { dataAt, sourceOf, type DataServer, type Sentinel, type SentinelSnapshot } from "../snapshot";
+import { findDataServerByAddress, getReplicationSource, type DataServer, type Sentinel, type SentinelSnapshot } from "../snapshot";
 
-export const memberNotMonitored = createUnmonitoredRule<SentinelSnapshot>((snapshot) => {
+export const memberNotMonitoredRule = createUnmonitoredRule<SentinelSnapshot>((snapshot) => {
   const members = [
     ...snapshot.sentinels.flatMap((sentinel) => listUnknownServers(snapshot, sentinel)),
     ...snapshot.sentinels.flatMap((sentinel) => listUnknownSentinels(snapshot, sentinel)),
@@ -12,7 +12,7 @@ export const memberNotMonitored = createUnmonitoredRule<SentinelSnapshot>((snaps
   return [...new Map(members.map((member) => [member.address, member])).values()];
 });
 
-function describe(address: string, evidence: string): UnmonitoredMember {
+function toUnmonitoredMember(address: string, evidence: string): UnmonitoredMember {
   return { name: address, address, evidence: [evidence] };
 }
 
@@ -23,11 +23,11 @@ function isUp({ flags }: { readonly flags: readonly string[] }): boolean {
 
 function listUnknownServers(snapshot: SentinelSnapshot, { master, replicas }: Sentinel): readonly UnmonitoredMember[] {
   return [
-    ...(master.kind === "value" ? [describe(master.value.address, master.evidence.id)] : []),
+    ...(master.kind === "value" ? [toUnmonitoredMember(master.value.address, master.evidence.id)] : []),
     ...(replicas.kind === "value" ? replicas.value : [])
       .filter(isUp)
-      .map((one) => describe(one.address, replicas.evidence.id)),
-  ].filter(({ address }) => dataAt(snapshot, address) === null);
+      .map((one) => toUnmonitoredMember(one.address, replicas.evidence.id)),
+  ].filter(({ address }) => findDataServerByAddress(snapshot, address) === null);
 }
 
 /**
@@ -39,7 +39,7 @@ function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentine
   if (listed.length < snapshot.sentinels.length) return [];
   return listed
     .filter(({ address }) => !snapshot.sentinels.some(({ site }) => site.settings.announced === address))
-    .map(({ address }) => describe(address, sentinels.evidence.id));
+    .map(({ address }) => toUnmonitoredMember(address, sentinels.evidence.id));
 }
 
 /**
@@ -47,12 +47,12 @@ function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentine
  * a chained one.
  */
 function listUnknownReplicas(snapshot: SentinelSnapshot, server: DataServer): readonly UnmonitoredMember[] {
-  const listed = (replicationOf(server)?.replicas ?? []).map(formatAddress);
+  const listed = (getReplicationInfo(server)?.replicas ?? []).map(formatAddress);
   const possibleFollowers = snapshot.data.filter(
-    (one) => one !== server && !isGone(one) && [server, null].includes(dataAt(snapshot, sourceOf(one) ?? "")),
+    (one) => one !== server && !isServerDown(one) && [server, null].includes(findDataServerByAddress(snapshot, getReplicationSource(one) ?? "")),
   );
   if (listed.length <= possibleFollowers.length) return [];
   return listed
-    .filter((address) => dataAt(snapshot, address) === null)
-    .map((address) => describe(address, server.info.evidence.id));
+    .filter((address) => findDataServerByAddress(snapshot, address) === null)
+    .map((address) => toUnmonitoredMember(address, server.info.evidence.id));
 }

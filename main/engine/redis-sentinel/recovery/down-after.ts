@@ -1,9 +1,9 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
-import type { Condition, Effect, Step } from "../../engine";
+import type { Condition, StepEffect, Step } from "../../engine";
 import { parseAddress } from "../../shared/redis-server/address";
-import { loginOf } from "../../shared/redis-server/settings";
-import { watchingSentinels, type Sentinel, type SentinelSnapshot } from "../snapshot";
+import { getRedisLogin } from "../../shared/redis-server/settings";
+import { listActiveSentinels, type Sentinel, type SentinelSnapshot } from "../snapshot";
 import { holds } from "./judges";
 
 /** A write pause must end at least this long before `down-after-milliseconds`. */
@@ -14,8 +14,8 @@ const deadlineMs = 20_000;
 export interface DownAfterChange {
   readonly raise: readonly Step[];
   readonly restore: readonly Step[];
-  readonly warnings: readonly Sentence[];
-  readonly objections: readonly Sentence[];
+  readonly warnings: readonly Message[];
+  readonly objections: readonly Message[];
   /**
    * Passes if `down-after-milliseconds` is high enough that no sentinel mistakes the write pause for a failed master.
    */
@@ -30,44 +30,44 @@ export interface DownAfterChange {
  */
 export function planDownAfterChange(
   snapshot: SentinelSnapshot,
-  asked: Sentinel,
+  coordinator: Sentinel,
   pauseMs: number,
   preconditions: readonly Condition[],
 ): DownAfterChange {
   const neededMs = pauseMs + marginMs;
   const unchanged = { raise: [], restore: [], warnings: [], objections: [], isPatient: holds.patient({ neededMs }) };
-  const watching = watchingSentinels(snapshot);
+  const watching = listActiveSentinels(snapshot);
   const saved = watching.map(getDownAfterMs);
   if (saved.every((ms) => ms >= neededMs)) return unchanged;
-  const listed = asked.sentinels.kind === "value" ? asked.sentinels.value : [];
+  const listed = coordinator.sentinels.kind === "value" ? coordinator.sentinels.value : [];
   const peers = listed
     .filter(({ flags }) => !flags.includes("s_down"))
     .map(({ address }) => address)
     .toSorted();
   const peerValues = peers.map((address) => {
     const member = watching.find(({ site }) => site.settings.announced === address);
-    return member === undefined ? (new Set(saved).size === 1 ? getDownAfterMs(asked) : null) : getDownAfterMs(member);
+    return member === undefined ? (new Set(saved).size === 1 ? getDownAfterMs(coordinator) : null) : getDownAfterMs(member);
   });
   if (peers.length !== watching.length - 1 || peerValues.includes(null))
-    return { ...unchanged, objections: [sentence("redis-sentinel/down-after-unchangeable", { neededMs })] };
-  const buildEffect = (choose: (savedMs: number) => number): Effect => ({
+    return { ...unchanged, objections: [createMessage("redis-sentinel/down-after-unchangeable", { neededMs })] };
+  const buildEffect = (choose: (savedMs: number) => number): StepEffect => ({
     kind: "calls",
     calls: [
-      buildSetCall(asked, null, choose(getDownAfterMs(asked))),
-      ...peers.map((address, index) => buildSetCall(asked, address, choose(peerValues[index] ?? raisedMs))),
+      buildSetCall(coordinator, null, choose(getDownAfterMs(coordinator))),
+      ...peers.map((address, index) => buildSetCall(coordinator, address, choose(peerValues[index] ?? raisedMs))),
     ],
   });
   const restore = {
-    title: sentence("redis-sentinel/step.restoreDownAfter"),
-    node: asked.node,
+    title: createMessage("redis-sentinel/step.restoreDownAfter"),
+    node: coordinator.node,
     effect: buildEffect((ms) => ms),
     deadlineMs,
     preconditions: [],
-    postconditions: [holds.downAfter({ member: asked.member, ms: String(getDownAfterMs(asked)) })],
+    postconditions: [holds.downAfter({ member: coordinator.member, ms: String(getDownAfterMs(coordinator)) })],
   };
   const raise: Step = {
-    title: sentence("redis-sentinel/step.raiseDownAfter", { raisedMs }),
-    node: asked.node,
+    title: createMessage("redis-sentinel/step.raiseDownAfter", { raisedMs }),
+    node: coordinator.node,
     effect: buildEffect((ms) => Math.max(ms, raisedMs)),
     changes: true,
     deadlineMs,
@@ -76,14 +76,14 @@ export function planDownAfterChange(
     takesBack: true,
     undo: { kind: "by", ...restore },
   };
-  const command = `SENTINEL SET ${asked.site.settings.masterName} down-after-milliseconds ${Math.min(...saved)}`;
+  const command = `SENTINEL SET ${coordinator.site.settings.masterName} down-after-milliseconds ${Math.min(...saved)}`;
   return {
     ...unchanged,
     raise: [raise],
     restore: [
-      { ...restore, changes: true, undo: { kind: "needless", reason: sentence("redis-sentinel/no-undo.promoted") } },
+      { ...restore, changes: true, undo: { kind: "needless", reason: createMessage("redis-sentinel/no-undo.promoted") } },
     ],
-    warnings: [sentence("redis-sentinel/warning.down-after-raised", { raisedMs, command })],
+    warnings: [createMessage("redis-sentinel/warning.down-after-raised", { raisedMs, command })],
   };
 }
 
@@ -92,7 +92,7 @@ function getDownAfterMs({ master }: Sentinel): number {
 }
 
 function buildSetCall({ site }: Sentinel, address: string | null, ms: number): RedisCall {
-  const login = loginOf(site);
+  const login = getRedisLogin(site);
   return {
     kind: "redis",
     login: address === null ? login : { ...login, target: { kind: "tcp", ...parseAddress(address) } },

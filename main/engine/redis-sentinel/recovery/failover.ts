@@ -1,41 +1,41 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
 import type { RecoveryAction, Step } from "../../engine";
-import { copiesLeftOut } from "../../shared/copies-left-out";
-import { keepDown } from "../../shared/keep-down";
-import { layout, nothingToDo } from "../../shared/member-process";
-import { infoOf, isGone, isUndetermined, namesOf } from "../../shared/redis-server/server";
-import { loginOf } from "../../shared/redis-server/settings";
+import { assessUnreadableReplicas } from "../../shared/copies-left-out";
+import { planMemberFencing } from "../../shared/keep-down";
+import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
+import { getRedisLogin } from "../../shared/redis-server/settings";
 import {
-  dataAt,
-  isEligible,
-  mastersOf,
-  replicasOf,
-  soleMaster,
-  watchingSentinels,
+  findDataServerByAddress,
+  isPromotableReplica,
+  listMasters,
+  listReplicas,
+  findSoleMaster,
+  listActiveSentinels,
   type DataServer,
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
 import {
-  checkAcknowledged,
-  disagreement,
+  checkReplicaAcks,
+  checkSentinelsAgree,
   holds,
-  noGoodReplica,
-  notCalm,
-  priorityOf,
-  stillHeard,
-  unseenCandidate,
-  votesAreThere,
+  checkPreferredReplicaLag,
+  checkSentinelsIdle,
+  getReplicaPriority,
+  checkSentinelsLostMaster,
+  checkCandidatesReachable,
+  checkNoSentinelQuorum,
 } from "./judges";
-import { wordsOf } from "./replica";
+import { splitHostAndPort } from "./replica";
 import { canPauseWrites } from "../../shared/redis-server/version";
 import { planDownAfterChange } from "./down-after";
 
 /** The maximum lag of the replica to promote. Sentinel does not wait for it to catch up. */
-const lagAllowedBytes = 1 << 20;
+const maxFailoverLagBytes = 1 << 20;
 /** Sentinel demotes the old master about ten seconds after the promotion, and a full resync may follow. */
-const takesMs = 60_000;
+const failoverTimeoutMs = 60_000;
 /**
  * The maximum total write pause. The pause expires even if Evenkeel exits or loses its connection to the master's host.
  */
@@ -44,37 +44,37 @@ const holdMs = 25_000;
  * With writes paused, a replica catches up almost immediately. If it has not within this time, the failover is
  * cancelled.
  */
-const catchUpMs = 10_000;
+const catchUpTimeoutMs = 10_000;
 /** The failover must start within this time, so that the write pause lasts until the promotion is complete. */
-const beginsWithinMs = 8_000;
+const failoverStartWindowMs = 8_000;
 
 /**
  * Runs a planned failover through a sentinel, which chooses the new master by priority and offset. Sentinel does not
  * wait for the replica to catch up, and demotes the old master only about ten seconds later. This action therefore
  * pauses writes first and demotes the old master immediately. The pause expires on the server even if Evenkeel exits.
  */
-export const failover: RecoveryAction<SentinelSnapshot> = {
+export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/failover",
   risk: "R2",
   answers: [],
   verifyWithinMs: 120_000,
   objections: (snapshot) => {
-    const master = soleMaster(snapshot);
-    if (master === null) return [sentence("redis-sentinel/no-sole-master")];
+    const master = findSoleMaster(snapshot);
+    if (master === null) return [createMessage("redis-sentinel/no-sole-master")];
     return [
-      disagreement(snapshot, master.member),
-      notCalm(snapshot),
-      noGoodReplica(snapshot, lagAllowedBytes),
-      unseenCandidate(snapshot),
-      checkAcknowledged(snapshot),
+      checkSentinelsAgree(snapshot, master.member),
+      checkSentinelsIdle(snapshot),
+      checkPreferredReplicaLag(snapshot, maxFailoverLagBytes),
+      checkCandidatesReachable(snapshot),
+      checkReplicaAcks(snapshot),
     ].filter((reason) => reason !== null);
   },
   targets: (snapshot) =>
-    mastersOf(snapshot).map(({ member }) => ({ target: member, objections: [], relieves: member })),
+    listMasters(snapshot).map(({ member }) => ({ target: member, objections: [], relieves: member })),
   plan: (snapshot, target) => {
-    const master = soleMaster(snapshot);
-    const asked = master === null ? null : (sentinelOn(snapshot, master.node) ?? elsewhere(snapshot, master.node));
-    if (master === null || master.member !== target || asked === null || snapshot.told === null) return nothingToDo;
+    const master = findSoleMaster(snapshot);
+    const coordinator = master === null ? null : (findSentinelOnHost(snapshot, master.node) ?? findSentinelOnOtherHost(snapshot, master.node));
+    if (master === null || master.member !== target || coordinator === null || snapshot.told === null) return emptyPlannedSteps;
     const done = [holds.movedOn({ member: target, configEpoch: snapshot.told.configEpoch }), holds.demoted(target)];
     const isSafe = [
       holds.soleMaster(target),
@@ -84,45 +84,45 @@ export const failover: RecoveryAction<SentinelSnapshot> = {
       holds.acknowledged(),
     ];
     const rest = { assumptions: [holds.soleMaster(target), holds.agree(target)], goal: done };
-    const next = likeliest(snapshot);
+    const next = predictPromotedReplica(snapshot);
     if (next === null || !canPauseWrites(master))
       return {
         steps: [
           {
-            ...failoverStep(asked),
-            preconditions: [...isSafe, holds.goodReplica({ allowedBytes: lagAllowedBytes })],
+            ...buildFailoverStep(coordinator),
+            preconditions: [...isSafe, holds.goodReplica({ allowedBytes: maxFailoverLagBytes })],
             postconditions: done,
           },
         ],
-        warnings: [sentence("redis-sentinel/warning.unsent-lost", { master: target })],
+        warnings: [createMessage("redis-sentinel/warning.unsent-lost", { master: target })],
         ...rest,
         risk: "R3",
       };
     const all = holds.goodReplica({ allowedBytes: 0 });
-    const isBeside = asked.node === master.node;
-    const step = failoverStep(asked);
+    const isOnMasterHost = coordinator.node === master.node;
+    const step = buildFailoverStep(coordinator);
     // A pause that is renewed just before it expires adds to the total, so the two pauses share the limit.
-    const firstHoldMs = isBeside ? catchUpMs : holdMs;
-    const downAfter = planDownAfterChange(snapshot, asked, holdMs, isSafe);
+    const firstHoldMs = isOnMasterHost ? catchUpTimeoutMs : holdMs;
+    const downAfter = planDownAfterChange(snapshot, coordinator, holdMs, isSafe);
     return {
       objections: downAfter.objections,
       steps: [
         ...downAfter.raise,
         {
-          title: sentence("redis-sentinel/step.hold", { member: target, holdMs: firstHoldMs }),
+          title: createMessage("redis-sentinel/step.hold", { member: target, holdMs: firstHoldMs }),
           node: master.node,
-          effect: pauseCall(master, firstHoldMs),
+          effect: buildPauseCommand(master, firstHoldMs),
           changes: true,
-          deadlineMs: catchUpMs,
-          preconditions: [...isSafe, downAfter.isPatient, holds.goodReplica({ allowedBytes: lagAllowedBytes })],
+          deadlineMs: catchUpTimeoutMs,
+          preconditions: [...isSafe, downAfter.isPatient, holds.goodReplica({ allowedBytes: maxFailoverLagBytes })],
           postconditions: [all],
           takesBack: true,
           undo: {
             kind: "by",
-            title: sentence("redis-sentinel/step.resume", { member: target }),
+            title: createMessage("redis-sentinel/step.resume", { member: target }),
             node: master.node,
-            effect: pauseCall(master, 0),
-            deadlineMs: catchUpMs,
+            effect: buildPauseCommand(master, 0),
+            deadlineMs: catchUpTimeoutMs,
             preconditions: [holds.mayResume(target)],
             // Redis does not report whether writes are paused, so there is nothing to verify.
             postconditions: [],
@@ -132,45 +132,45 @@ export const failover: RecoveryAction<SentinelSnapshot> = {
           ...step,
           // If the sentinel is on the master's host, renew the pause together with the failover command, so the time
           // spent on checks does not shorten it.
-          ...(isBeside && {
-            effect: { kind: "calls", calls: [pauseCall(master, holdMs - firstHoldMs), failoverCall(asked)] },
+          ...(isOnMasterHost && {
+            effect: { kind: "calls", calls: [buildPauseCommand(master, holdMs - firstHoldMs), buildFailoverCommand(coordinator)] },
           }),
-          withinMs: beginsWithinMs,
+          withinMs: failoverStartWindowMs,
           preconditions: [...isSafe, all],
           postconditions: [holds.anotherMaster(target)],
         },
         {
-          title: sentence("redis-sentinel/step.demote", { member: target }),
+          title: createMessage("redis-sentinel/step.demote", { member: target }),
           node: master.node,
           // Any replica works as the source, because all have the same data and the sentinels then repoint the old
           // master at the new one.
-          effect: { kind: "calls", calls: [followCall(master, next), pauseCall(master, 0)] },
+          effect: { kind: "calls", calls: [buildReplicaOfCommand(master, next), buildPauseCommand(master, 0)] },
           changes: true,
-          deadlineMs: takesMs,
+          deadlineMs: failoverTimeoutMs,
           preconditions: [holds.anotherMaster(target)],
           // The goal waits for the replication link, so that a slow resync does not delay restoring
           // `down-after-milliseconds`.
           postconditions: [holds.replaced(target)],
-          undo: { kind: "none", reason: sentence("redis-sentinel/no-undo.promoted") },
+          undo: { kind: "none", reason: createMessage("redis-sentinel/no-undo.promoted") },
         },
         ...downAfter.restore,
       ],
-      warnings: [sentence("redis-sentinel/warning.writes-held", { master: target, holdMs }), ...downAfter.warnings],
+      warnings: [createMessage("redis-sentinel/warning.writes-held", { master: target, holdMs }), ...downAfter.warnings],
       ...rest,
     };
   },
 };
 
-function pauseCall(master: DataServer, forMs: number): RedisCall {
+function buildPauseCommand(master: DataServer, forMs: number): RedisCall {
   const command = ["CLIENT", ...(forMs === 0 ? ["UNPAUSE"] : ["PAUSE", String(forMs), "WRITE"])] as const;
-  return { kind: "redis", login: loginOf(master.site), command };
+  return { kind: "redis", login: getRedisLogin(master.site), command };
 }
 
-function followCall(master: DataServer, next: DataServer): RedisCall {
+function buildReplicaOfCommand(master: DataServer, next: DataServer): RedisCall {
   return {
     kind: "redis",
-    login: loginOf(master.site),
-    command: ["REPLICAOF", ...wordsOf(next.site.settings.announced)],
+    login: getRedisLogin(master.site),
+    command: ["REPLICAOF", ...splitHostAndPort(next.site.settings.announced)],
   };
 }
 
@@ -178,9 +178,9 @@ function followCall(master: DataServer, next: DataServer): RedisCall {
  * Predicts which replica the sentinels would promote. They compare priority first, and only then offsets, which are a
  * few seconds old.
  */
-function likeliest(snapshot: SentinelSnapshot): DataServer | null {
-  const fit = snapshot.data.filter((one) => isEligible(snapshot, one));
-  return [...fit].sort((one, other) => priorityOf(one) - priorityOf(other))[0] ?? null;
+function predictPromotedReplica(snapshot: SentinelSnapshot): DataServer | null {
+  const fit = snapshot.data.filter((one) => isPromotableReplica(snapshot, one));
+  return [...fit].sort((one, other) => getReplicaPriority(one) - getReplicaPriority(other))[0] ?? null;
 }
 
 /**
@@ -188,40 +188,40 @@ function likeliest(snapshot: SentinelSnapshot): DataServer | null {
  * Unreachable sentinels could promote another replica on their side of a partition, so the operator must confirm that
  * they are powered off.
  */
-export const failoverAfterLoss: RecoveryAction<SentinelSnapshot> = {
+export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/failover-after-loss",
   risk: "R3",
   answers: ["redis-sentinel/NoMaster", "redis-sentinel/NoQuorum"],
   verifyWithinMs: 60_000,
   objections: (snapshot) => {
-    if (mastersOf(snapshot).length > 0) return [sentence("redis-sentinel/a-master-is-there")];
-    if (watchingSentinels(snapshot).length === 0) return [sentence("redis-sentinel/nobody-watches")];
-    if (replicasOf(snapshot).length === 0) return [sentence("redis-sentinel/no-good-replica")];
-    const askable = snapshot.members.filter((one) => isUndetermined(one) && one.reachability.state === "reachable");
+    if (listMasters(snapshot).length > 0) return [createMessage("redis-sentinel/a-master-is-there")];
+    if (listActiveSentinels(snapshot).length === 0) return [createMessage("redis-sentinel/nobody-watches")];
+    if (listReplicas(snapshot).length === 0) return [createMessage("redis-sentinel/no-good-replica")];
+    const hostReachableMembers = snapshot.members.filter((one) => isServerStateUnknown(one) && one.reachability.state === "reachable");
     return [
-      askable.length === 0 ? null : sentence("redis-sentinel/host-answers", { members: namesOf(askable) }),
-      votesAreThere(snapshot),
-      notCalm(snapshot),
+      hostReachableMembers.length === 0 ? null : createMessage("redis-sentinel/host-answers", { members: joinMemberNames(hostReachableMembers) }),
+      checkNoSentinelQuorum(snapshot),
+      checkSentinelsIdle(snapshot),
     ].filter((reason) => reason !== null);
   },
   targets: (snapshot) => {
-    const lost = toldMaster(snapshot);
-    return lost === null ? [] : [{ target: lost.member, objections: proof(snapshot, lost) }];
+    const lost = findAdvertisedMaster(snapshot);
+    return lost === null ? [] : [{ target: lost.member, objections: listMasterDownBlockers(snapshot, lost) }];
   },
   plan: (snapshot, target) => {
-    const lost = toldMaster(snapshot);
-    const asked = elsewhere(snapshot, lost?.node ?? "");
-    if (lost === null || lost.member !== target || asked === null || snapshot.told === null) return nothingToDo;
+    const lost = findAdvertisedMaster(snapshot);
+    const coordinator = findSentinelOnOtherHost(snapshot, lost?.node ?? "");
+    if (lost === null || lost.member !== target || coordinator === null || snapshot.told === null) return emptyPlannedSteps;
     const moved = holds.movedOn({ member: target, configEpoch: snapshot.told.configEpoch });
     // Fence the old master, because after a restart it would accept writes for about ten seconds until a sentinel
     // demotes it.
-    const down = keepDown("redis-sentinel", lost);
-    const silent = snapshot.data.filter((one) => one !== lost && infoOf(one) === null).map(({ member }) => member);
+    const down = planMemberFencing("redis-sentinel", lost);
+    const unresponsive = snapshot.data.filter((one) => one !== lost && getServerInfo(one) === null).map(({ member }) => member);
     return {
       steps: [
         ...down.steps,
         {
-          ...failoverStep(asked),
+          ...buildFailoverStep(coordinator),
           preconditions: [
             holds.stopped(target),
             holds.unheard(target),
@@ -230,20 +230,20 @@ export const failoverAfterLoss: RecoveryAction<SentinelSnapshot> = {
             holds.calm(),
           ],
           // Immediately after a hung master is killed, the sentinel may not consider any replica promotable yet.
-          awaited: [holds.promotable(asked.member)],
+          awaited: [holds.promotable(coordinator.member)],
           postconditions: [moved],
         },
       ],
       warnings: [
-        sentence("redis-sentinel/warning.unsent-gone", { master: target }),
-        ...copiesLeftOut("redis-sentinel", namesOf(replicasOf(snapshot)), silent).warnings,
-        sentence("redis-sentinel/warning.no-vote", {
-          member: asked.member,
-          unseen: namesOf(snapshot.members.filter(isUndetermined)),
+        createMessage("redis-sentinel/warning.unsent-gone", { master: target }),
+        ...assessUnreadableReplicas("redis-sentinel", joinMemberNames(listReplicas(snapshot)), unresponsive).warnings,
+        createMessage("redis-sentinel/warning.no-vote", {
+          member: coordinator.member,
+          unseen: joinMemberNames(snapshot.members.filter(isServerStateUnknown)),
         }),
         ...down.warnings,
       ],
-      assumptions: layout("redis-sentinel", [lost]),
+      assumptions: listRoleAssumptions("redis-sentinel", [lost]),
       goal: [moved, ...down.goal],
       watchMs: down.watchMs,
     };
@@ -254,44 +254,44 @@ export const failoverAfterLoss: RecoveryAction<SentinelSnapshot> = {
  * Requires two independent confirmations that the master is down: its host reports that, and no sentinel is in contact
  * with it.
  */
-function proof(snapshot: SentinelSnapshot, lost: DataServer): readonly Sentence[] {
-  if (!isGone(lost)) return [sentence("redis-sentinel/not-proven-stopped", { member: lost.member })];
-  const heard = stillHeard(snapshot, lost.member);
+function listMasterDownBlockers(snapshot: SentinelSnapshot, lost: DataServer): readonly Message[] {
+  if (!isServerDown(lost)) return [createMessage("redis-sentinel/not-proven-stopped", { member: lost.member })];
+  const heard = checkSentinelsLostMaster(snapshot, lost.member);
   return heard === null ? [] : [heard];
 }
 
-function toldMaster(snapshot: SentinelSnapshot): DataServer | null {
-  return snapshot.told === null ? null : dataAt(snapshot, snapshot.told.address);
+function findAdvertisedMaster(snapshot: SentinelSnapshot): DataServer | null {
+  return snapshot.told === null ? null : findDataServerByAddress(snapshot, snapshot.told.address);
 }
 
-function latestSentinels(snapshot: SentinelSnapshot): readonly Sentinel[] {
-  return watchingSentinels(snapshot).filter(
+function listUpToDateSentinels(snapshot: SentinelSnapshot): readonly Sentinel[] {
+  return listActiveSentinels(snapshot).filter(
     ({ master }) => master.kind === "value" && master.value.configEpoch === snapshot.told?.configEpoch,
   );
 }
 
-function sentinelOn(snapshot: SentinelSnapshot, host: string): Sentinel | null {
-  return latestSentinels(snapshot).find(({ node }) => node === host) ?? null;
+function findSentinelOnHost(snapshot: SentinelSnapshot, host: string): Sentinel | null {
+  return listUpToDateSentinels(snapshot).find(({ node }) => node === host) ?? null;
 }
 
 /** Returns a sentinel with the latest configuration epoch, preferring one that is not on the given host. */
-function elsewhere(snapshot: SentinelSnapshot, host: string): Sentinel | null {
-  const latest = latestSentinels(snapshot);
+function findSentinelOnOtherHost(snapshot: SentinelSnapshot, host: string): Sentinel | null {
+  const latest = listUpToDateSentinels(snapshot);
   return latest.find(({ node }) => node !== host) ?? latest[0] ?? null;
 }
 
-function failoverCall({ site }: Sentinel): RedisCall {
-  return { kind: "redis", login: loginOf(site), command: ["SENTINEL", "FAILOVER", site.settings.masterName] };
+function buildFailoverCommand({ site }: Sentinel): RedisCall {
+  return { kind: "redis", login: getRedisLogin(site), command: ["SENTINEL", "FAILOVER", site.settings.masterName] };
 }
 
-function failoverStep(asked: Sentinel): Omit<Step, "preconditions" | "postconditions"> {
-  const { masterName } = asked.site.settings;
+function buildFailoverStep(coordinator: Sentinel): Omit<Step, "preconditions" | "postconditions"> {
+  const { masterName } = coordinator.site.settings;
   return {
-    title: sentence("redis-sentinel/step.failover", { member: asked.member, name: masterName }),
-    node: asked.node,
-    effect: failoverCall(asked),
+    title: createMessage("redis-sentinel/step.failover", { member: coordinator.member, name: masterName }),
+    node: coordinator.node,
+    effect: buildFailoverCommand(coordinator),
     changes: true,
-    deadlineMs: takesMs,
-    undo: { kind: "none", reason: sentence("redis-sentinel/no-undo.promoted"), unlessSaid: "NOGOODSLAVE" },
+    deadlineMs: failoverTimeoutMs,
+    undo: { kind: "none", reason: createMessage("redis-sentinel/no-undo.promoted"), unlessSaid: "NOGOODSLAVE" },
   };
 }

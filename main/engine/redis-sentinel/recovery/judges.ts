@@ -1,29 +1,29 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import { conditionsOf, type OfMember } from "../../shared/conditions";
-import { numberOf } from "../../shared/figure-of";
-import { infoOf, isUndetermined, namesOf, replicationOf } from "../../shared/redis-server/server";
-import { serverChecks } from "../../shared/redis-server/steps";
-import { lagBytes } from "../members";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { getMetricNumber } from "../../shared/figure-of";
+import { getServerInfo, isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
+import { createRedisServerChecks } from "../../shared/redis-server/steps";
+import { getReplicaLagMetric } from "../members";
 import {
-  dataAt,
-  hasVotes,
-  isEligible,
-  mastersOf,
-  memberIn,
-  nameAt,
-  replicasOf,
-  soleMaster,
-  sourceOf,
-  watchingSentinels,
-  wouldPromote,
+  findDataServerByAddress,
+  hasFailoverQuorum,
+  isPromotableReplica,
+  listMasters,
+  findSentinelMember,
+  getServerNameByAddress,
+  listReplicas,
+  findSoleMaster,
+  getReplicationSource,
+  listActiveSentinels,
+  hasPromotableReplica,
   type DataServer,
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
 import { formatAddress } from "../../shared/redis-server/address";
-import { listSilentReplicas } from "../../shared/redis-server/replica-health";
+import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
 
-interface OfAllowed {
+interface AllowedLagParams {
   readonly allowedBytes: number;
 }
 
@@ -31,56 +31,56 @@ interface OfAllowed {
 export const {
   holds,
   checks,
-  judges: redisSentinelJudges,
-} = conditionsOf<SentinelSnapshot>("redis-sentinel")({
-  ...serverChecks<SentinelSnapshot>("redis-sentinel", memberIn),
-  soleMaster: (now, { member }: OfMember) => notSoleMaster(now, member),
+  judges: redisSentinelEvaluators,
+} = defineConditions<SentinelSnapshot>("redis-sentinel")({
+  ...createRedisServerChecks<SentinelSnapshot>("redis-sentinel", findSentinelMember),
+  soleMaster: (now, { member }: MemberParams) => checkIsSoleMaster(now, member),
   noMaster: (now) => {
-    const masters = mastersOf(now);
-    return masters.length === 0 ? null : sentence("redis-sentinel/masters-are", { members: namesOf(masters) });
+    const masters = listMasters(now);
+    return masters.length === 0 ? null : createMessage("redis-sentinel/masters-are", { members: joinMemberNames(masters) });
   },
-  anotherMaster: (now, { member }: OfMember) =>
-    mastersOf(now).some((one) => one.member !== member) ? null : sentence("redis-sentinel/no-other-master", { member }),
-  goodReplica: (now, { allowedBytes }: OfAllowed) => noGoodReplica(now, allowedBytes),
-  acknowledged: (now) => checkAcknowledged(now),
+  anotherMaster: (now, { member }: MemberParams) =>
+    listMasters(now).some((one) => one.member !== member) ? null : createMessage("redis-sentinel/no-other-master", { member }),
+  goodReplica: (now, { allowedBytes }: AllowedLagParams) => checkPreferredReplicaLag(now, allowedBytes),
+  acknowledged: (now) => checkReplicaAcks(now),
   patient: (now, { neededMs }: { readonly neededMs: number }) => {
-    const hasty = watchingSentinels(now).find(
+    const tooSensitive = listActiveSentinels(now).find(
       ({ master }) => master.kind === "value" && master.value.downAfterMs < neededMs,
     );
-    return hasty === undefined ? null : sentence("redis-sentinel/down-after-differs", { member: hasty.member });
+    return tooSensitive === undefined ? null : createMessage("redis-sentinel/down-after-differs", { member: tooSensitive.member });
   },
-  downAfter: (now, { member, ms }: OfMember & { readonly ms: string }) => {
-    const master = sentinelIn(now, member)?.master;
+  downAfter: (now, { member, ms }: MemberParams & { readonly ms: string }) => {
+    const master = findSentinel(now, member)?.master;
     return master?.kind === "value" && String(master.value.downAfterMs) === ms
       ? null
-      : sentence("redis-sentinel/down-after-differs", { member });
+      : createMessage("redis-sentinel/down-after-differs", { member });
   },
-  mayResume: (now, { member }: OfMember) =>
-    replicasOf(now).some((replica) => replica.member === member)
+  mayResume: (now, { member }: MemberParams) =>
+    listReplicas(now).some((replica) => replica.member === member)
       ? null
-      : (notSoleMaster(now, member) ?? disagreement(now, member) ?? notCalm(now)),
-  promotable: (now, { member }: OfMember) => {
-    const asked = sentinelIn(now, member);
-    return asked !== null && wouldPromote(now, asked) ? null : sentence("redis-sentinel/promotes-nobody", { member });
+      : (checkIsSoleMaster(now, member) ?? checkSentinelsAgree(now, member) ?? checkSentinelsIdle(now)),
+  promotable: (now, { member }: MemberParams) => {
+    const sentinel = findSentinel(now, member);
+    return sentinel !== null && hasPromotableReplica(now, sentinel) ? null : createMessage("redis-sentinel/promotes-nobody", { member });
   },
-  agree: (now, { member }: OfMember) => disagreement(now, member),
-  noVotes: (now) => votesAreThere(now),
-  calm: (now) => notCalm(now),
-  candidatesSeen: (now) => unseenCandidate(now),
-  unheard: (now, { member }: OfMember) => stillHeard(now, member),
-  movedOn: (now, { member, configEpoch }: OfMember & { readonly configEpoch: number }) =>
-    notMovedOn(now, member, configEpoch),
-  demoted: (now, { member }: OfMember) => {
-    const one = memberIn(now, member);
-    const replication = one === null ? null : replicationOf(one);
+  agree: (now, { member }: MemberParams) => checkSentinelsAgree(now, member),
+  noVotes: (now) => checkNoSentinelQuorum(now),
+  calm: (now) => checkSentinelsIdle(now),
+  candidatesSeen: (now) => checkCandidatesReachable(now),
+  unheard: (now, { member }: MemberParams) => checkSentinelsLostMaster(now, member),
+  movedOn: (now, { member, configEpoch }: MemberParams & { readonly configEpoch: number }) =>
+    checkFailoverComplete(now, member, configEpoch),
+  demoted: (now, { member }: MemberParams) => {
+    const one = findSentinelMember(now, member);
+    const replication = one === null ? null : getReplicationInfo(one);
     return replication?.role === "replica" && replication.isLinkUp
       ? null
-      : sentence("redis-sentinel/not-demoted", { member });
+      : createMessage("redis-sentinel/not-demoted", { member });
   },
-  copies: (now, { member, master }: OfMember & { readonly master: string }) => copies(now, member, master),
-  allCopy: (now) => notAllWell(now),
-  countsOnly: (now, { member, sentinels, replicas }: OfMember & OfCounts) => {
-    const one = sentinelIn(now, member);
+  copies: (now, { member, master }: MemberParams & { readonly master: string }) => checkReplicatesFrom(now, member, master),
+  allCopy: (now) => checkDeploymentHealthy(now),
+  countsOnly: (now, { member, sentinels, replicas }: MemberParams & MemberCountParams) => {
+    const one = findSentinel(now, member);
     const counted = one?.master.kind === "value" ? one.master.value : null;
     const counts = {
       sentinels: counted === null ? -1 : counted.otherSentinelCount + 1,
@@ -88,21 +88,21 @@ export const {
     };
     return counts.sentinels === sentinels && counts.replicas === replicas
       ? null
-      : sentence("redis-sentinel/counts-other", { member, ...counts });
+      : createMessage("redis-sentinel/counts-other", { member, ...counts });
   },
-  watchedFor: (now, { member, neededMs }: OfMember & { readonly neededMs: number }) => {
-    const one = sentinelIn(now, member);
+  watchedFor: (now, { member, neededMs }: MemberParams & { readonly neededMs: number }) => {
+    const one = findSentinel(now, member);
     const times = one?.replicas.kind === "value" ? one.replicas.value.map(({ knownForMs }) => knownForMs) : [];
     const knownForMs = times.length === 0 ? 0 : Math.min(...times);
-    return knownForMs >= neededMs ? null : sentence("redis-sentinel/watched-lately", { member, knownForMs });
+    return knownForMs >= neededMs ? null : createMessage("redis-sentinel/watched-lately", { member, knownForMs });
   },
-  watches: (now, { member }: OfMember) =>
-    watchingSentinels(now).some((one) => one.member === member)
+  watches: (now, { member }: MemberParams) =>
+    listActiveSentinels(now).some((one) => one.member === member)
       ? null
-      : sentence("redis-sentinel/does-not-watch", { member }),
+      : createMessage("redis-sentinel/does-not-watch", { member }),
 });
 
-interface OfCounts {
+interface MemberCountParams {
   readonly sentinels: number;
   readonly replicas: number;
 }
@@ -111,75 +111,75 @@ interface OfCounts {
  * Passes if there is one master, all other data servers replicate from it, and every sentinel is connected to the
  * current process of each replica.
  */
-function notAllWell(now: SentinelSnapshot): Sentence | null {
-  const master = soleMaster(now);
-  if (master === null) return sentence("redis-sentinel/no-sole-master");
-  const ofSentinel = (one: Sentinel): Sentence | null => {
+function checkDeploymentHealthy(now: SentinelSnapshot): Message | null {
+  const master = findSoleMaster(now);
+  if (master === null) return createMessage("redis-sentinel/no-sole-master");
+  const checkSentinel = (one: Sentinel): Message | null => {
     const { member } = one;
-    if (!watchingSentinels(now).includes(one)) return sentence("redis-sentinel/does-not-watch", { member });
-    const heard = one.replicas.kind === "value" ? one.replicas.value.filter(({ flags }) => isHeard(flags)) : [];
-    const isHeardNow = (replica: DataServer): boolean => heard.some(({ runId }) => runId === infoOf(replica)?.runId);
-    const unheard = replicasOf(now).filter((replica) => !isHeardNow(replica));
-    return unheard.length === 0
+    if (!listActiveSentinels(now).includes(one)) return createMessage("redis-sentinel/does-not-watch", { member });
+    const connected = one.replicas.kind === "value" ? one.replicas.value.filter(({ flags }) => hasNoDownFlag(flags)) : [];
+    const isListedAsConnected = (replica: DataServer): boolean => connected.some(({ runId }) => runId === getServerInfo(replica)?.runId);
+    const disconnected = listReplicas(now).filter((replica) => !isListedAsConnected(replica));
+    return disconnected.length === 0
       ? null
-      : sentence("redis-sentinel/does-not-hear", { member, members: namesOf(unheard) });
+      : createMessage("redis-sentinel/does-not-hear", { member, members: joinMemberNames(disconnected) });
   };
   const reasons = [
-    ...now.data.filter((one) => one !== master).map(({ member }) => copies(now, member, master.member)),
-    ...now.sentinels.map(ofSentinel),
+    ...now.data.filter((one) => one !== master).map(({ member }) => checkReplicatesFrom(now, member, master.member)),
+    ...now.sentinels.map(checkSentinel),
   ];
-  return reasons.find((one) => one !== null) ?? disagreement(now, master.member) ?? notCalm(now);
+  return reasons.find((one) => one !== null) ?? checkSentinelsAgree(now, master.member) ?? checkSentinelsIdle(now);
 }
 
-function sentinelIn(now: SentinelSnapshot, member: string): Sentinel | null {
+function findSentinel(now: SentinelSnapshot, member: string): Sentinel | null {
   return now.sentinels.find((one) => one.member === member) ?? null;
 }
 
-export function notSoleMaster(now: SentinelSnapshot, member: string): Sentence | null {
-  return soleMaster(now)?.member === member
+export function checkIsSoleMaster(now: SentinelSnapshot, member: string): Message | null {
+  return findSoleMaster(now)?.member === member
     ? null
-    : sentence("redis-sentinel/masters-are", { members: namesOf(mastersOf(now)) });
+    : createMessage("redis-sentinel/masters-are", { members: joinMemberNames(listMasters(now)) });
 }
 
 /**
  * Passes if every replica with the best priority is within the allowed lag. Sentinel compares priority before offset,
  * so it may promote any of them.
  */
-export function noGoodReplica(now: SentinelSnapshot, allowedBytes: number): Sentence | null {
-  const eligible = now.data.filter((one) => isEligible(now, one));
-  if (eligible.length === 0) return sentence("redis-sentinel/no-good-replica");
-  const lowest = Math.min(...eligible.map(priorityOf));
+export function checkPreferredReplicaLag(now: SentinelSnapshot, allowedBytes: number): Message | null {
+  const eligible = now.data.filter((one) => isPromotableReplica(now, one));
+  if (eligible.length === 0) return createMessage("redis-sentinel/no-good-replica");
+  const lowest = Math.min(...eligible.map(getReplicaPriority));
   const behind = eligible.filter(
-    (one) => priorityOf(one) === lowest && (numberOf(lagBytes(now, one)) ?? Infinity) > allowedBytes,
+    (one) => getReplicaPriority(one) === lowest && (getMetricNumber(getReplicaLagMetric(now, one)) ?? Infinity) > allowedBytes,
   );
-  return behind.length === 0 ? null : sentence("redis-sentinel/preferred-behind", { members: namesOf(behind) });
+  return behind.length === 0 ? null : createMessage("redis-sentinel/preferred-behind", { members: joinMemberNames(behind) });
 }
 
 /**
  * Sentinel could promote a replica whose link has failed unnoticed, so every replica that it may choose must have
  * acknowledged data recently.
  */
-export function checkAcknowledged(now: SentinelSnapshot): Sentence | null {
-  const master = soleMaster(now);
-  const silent = (master === null ? [] : listSilentReplicas(master)).find((replica) => {
-    const server = dataAt(now, formatAddress(replica));
-    const isChoosable = watchingSentinels(now).some(
+export function checkReplicaAcks(now: SentinelSnapshot): Message | null {
+  const master = findSoleMaster(now);
+  const unresponsive = (master === null ? [] : listReplicasWithStaleAck(master)).find((replica) => {
+    const server = findDataServerByAddress(now, formatAddress(replica));
+    const isChoosable = listActiveSentinels(now).some(
       ({ replicas }) =>
         replicas.kind !== "value" ||
-        replicas.value.some(({ address, flags }) => isHeard(flags) && dataAt(now, address) === server),
+        replicas.value.some(({ address, flags }) => hasNoDownFlag(flags) && findDataServerByAddress(now, address) === server),
     );
-    return isChoosable && (server === null || priorityOf(server) !== 0);
+    return isChoosable && (server === null || getReplicaPriority(server) !== 0);
   });
-  return silent === undefined
+  return unresponsive === undefined
     ? null
-    : sentence("redis-sentinel/replica-silent", {
-        member: nameAt(now, formatAddress(silent)),
-        silentMs: silent.lagSeconds * 1000,
+    : createMessage("redis-sentinel/replica-silent", {
+        member: getServerNameByAddress(now, formatAddress(unresponsive)),
+        silentMs: unresponsive.lagSeconds * 1000,
       });
 }
 
-export function priorityOf(one: DataServer): number {
-  const replication = replicationOf(one);
+export function getReplicaPriority(one: DataServer): number {
+  const replication = getReplicationInfo(one);
   return replication?.role === "replica" ? replication.priority : Infinity;
 }
 
@@ -187,34 +187,34 @@ export function priorityOf(one: DataServer): number {
  * Passes if every active sentinel advertises this member as master and has the latest configuration epoch. A sentinel
  * with an older epoch would be overruled.
  */
-export function disagreement(now: SentinelSnapshot, member: string): Sentence | null {
-  const watching = watchingSentinels(now);
-  if (watching.length === 0) return sentence("redis-sentinel/nobody-watches");
-  const other = watching.find(({ master }) => master.kind === "value" && nameAt(now, master.value.address) !== member);
-  if (other !== undefined) return sentence("redis-sentinel/names-other", { member: other.member, master: member });
+export function checkSentinelsAgree(now: SentinelSnapshot, member: string): Message | null {
+  const watching = listActiveSentinels(now);
+  if (watching.length === 0) return createMessage("redis-sentinel/nobody-watches");
+  const other = watching.find(({ master }) => master.kind === "value" && getServerNameByAddress(now, master.value.address) !== member);
+  if (other !== undefined) return createMessage("redis-sentinel/names-other", { member: other.member, master: member });
   const latest = now.told?.configEpoch ?? 0;
   const behind = watching.find(({ master }) => master.kind === "value" && master.value.configEpoch !== latest);
-  return behind === undefined ? null : sentence("redis-sentinel/knows-earlier", { member: behind.member });
+  return behind === undefined ? null : createMessage("redis-sentinel/knows-earlier", { member: behind.member });
 }
 
 /**
  * Fails if a sentinel is connected to a replica that Evenkeel cannot read. The sentinel might promote it, and Evenkeel
  * could not verify the result.
  */
-export function unseenCandidate(now: SentinelSnapshot): Sentence | null {
-  const heard = watchingSentinels(now).flatMap(({ replicas }) =>
-    replicas.kind === "value" ? replicas.value.filter(({ flags, priority }) => isHeard(flags) && priority !== 0) : [],
+export function checkCandidatesReachable(now: SentinelSnapshot): Message | null {
+  const connected = listActiveSentinels(now).flatMap(({ replicas }) =>
+    replicas.kind === "value" ? replicas.value.filter(({ flags, priority }) => hasNoDownFlag(flags) && priority !== 0) : [],
   );
-  const unseen = heard.filter(({ address }) => {
-    const server = dataAt(now, address);
-    return server === null || isUndetermined(server);
+  const unreachable = connected.filter(({ address }) => {
+    const server = findDataServerByAddress(now, address);
+    return server === null || isServerStateUnknown(server);
   });
-  if (unseen.length === 0) return null;
-  const names = new Set(unseen.map(({ address }) => nameAt(now, address)));
-  return sentence("redis-sentinel/promotable-unseen", { members: [...names].join(", ") });
+  if (unreachable.length === 0) return null;
+  const names = new Set(unreachable.map(({ address }) => getServerNameByAddress(now, address)));
+  return createMessage("redis-sentinel/promotable-unseen", { members: [...names].join(", ") });
 }
 
-function isHeard(flags: readonly string[]): boolean {
+function hasNoDownFlag(flags: readonly string[]): boolean {
   return !["s_down", "o_down", "disconnected"].some((flag) => flags.includes(flag));
 }
 
@@ -222,29 +222,29 @@ function isHeard(flags: readonly string[]): boolean {
  * Fails if a sentinel is still connected to this master, which means that Evenkeel is polling the wrong address or the
  * master has returned.
  */
-export function stillHeard(now: SentinelSnapshot, member: string): Sentence | null {
-  const one = watchingSentinels(now).find(
+export function checkSentinelsLostMaster(now: SentinelSnapshot, member: string): Message | null {
+  const one = listActiveSentinels(now).find(
     ({ master }) =>
-      master.kind === "value" && nameAt(now, master.value.address) === member && isHeard(master.value.flags),
+      master.kind === "value" && getServerNameByAddress(now, master.value.address) === member && hasNoDownFlag(master.value.flags),
   );
-  return one === undefined ? null : sentence("redis-sentinel/hears-it", { member: one.member, master: member });
+  return one === undefined ? null : createMessage("redis-sentinel/hears-it", { member: one.member, master: member });
 }
 
 /**
  * Fails if any sentinel has enough votes to fail over automatically. A forced failover in parallel would create a
  * second master.
  */
-export function votesAreThere(now: SentinelSnapshot): Sentence | null {
-  const one = watchingSentinels(now).find(hasVotes);
-  return one === undefined ? null : sentence("redis-sentinel/votes-are-there", { member: one.member });
+export function checkNoSentinelQuorum(now: SentinelSnapshot): Message | null {
+  const one = listActiveSentinels(now).find(hasFailoverQuorum);
+  return one === undefined ? null : createMessage("redis-sentinel/votes-are-there", { member: one.member });
 }
 
 /** Passes if no sentinel is in TILT mode or already running a failover. */
-export function notCalm(now: SentinelSnapshot): Sentence | null {
-  for (const one of watchingSentinels(now)) {
-    if (infoOf(one)?.sentinel?.isTilted === true) return sentence("redis-sentinel/tilted", { member: one.member });
+export function checkSentinelsIdle(now: SentinelSnapshot): Message | null {
+  for (const one of listActiveSentinels(now)) {
+    if (getServerInfo(one)?.sentinel?.isTilted === true) return createMessage("redis-sentinel/tilted", { member: one.member });
     const flags = one.master.kind === "value" ? one.master.value.flags : [];
-    if (flags.includes("failover_in_progress")) return sentence("redis-sentinel/acts-already", { member: one.member });
+    if (flags.includes("failover_in_progress")) return createMessage("redis-sentinel/acts-already", { member: one.member });
   }
   return null;
 }
@@ -253,26 +253,26 @@ export function notCalm(now: SentinelSnapshot): Sentence | null {
  * Passes if all active sentinels advertise the same new master with a higher epoch, that server is the only master, and
  * every responding replica follows it.
  */
-function notMovedOn(now: SentinelSnapshot, member: string, before: number): Sentence | null {
-  const watching = watchingSentinels(now);
+function checkFailoverComplete(now: SentinelSnapshot, member: string, before: number): Message | null {
+  const watching = listActiveSentinels(now);
   const first = watching[0];
-  if (first?.master.kind !== "value") return sentence("redis-sentinel/nobody-watches");
-  const name = nameAt(now, first.master.value.address);
-  const reason = disagreement(now, name);
+  if (first?.master.kind !== "value") return createMessage("redis-sentinel/nobody-watches");
+  const name = getServerNameByAddress(now, first.master.value.address);
+  const reason = checkSentinelsAgree(now, name);
   if (reason !== null) return reason;
   const isEarlier = ({ master }: Sentinel): boolean => master.kind !== "value" || master.value.configEpoch <= before;
-  if (name === member || watching.some(isEarlier)) return sentence("redis-sentinel/not-moved-on", { member });
-  const other = notSoleMaster(now, name);
+  if (name === member || watching.some(isEarlier)) return createMessage("redis-sentinel/not-moved-on", { member });
+  const other = checkIsSoleMaster(now, name);
   if (other !== null) return other;
-  const astray = replicasOf(now).map((one) => copies(now, one.member, name));
-  return astray.find((one) => one !== null) ?? null;
+  const replicaProblems = listReplicas(now).map((one) => checkReplicatesFrom(now, one.member, name));
+  return replicaProblems.find((one) => one !== null) ?? null;
 }
 
-export function copies(now: SentinelSnapshot, member: string, master: string): Sentence | null {
+export function checkReplicatesFrom(now: SentinelSnapshot, member: string, master: string): Message | null {
   const one = now.data.find((server) => server.member === member);
-  const replication = one === undefined ? null : replicationOf(one);
+  const replication = one === undefined ? null : getReplicationInfo(one);
   if (one === undefined || replication?.role !== "replica")
-    return sentence("redis-sentinel/is-not-replica", { member });
-  if (nameAt(now, sourceOf(one) ?? "") !== master) return sentence("redis-sentinel/copies-other", { member, master });
-  return replication.isLinkUp ? null : sentence("redis-sentinel/link-is-down", { member, master });
+    return createMessage("redis-sentinel/is-not-replica", { member });
+  if (getServerNameByAddress(now, getReplicationSource(one) ?? "") !== master) return createMessage("redis-sentinel/copies-other", { member, master });
+  return replication.isLinkUp ? null : createMessage("redis-sentinel/link-is-down", { member, master });
 }

@@ -1,51 +1,51 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction, Step } from "../../engine";
-import { loginOf } from "../../shared/redis-server/settings";
-import { nothingToDo } from "../../shared/member-process";
+import { getRedisLogin } from "../../shared/redis-server/settings";
+import { emptyPlannedSteps } from "../../shared/member-process";
 import {
-  dataAt,
-  isChained,
-  nameAt,
-  replicasOf,
-  soleMaster,
-  sourceOf,
+  findDataServerByAddress,
+  isChainedReplica,
+  getServerNameByAddress,
+  listReplicas,
+  findSoleMaster,
+  getReplicationSource,
   type DataServer,
   type SentinelSnapshot,
 } from "../snapshot";
-import { disagreement, holds, notCalm } from "./judges";
+import { checkSentinelsAgree, holds, checkSentinelsIdle } from "./judges";
 
-const copyMs = 300_000;
+const fullResyncTimeoutMs = 300_000;
 
 /** Reconfigures a replica that follows the wrong server to replicate from the master that the sentinels advertise. */
-export const repointReplica: RecoveryAction<SentinelSnapshot> = {
+export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/repoint-replica",
   risk: "R2",
   answers: ["redis-sentinel/ReplicaAstray"],
   verifyWithinMs: 60_000,
   byItself: { kind: "rejoin", answers: ["redis-sentinel/ReplicaAstray"] },
   objections: (snapshot) => {
-    const master = soleMaster(snapshot);
-    if (master === null) return [sentence("redis-sentinel/no-sole-master")];
-    return [disagreement(snapshot, master.member), notCalm(snapshot)].filter((reason) => reason !== null);
+    const master = findSoleMaster(snapshot);
+    if (master === null) return [createMessage("redis-sentinel/no-sole-master")];
+    return [checkSentinelsAgree(snapshot, master.member), checkSentinelsIdle(snapshot)].filter((reason) => reason !== null);
   },
   targets: (snapshot) =>
-    replicasOf(snapshot).map((one) => ({ target: one.member, objections: objectionsTo(snapshot, one) })),
+    listReplicas(snapshot).map((one) => ({ target: one.member, objections: listRepointBlockers(snapshot, one) })),
   plan: (snapshot, target) => {
-    const master = soleMaster(snapshot);
-    const replica = replicasOf(snapshot).find(({ member }) => member === target);
-    const before = replica === undefined ? null : sourceOf(replica);
+    const master = findSoleMaster(snapshot);
+    const replica = listReplicas(snapshot).find(({ member }) => member === target);
+    const before = replica === undefined ? null : getReplicationSource(replica);
     const { told } = snapshot;
-    if (master === null || replica === undefined || before === null || told === null) return nothingToDo;
+    if (master === null || replica === undefined || before === null || told === null) return emptyPlannedSteps;
     return {
       steps: [
-        pointAt(replica, master, told.address, [
+        buildRepointStep(replica, master, told.address, [
           holds.soleMaster(master.member),
           holds.agree(master.member),
           holds.calm(),
           holds.serving(target),
         ]),
       ],
-      warnings: [sentence("redis-sentinel/warning.whole-copy", { member: target, source: nameAt(snapshot, before) })],
+      warnings: [createMessage("redis-sentinel/warning.whole-copy", { member: target, source: getServerNameByAddress(snapshot, before) })],
       assumptions: [holds.soleMaster(master.member), holds.serving(target)],
       goal: [holds.copies({ member: target, master: master.member })],
     };
@@ -53,37 +53,37 @@ export const repointReplica: RecoveryAction<SentinelSnapshot> = {
 };
 
 /** `address` is the master's address as the sentinels advertise it. */
-export function pointAt(
+export function buildRepointStep(
   { member, node, site }: DataServer,
   master: DataServer,
   address: string,
   preconditions: readonly Condition[],
 ): Step {
   return {
-    title: sentence("redis-sentinel/step.repoint", { member, master: master.member }),
+    title: createMessage("redis-sentinel/step.repoint", { member, master: master.member }),
     node,
-    effect: { kind: "redis", login: loginOf(site), command: ["REPLICAOF", ...wordsOf(address)] },
+    effect: { kind: "redis", login: getRedisLogin(site), command: ["REPLICAOF", ...splitHostAndPort(address)] },
     changes: true,
-    deadlineMs: copyMs,
+    deadlineMs: fullResyncTimeoutMs,
     preconditions,
     postconditions: [holds.copies({ member, master: master.member })],
     // There is no rollback, because the previous source was not this deployment's master.
-    undo: { kind: "none", reason: sentence("redis-sentinel/no-undo.repointed", { member }) },
+    undo: { kind: "none", reason: createMessage("redis-sentinel/no-undo.repointed", { member }) },
   };
 }
 
-function objectionsTo(snapshot: SentinelSnapshot, one: DataServer): readonly Sentence[] {
-  const master = soleMaster(snapshot);
+function listRepointBlockers(snapshot: SentinelSnapshot, one: DataServer): readonly Message[] {
+  const master = findSoleMaster(snapshot);
   const { member } = one;
-  const source = sourceOf(one) ?? "";
-  if (master !== null && dataAt(snapshot, source) === master)
-    return [sentence("redis-sentinel/copies-it-already", { member, master: master.member })];
-  return isChained(snapshot, one)
-    ? [sentence("redis-sentinel/copies-a-replica", { member, source: nameAt(snapshot, source) })]
+  const source = getReplicationSource(one) ?? "";
+  if (master !== null && findDataServerByAddress(snapshot, source) === master)
+    return [createMessage("redis-sentinel/copies-it-already", { member, master: master.member })];
+  return isChainedReplica(snapshot, one)
+    ? [createMessage("redis-sentinel/copies-a-replica", { member, source: getServerNameByAddress(snapshot, source) })]
     : [];
 }
 
-export function wordsOf(address: string): readonly [string, string] {
+export function splitHostAndPort(address: string): readonly [string, string] {
   const at = address.lastIndexOf(":");
   return [address.slice(0, at), address.slice(at + 1)];
 }

@@ -1,32 +1,32 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Step } from "../../engine";
-import { controlObjections } from "../../shared/member-process";
-import { leadersTurn, oneAfterTheOther, turnsBy } from "../../shared/one-after-the-other";
-import { loginOf } from "../../shared/redis-server/settings";
-import { replicasOf, soleMaster, type DataServer, type SentinelSnapshot } from "../snapshot";
-import { failover } from "./failover";
+import { listControlBlockers } from "../../shared/member-process";
+import { buildLeaderTurn, createRollingRecovery, buildRollingTurns } from "../../shared/one-after-the-other";
+import { getRedisLogin } from "../../shared/redis-server/settings";
+import { listReplicas, findSoleMaster, type DataServer, type SentinelSnapshot } from "../snapshot";
+import { sentinelFailoverAction } from "./failover";
 import { checks, holds } from "./judges";
-import { memberSteps, restartMember } from "./restart";
+import { sentinelMemberSteps, restartMemberAction } from "./restart";
 
 /** Restarts the sentinels, then the replicas, then the master after it has failed over. */
-export const rollingRestart = oneAfterTheOther<SentinelSnapshot>({
+export const sentinelRollingRestartAction = createRollingRecovery<SentinelSnapshot>({
   action: "redis-sentinel/rolling-restart",
   between: { holds: holds.allCopy, check: checks.allCopy },
   turns: (snapshot) => {
-    const master = soleMaster(snapshot);
+    const master = findSoleMaster(snapshot);
     if (master === null) return [];
     const isReplica = [holds.demoted(master.member)];
     return [
-      ...turnsBy(restartMember, snapshot, [...snapshot.sentinels, ...replicasOf(snapshot)]),
-      leadersTurn(
+      ...buildRollingTurns(restartMemberAction, snapshot, [...snapshot.sentinels, ...listReplicas(snapshot)]),
+      buildLeaderTurn(
         master.member,
-        turnsBy(failover, snapshot, [master]),
-        controlObjections("redis-sentinel", master),
+        buildRollingTurns(sentinelFailoverAction, snapshot, [master]),
+        listControlBlockers("redis-sentinel", master),
         ({ steps }) => [
           ...steps,
-          keepRole(master),
-          { ...memberSteps.stop(master, isReplica), awaited: [holds.allCopy()] },
-          memberSteps.start(master, isReplica),
+          buildSaveRoleStep(master),
+          { ...sentinelMemberSteps.stop(master, isReplica), awaited: [holds.allCopy()] },
+          sentinelMemberSteps.start(master, isReplica),
         ],
       ),
     ];
@@ -34,16 +34,16 @@ export const rollingRestart = oneAfterTheOther<SentinelSnapshot>({
 });
 
 /** Saves the replica role with CONFIG REWRITE. Otherwise the old master would restart as a master. */
-function keepRole({ member, node, site }: DataServer): Step {
+function buildSaveRoleStep({ member, node, site }: DataServer): Step {
   return {
-    title: sentence("redis-sentinel/step.keepRole", { member }),
+    title: createMessage("redis-sentinel/step.keepRole", { member }),
     node,
-    effect: { kind: "redis", login: loginOf(site), command: ["CONFIG", "REWRITE"] },
+    effect: { kind: "redis", login: getRedisLogin(site), command: ["CONFIG", "REWRITE"] },
     // No probe reads the file, so only the command's reply confirms success.
     changes: false,
     deadlineMs: 10_000,
     preconditions: [holds.demoted(member)],
     postconditions: [],
-    undo: { kind: "needless", reason: sentence("redis-sentinel/no-undo.promoted") },
+    undo: { kind: "needless", reason: createMessage("redis-sentinel/no-undo.promoted") },
   };
 }

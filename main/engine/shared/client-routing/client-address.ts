@@ -1,19 +1,19 @@
 // The result of comparing the server at the client address with the leader.
 import type { EvidenceId } from "../../../../contract/model/figure";
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import { isSilence } from "../../../probe/probe";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { isTimeoutReason } from "../../../probe/probe";
 import type { Detection, HealthRule } from "../../engine";
 import { isLoopback } from "../loopback";
-import { findLeader, qualify, type Routed, type RoutedEngine, type RoutedMember } from "./routing";
+import { findRoutedLeader, qualifyMessageCode, type RoutedSnapshot, type RoutedEngine, type RoutedMember } from "./routing";
 
-type Outcome =
+type RouteOutcome =
   | { readonly kind: "leader" | "read-only" | "stranger" }
   | { readonly kind: "replica"; readonly server: string }
   /** `unchecked` means that the attempt proves nothing about the route, for example because the login was rejected. */
-  | { readonly kind: "unreachable" | "unchecked"; readonly reason: Sentence };
+  | { readonly kind: "unreachable" | "unchecked"; readonly reason: Message };
 
 /** One host's connection to the client address. */
-type Attempt = Outcome & { readonly address: string; readonly node: string; readonly evidence: EvidenceId };
+type RouteAttempt = RouteOutcome & { readonly address: string; readonly node: string; readonly evidence: EvidenceId };
 
 /** Connection failures that would also affect an application. */
 const deadRouteCodes = ["ssh/dial-refused", "wire/connection-lost", "wire/garbled", "wire/shutting-down"];
@@ -22,17 +22,17 @@ const deadRouteCodes = ["ssh/dial-refused", "wire/connection-lost", "wire/garble
  * Returns an empty list unless there is exactly one leader. No route can be correct in that case, and the engine's own
  * findings report it.
  */
-function listAttempts(members: readonly RoutedMember[]): readonly Attempt[] {
-  const leader = findLeader(members);
+function listAttempts(members: readonly RoutedMember[]): readonly RouteAttempt[] {
+  const leader = findRoutedLeader(members);
   if (leader === null) return [];
-  return members.flatMap(({ node, isReachable, clientAddress, hostAddresses }): readonly Attempt[] => {
+  return members.flatMap(({ node, isReachable, clientAddress, hostAddresses }): readonly RouteAttempt[] => {
     if (clientAddress === null || !isReachable) return [];
     const { text: address, answer } = clientAddress;
     const attempt = { address, node, evidence: answer.evidence.id };
     if (answer.kind !== "value") {
       const { reason } = answer;
       // A timeout counts against the route only if the host responded to another probe in the same poll.
-      const isDead = deadRouteCodes.includes(reason.code) || (isSilence(reason) && hostAddresses?.kind === "value");
+      const isDead = deadRouteCodes.includes(reason.code) || (isTimeoutReason(reason) && hostAddresses?.kind === "value");
       return [{ ...attempt, kind: isDead ? "unreachable" : "unchecked", reason }];
     }
     const { instanceId, acceptsWrites } = answer.value;
@@ -45,7 +45,7 @@ function listAttempts(members: readonly RoutedMember[]): readonly Attempt[] {
 }
 
 /** Returns at most one detection, because a finding about the whole cluster is identified by its code. */
-function detect(members: readonly RoutedMember[], kind: Outcome["kind"]): readonly Detection[] {
+function detectOutcome(members: readonly RoutedMember[], kind: RouteOutcome["kind"]): readonly Detection[] {
   const attempts = listAttempts(members);
   const matching = attempts.filter((attempt) => attempt.kind === kind);
   if (matching.length === 0) return [];
@@ -54,7 +54,7 @@ function detect(members: readonly RoutedMember[], kind: Outcome["kind"]): readon
   const facts = {
     address: joinDistinct(matching.map(({ address }) => address)),
     nodes: joinDistinct(matching.map(({ node }) => node)),
-    leader: findLeader(members)?.member ?? "",
+    leader: findRoutedLeader(members)?.member ?? "",
     ...(kind === "replica" && { server: joinDistinct(matching.flatMap((one) => ("server" in one ? one.server : []))) }),
   };
   const evidence = matching.map((attempt) => attempt.evidence);
@@ -62,7 +62,7 @@ function detect(members: readonly RoutedMember[], kind: Outcome["kind"]): readon
 }
 
 /** Returns why no host could check the client address, or null if one could or there is nothing to check. */
-export function findWhyUnchecked(members: readonly RoutedMember[]): Sentence | null {
+export function findUncheckedReason(members: readonly RoutedMember[]): Message | null {
   const attempts = listAttempts(members);
   const [first] = attempts;
   return first?.kind === "unchecked" && attempts.every(({ kind }) => kind === "unchecked") ? first.reason : null;
@@ -80,40 +80,40 @@ function detectDuplicates(members: readonly RoutedMember[]): readonly Detection[
   return duplicates.slice(0, 1);
 }
 
-const faults = [
-  ["ClientAddressOnReplica", (members) => detect(members, "replica")],
-  ["ClientAddressOnStranger", (members) => detect(members, "stranger")],
-  ["ClientAddressReadOnly", (members) => detect(members, "read-only")],
+const routingFaults = [
+  ["ClientAddressOnReplica", (members) => detectOutcome(members, "replica")],
+  ["ClientAddressOnStranger", (members) => detectOutcome(members, "stranger")],
+  ["ClientAddressReadOnly", (members) => detectOutcome(members, "read-only")],
   ["ClientAddressDuplicated", detectDuplicates],
-  ["ClientAddressUnreachable", (members) => detect(members, "unreachable")],
+  ["ClientAddressUnreachable", (members) => detectOutcome(members, "unreachable")],
 ] as const satisfies readonly (readonly [string, typeof detectDuplicates])[];
 
-export function createClientAddressRules<S>(engine: RoutedEngine): readonly HealthRule<Routed<S>>[] {
+export function createClientAddressRules<S>(engine: RoutedEngine): readonly HealthRule<RoutedSnapshot<S>>[] {
   return [
-    ...faults.map(([name, find]): HealthRule<Routed<S>> => ({
-      code: qualify(engine, name),
+    ...routingFaults.map(([name, find]): HealthRule<RoutedSnapshot<S>> => ({
+      code: qualifyMessageCode(engine, name),
       level: "critical",
       find: ({ clientRouting }) => find(clientRouting),
     })),
     {
-      code: qualify(engine, "ClientAddressUnchecked"),
+      code: qualifyMessageCode(engine, "ClientAddressUnchecked"),
       level: "unknown",
       find: ({ clientRouting }) => {
-        const cannotTell = findWhyUnchecked(clientRouting);
-        return cannotTell === null ? [] : detect(clientRouting, "unchecked").map((seen) => ({ ...seen, cannotTell }));
+        const cannotTell = findUncheckedReason(clientRouting);
+        return cannotTell === null ? [] : detectOutcome(clientRouting, "unchecked").map((seen) => ({ ...seen, cannotTell }));
       },
     },
   ];
 }
 
 /** Returns null if clients reach a writable leader, otherwise what they reach instead. */
-export function checkClientsReachLeader(engine: RoutedEngine, members: readonly RoutedMember[]): Sentence | null {
+export function checkClientsReachLeader(engine: RoutedEngine, members: readonly RoutedMember[]): Message | null {
   // Skip the check if the operator has removed the client address.
   if (members.every(({ clientAddress }) => clientAddress === null)) return null;
-  for (const [name, find] of faults) {
+  for (const [name, find] of routingFaults) {
     const [seen] = find(members);
-    if (seen !== undefined && seen.level !== "degraded") return sentence(qualify(engine, name), seen.facts);
+    if (seen !== undefined && seen.level !== "degraded") return createMessage(qualifyMessageCode(engine, name), seen.facts);
   }
   if (listAttempts(members).some(({ kind }) => kind === "leader")) return null;
-  return findWhyUnchecked(members) ?? sentence(qualify(engine, "client-address-not-checked"));
+  return findUncheckedReason(members) ?? createMessage(qualifyMessageCode(engine, "client-address-not-checked"));
 }

@@ -1,7 +1,7 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps, Step } from "../../engine";
-import { findWhyUnchecked } from "./client-address";
-import { findLeader, qualify, type RoutedEngine, type RoutedMember } from "./routing";
+import { findUncheckedReason } from "./client-address";
+import { findRoutedLeader, qualifyMessageCode, type RoutedEngine, type RoutedMember } from "./routing";
 
 /**
  * `promotion`: the target becomes the leader. `attested-promotion`: the same, while hosts that may still run a leader are unreachable.
@@ -25,18 +25,18 @@ export function addClientRouting(
   const movesClients = commands !== null && commands.after.length > 0;
   // While a leader exists, the client address can be checked in advance. A plan whose goal cannot be checked would end
   // in doubt.
-  const unchecked = findWhyUnchecked(members);
+  const unchecked = findUncheckedReason(members);
   return {
     ...plan,
     steps: [...(commands?.before ?? []), ...plan.steps, ...(commands?.after ?? [])],
-    goal: [...plan.goal, ...(address === undefined ? [] : [sentence(qualify(engine, "holds.clients-reach-leader"))])],
+    goal: [...plan.goal, ...(address === undefined ? [] : [createMessage(qualifyMessageCode(engine, "holds.clients-reach-leader"))])],
     warnings: [
       ...plan.warnings,
       ...(commands?.warnings ?? []),
       ...(movesClients ? [] : warnClientsNotMoved(engine, members, change.kind, address)),
     ],
     ...(unchecked !== null && {
-      objections: [...(plan.objections ?? []), sentence(qualify(engine, "client-address-blocks")), unchecked],
+      objections: [...(plan.objections ?? []), createMessage(qualifyMessageCode(engine, "client-address-blocks")), unchecked],
     }),
   };
 }
@@ -46,20 +46,20 @@ function warnClientsNotMoved(
   members: readonly RoutedMember[],
   kind: LeaderChange,
   address: string | undefined,
-): readonly Sentence[] {
+): readonly Message[] {
   const seen = members.flatMap(({ node, routers }) =>
     routers.kind === "value" ? routers.value.map((name) => `${name} (${node})`) : [],
   );
   const routers = [...new Set(seen)].join(", ");
-  const named = routers === "" ? [] : [sentence(qualify(engine, "warning.routers-seen"), { routers })];
-  if (address !== undefined) return [sentence(qualify(engine, "warning.address-not-moved"), { address }), ...named];
-  return kind === "election" ? named : [sentence(qualify(engine, "warning.clients-not-moved")), ...named];
+  const named = routers === "" ? [] : [createMessage(qualifyMessageCode(engine, "warning.routers-seen"), { routers })];
+  if (address !== undefined) return [createMessage(qualifyMessageCode(engine, "warning.address-not-moved"), { address }), ...named];
+  return kind === "election" ? named : [createMessage(qualifyMessageCode(engine, "warning.clients-not-moved")), ...named];
 }
 
-interface Commands {
+interface PromotionCommandSteps {
   readonly before: readonly Step[];
   readonly after: readonly Step[];
-  readonly warnings: readonly Sentence[];
+  readonly warnings: readonly Message[];
 }
 
 function planCommands(
@@ -68,9 +68,9 @@ function planCommands(
   candidate: RoutedMember,
   kind: LeaderChange,
   first: Step,
-): Commands {
+): PromotionCommandSteps {
   const makeStep = (
-    title: Sentence,
+    title: Message,
     on: RoutedMember,
     script: string | undefined,
     preconditions: readonly Condition[],
@@ -90,7 +90,7 @@ function planCommands(
       deadlineMs: commandDeadlineMs,
       preconditions,
       postconditions: [],
-      undo: { kind: "needless", reason: sentence(qualify(engine, "promotion-command-stays")) },
+      undo: { kind: "needless", reason: createMessage(qualifyMessageCode(engine, "promotion-command-stays")) },
     };
     return [step];
   };
@@ -99,24 +99,24 @@ function planCommands(
   const unreachable = members.filter(({ isReachable }) => !isReachable);
   const fences = (kind === "attested-promotion" ? unreachable : []).flatMap(({ node, settings }) =>
     makeStep(
-      sentence(qualify(engine, "step.fence-host"), { node }),
+      createMessage(qualifyMessageCode(engine, "step.fence-host"), { node }),
       candidate,
       settings.fenceCommand,
       first.preconditions,
     ),
   );
   const before = reachable.flatMap((one) => {
-    const title = sentence(qualify(engine, "step.before-promotion"), { node: one.node });
+    const title = createMessage(qualifyMessageCode(engine, "step.before-promotion"), { node: one.node });
     return makeStep(title, one, one.settings.beforePromotionCommand, first.preconditions);
   });
-  const leads = sentence(qualify(engine, "holds.leads-alone"), { member: candidate.member });
+  const leads = createMessage(qualifyMessageCode(engine, "holds.leads-alone"), { member: candidate.member });
   const after = reachable.flatMap((one) => {
-    const title = sentence(qualify(engine, "step.after-promotion"), { node: one.node });
+    const title = createMessage(qualifyMessageCode(engine, "step.after-promotion"), { node: one.node });
     return makeStep(title, one, one.settings.afterPromotionCommand, [leads]);
   });
   const skipped = unreachable
     .filter(({ settings }) => Boolean(settings.beforePromotionCommand) || Boolean(settings.afterPromotionCommand))
-    .map(({ node }) => sentence(qualify(engine, "warning.commands-skipped"), { node }));
+    .map(({ node }) => createMessage(qualifyMessageCode(engine, "warning.commands-skipped"), { node }));
   return { before: [...fences, ...before], after, warnings: skipped };
 }
 
@@ -125,8 +125,8 @@ export function checkLeadsAlone(
   engine: RoutedEngine,
   members: readonly RoutedMember[],
   member: string,
-): Sentence | null {
+): Message | null {
   const own = members.find((one) => one.member === member)?.server?.instanceId;
-  const isLeader = own !== undefined && own === findLeader(members)?.server?.instanceId;
-  return isLeader ? null : sentence(qualify(engine, "does-not-lead-alone"), { member });
+  const isLeader = own !== undefined && own === findRoutedLeader(members)?.server?.instanceId;
+  return isLeader ? null : createMessage(qualifyMessageCode(engine, "does-not-lead-alone"), { member });
 }

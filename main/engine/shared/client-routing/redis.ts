@@ -1,12 +1,12 @@
-import { fieldsOf, type RedisInfo } from "../../../probe/parse/redis-info";
-import { wordsOf } from "../../../probe/parse/redis-reply";
+import { parseInfoFields, type RedisInfo } from "../../../probe/parse/redis-info";
+import { parseStringReply } from "../../../probe/parse/redis-reply";
 import type { Probe, Reading } from "../../../probe/probe";
-import { tlsOf, type TlsSettings } from "../tls";
+import { getTlsOptions, type TlsSettings } from "../tls";
 import type { RoutedMember, ServerIdentity } from "./routing";
 import type { RoutingSettings } from "./settings";
 
 function parseIdentity(text: string): ServerIdentity {
-  const fields = fieldsOf(wordsOf("the server at the client address", text));
+  const fields = parseInfoFields(parseStringReply("the server at the client address", text));
   return { instanceId: fields.text("run_id"), acceptsWrites: fields.text("role") === "master" };
 }
 
@@ -17,7 +17,7 @@ export function createRedisProbe(
   const login = {
     target: { kind: "tcp", ...target },
     user: settings.clientUser || settings.user,
-    tls: tlsOf({ ...settings, tls: settings.clientTls, serverName: "" }),
+    tls: getTlsOptions({ ...settings, tls: settings.clientTls, serverName: "" }),
   } as const;
   return { ask: { kind: "redis", login, command: ["INFO"], endsSession: true }, parse: parseIdentity };
 }

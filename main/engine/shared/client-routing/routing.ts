@@ -1,4 +1,4 @@
-import type { Code } from "../../../../contract/i18n/message";
+import type { MessageCode } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { RoutingSettings } from "./settings";
 
@@ -29,22 +29,22 @@ export interface RoutedMember {
   readonly routers: Reading<readonly string[]>;
 }
 
-export type Routed<S> = S & { readonly clientRouting: readonly RoutedMember[] };
+export type RoutedSnapshot<S> = S & { readonly clientRouting: readonly RoutedMember[] };
 
 /** Returns the only member that leads, or null if none or several do. */
-export function findLeader(members: readonly RoutedMember[]): RoutedMember | null {
+export function findRoutedLeader(members: readonly RoutedMember[]): RoutedMember | null {
   const leaders = members.filter(({ server }) => server?.isLeader === true);
   // An inventory may list one server under two addresses.
   return new Set(leaders.map(({ server }) => server?.instanceId)).size === 1 ? (leaders[0] ?? null) : null;
 }
 
-type MessageName<C = Code> = C extends `postgresql/${infer Name}`
-  ? `${RoutedEngine}/${Name}` extends Code
+type MessageName<C = MessageCode> = C extends `postgresql/${infer Name}`
+  ? `${RoutedEngine}/${Name}` extends MessageCode
     ? Name
     : never
   : never;
 
 /** Returns the engine's own code for a message that all routed engines share. */
-export function qualify<N extends MessageName>(engine: RoutedEngine, name: N): `${RoutedEngine}/${N}` {
+export function qualifyMessageCode<N extends MessageName>(engine: RoutedEngine, name: N): `${RoutedEngine}/${N}` {
   return `${engine}/${name}`;
 }

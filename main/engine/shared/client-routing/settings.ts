@@ -1,4 +1,4 @@
-import type { SettingFields, Site } from "../../engine";
+import type { SettingFields, MemberConfig } from "../../engine";
 
 /** How applications reach the leader. Discovery never fills these in. */
 export const clientAddressSettings = {
@@ -30,5 +30,5 @@ export const fenceSettings = {
 } as const satisfies SettingFields;
 
 /** Every routed engine has a client address; its adapter declares which of the other settings it supports. */
-export type RoutingSettings = Site<typeof clientAddressSettings>["settings"] &
-  Partial<Site<typeof clientDatabaseSettings & typeof promotionCommandSettings & typeof fenceSettings>["settings"]>;
+export type RoutingSettings = MemberConfig<typeof clientAddressSettings>["settings"] &
+  Partial<MemberConfig<typeof clientDatabaseSettings & typeof promotionCommandSettings & typeof fenceSettings>["settings"]>;

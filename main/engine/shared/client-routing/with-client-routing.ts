@@ -1,12 +1,12 @@
-import { sentence, type Catalogue, type Language } from "../../../../contract/i18n/message";
-import { NotThere, ParseError, type Probe, type Probes, type Readings } from "../../../probe/probe";
-import type { Engine, MemberReadings, RecoveryAction, SettingFields, Site } from "../../engine";
+import { createMessage, type Catalogue, type Language } from "../../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError, type Probe, type Probes, type Readings } from "../../../probe/probe";
+import type { Engine, MemberReadings, RecoveryAction, SettingFields, MemberConfig } from "../../engine";
 import { addressesScript, parseAddresses } from "../host-addresses";
 import { checkClientsReachLeader, createClientAddressRules } from "./client-address";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { addClientRouting, checkLeadsAlone, type LeaderChange } from "./promotion";
-import { qualify, type Routed, type RoutedEngine, type RoutedMember, type ServerIdentity } from "./routing";
+import { qualifyMessageCode, type RoutedSnapshot, type RoutedEngine, type RoutedMember, type ServerIdentity } from "./routing";
 import { clientAddressSettings, type RoutingSettings } from "./settings";
 
 /** What client routing needs to know about an engine. */
@@ -17,14 +17,14 @@ export interface RoutingAdapter<F extends SettingFields, P extends Probes> {
   /** The recoveries that change the leader, by action. */
   readonly leaderChanges: Readonly<Record<string, LeaderChange>>;
   /** Returns the address of the member's data server, or null if the member has none. */
-  locateServer(site: Site<F>): { readonly host: string; readonly port: number } | null;
+  locateServer(site: MemberConfig<F>): { readonly host: string; readonly port: number } | null;
   identifyServer(readings: Readings<P>): RoutedMember["server"];
   /**
    * Creates the client address probe. It must open a new connection each time, because an existing one stays with the
    * old server after the address moves.
    */
   createProbe(
-    settings: Site<F>["settings"] & RoutingSettings,
+    settings: MemberConfig<F>["settings"] & RoutingSettings,
     target: { readonly host: string; readonly port: number },
   ): Probe<ServerIdentity>;
 }
@@ -41,7 +41,7 @@ function parseRouters(text: string): readonly string[] {
   const names = [...new Set([...text.matchAll(/^router (\S+)$/gm)].flatMap(([, name]) => name ?? []))];
   const last = text.trim().split("\n").at(-1);
   if (last !== "seen" && last !== "hidden") throw new ParseError("the programs that route clients", text);
-  if (last === "hidden" && names.length === 0) throw new NotThere(sentence("probe/processes-hidden"));
+  if (last === "hidden" && names.length === 0) throw new ValueUnavailableError(createMessage("probe/processes-hidden"));
   return names;
 }
 
@@ -58,13 +58,13 @@ interface RoutingProbes {
 export function withClientRouting<F extends SettingFields, P extends Probes, S extends object>(
   adapter: RoutingAdapter<F, P>,
   engine: Engine<F, P, S>,
-): Engine<F, P, Routed<S>> {
+): Engine<F, P, RoutedSnapshot<S>> {
   const id = adapter.engine;
   const qualifyAll = (language: Language, shared: Catalogue): Catalogue => ({
     ...Object.fromEntries(Object.entries(shared).map(([name, text]) => [`${id}/${name}`, text])),
     ...engine.messages[language],
   });
-  const extend = (recovery: RecoveryAction<S>): RecoveryAction<Routed<S>> => {
+  const extend = (recovery: RecoveryAction<S>): RecoveryAction<RoutedSnapshot<S>> => {
     const kind = adapter.leaderChanges[recovery.action];
     if (kind === undefined) return recovery;
     return {
@@ -85,9 +85,9 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
     health: [...engine.health, ...createClientAddressRules<S>(id)],
     recoveries: engine.recoveries.map(extend),
     judge: (snapshot, condition) => {
-      if (condition.code === qualify(id, "holds.clients-reach-leader"))
+      if (condition.code === qualifyMessageCode(id, "holds.clients-reach-leader"))
         return checkClientsReachLeader(id, snapshot.clientRouting);
-      if (condition.code === qualify(id, "holds.leads-alone"))
+      if (condition.code === qualifyMessageCode(id, "holds.leads-alone"))
         return checkLeadsAlone(id, snapshot.clientRouting, String(condition.facts["member"]));
       return engine.judge(snapshot, condition);
     },
@@ -95,13 +95,13 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
 }
 
 /** The cast is safe because `withClientRouting` adds these fields to every member's settings. */
-function readSettings<F extends SettingFields>(site: Site<F>): Site<F>["settings"] & RoutingSettings {
-  return site.settings as Site<F>["settings"] & RoutingSettings;
+function readSettings<F extends SettingFields>(site: MemberConfig<F>): MemberConfig<F>["settings"] & RoutingSettings {
+  return site.settings as MemberConfig<F>["settings"] & RoutingSettings;
 }
 
 function findTarget<F extends SettingFields, P extends Probes>(
   adapter: RoutingAdapter<F, P>,
-  site: Site<F>,
+  site: MemberConfig<F>,
 ): { readonly host: string; readonly port: number } | null {
   const { clientHost, clientPort } = readSettings(site);
   const server = adapter.locateServer(site);
@@ -111,7 +111,7 @@ function findTarget<F extends SettingFields, P extends Probes>(
 
 function createProbes<F extends SettingFields, P extends Probes>(
   adapter: RoutingAdapter<F, P>,
-  site: Site<F>,
+  site: MemberConfig<F>,
 ): Partial<RoutingProbes> {
   if (adapter.locateServer(site) === null) return {};
   const target = findTarget(adapter, site);

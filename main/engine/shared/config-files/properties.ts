@@ -1,5 +1,5 @@
 import { parseLines } from "dot-properties";
-import { quote } from "../../../ssh/quote";
+import { quoteShellArgs } from "../../../ssh/quote";
 
 /**
  * Prints the entries whose key matches, exactly as they are written. Continuation lines are joined before the key is tested, so a line
@@ -28,17 +28,17 @@ END { if (open) finish() }`;
  */
 export function buildPropertiesFilter(label: string, keys: readonly string[]): string {
   const wanted = `^(${keys.map((key) => key.replaceAll(".", "[.]").replaceAll("*", ".*")).join("|")})$`;
-  return quote(["awk", "-v", `label=${label} `, "-v", `wanted=${wanted}`, filterProgram]);
+  return quoteShellArgs(["awk", "-v", `label=${label} `, "-v", `wanted=${wanted}`, filterProgram]);
 }
 
 /** Parses the lines that the filter with this label printed. Values are trimmed, as Kafka and ZooKeeper trim them; the last entry wins. */
 export function parseFilteredProperties(label: string, output: string): ReadonlyMap<string, string> {
-  const entries = parseLines(selectLabelled(label, output)).filter((line) => typeof line !== "string");
+  const entries = parseLines(selectLabelledLines(label, output)).filter((line) => typeof line !== "string");
   return new Map(entries.map(([key = "", value = ""]) => [key, value.trim()]));
 }
 
 /** Returns the output lines that start with `label`, with the label removed. */
-export function selectLabelled(label: string, output: string): string {
+export function selectLabelledLines(label: string, output: string): string {
   const lines = output.split("\n").filter((line) => line.startsWith(`${label} `));
   return lines.map((line) => `${line.slice(label.length + 1)}\n`).join("");
 }

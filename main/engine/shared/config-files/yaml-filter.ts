@@ -1,7 +1,7 @@
-import { quote } from "../../../ssh/quote";
+import { quoteShellArgs } from "../../../ssh/quote";
 
 /** The placeholder for values that must not leave the host. */
-export const withheld = "withheld";
+export const withheldPlaceholder = "withheld";
 
 /**
  * Copies the structure of a YAML file and replaces its content: a key is printed only if it is listed, and a scalar only if it is the
@@ -94,9 +94,9 @@ export interface YamlKeys {
 export function buildYamlFilter(label: string, { values, sections }: YamlKeys): string {
   const variables = [
     `label=${label} `,
-    `mask=${withheld}`,
+    `mask=${withheldPlaceholder}`,
     `values=${values.join(" ")}`,
     `parents=${sections.join(" ")}`,
   ];
-  return `LC_ALL=C ${quote(["awk", ...variables.flatMap((variable) => ["-v", variable]), filterProgram])}`;
+  return `LC_ALL=C ${quoteShellArgs(["awk", ...variables.flatMap((variable) => ["-v", variable]), filterProgram])}`;
 }

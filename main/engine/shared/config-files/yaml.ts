@@ -1,5 +1,5 @@
 import { parseDocument } from "yaml";
-import { selectLabelled } from "./properties";
+import { selectLabelledLines } from "./properties";
 
 export interface YamlSettings {
   /** False if a file is not valid YAML; it then contributes no settings. */
@@ -16,9 +16,9 @@ export interface YamlSettings {
 
 /** Parses what the YAML filter with this label printed. A line `LABEL-next` separates files; later files override earlier ones key by key. */
 export function parseFilteredYaml(label: string, output: string): YamlSettings {
-  const files = output.split(`${label}-next\n`).map((part) => parseFile(selectLabelled(label, part)));
+  const files = output.split(`${label}-next\n`).map((part) => parseFile(selectLabelledLines(label, part)));
   const find = (path: readonly string[]): readonly unknown[] =>
-    files.map((file) => descend(file, path)).findLast((found) => found.length > 0) ?? [];
+    files.map((file) => findAtPath(file, path)).findLast((found) => found.length > 0) ?? [];
   const list = (...path: readonly string[]): readonly string[] =>
     find(path)
       .flat()
@@ -45,10 +45,10 @@ function parseFile(text: string): unknown {
   }
 }
 
-function descend(node: unknown, path: readonly string[]): readonly unknown[] {
+function findAtPath(node: unknown, path: readonly string[]): readonly unknown[] {
   const [key, ...rest] = path;
   if (key === undefined) return [node];
-  if (Array.isArray(node)) return node.flatMap((item) => descend(item, path));
+  if (Array.isArray(node)) return node.flatMap((item) => findAtPath(item, path));
   if (typeof node !== "object" || node === null || !Object.hasOwn(node, key)) return [];
-  return descend((node as Readonly<Record<string, unknown>>)[key], rest);
+  return findAtPath((node as Readonly<Record<string, unknown>>)[key], rest);
 }

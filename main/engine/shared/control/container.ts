@@ -14,22 +14,22 @@ type Runtime = Pick<Container, "runtime" | "runAs" | "ownerUid">;
  * Returns the arguments that invoke the runtime. A rootless runtime finds its state through XDG_RUNTIME_DIR, which sudo
  * does not set.
  */
-export function runtimeWords({ runtime, ownerUid }: Runtime): Command["argv"] {
+export function getRuntimeArgv({ runtime, ownerUid }: Runtime): Command["argv"] {
   if (ownerUid === undefined) return [runtime];
   const directory = `/run/user/${ownerUid}`;
   const socket = runtime === "docker" ? [`DOCKER_HOST=unix://${directory}/docker.sock`] : [];
   return ["env", `XDG_RUNTIME_DIR=${directory}`, ...socket, runtime];
 }
 
-export function runtimeCommand(container: Runtime, ...words: readonly string[]): Command {
-  return { argv: [...runtimeWords(container), ...words], ...(container.runAs !== "" && { runAs: container.runAs }) };
+export function buildRuntimeCommand(container: Runtime, ...args: readonly string[]): Command {
+  return { argv: [...getRuntimeArgv(container), ...args], ...(container.runAs !== "" && { runAs: container.runAs }) };
 }
 
 /**
  * Maps a path as the server sees it to the path on the host, which also exists while the container is stopped.
  * Returns null if the path is not on a mounted volume.
  */
-export function hostPath(control: ServiceControl | null, path: string): string | null {
+export function mapPathToHost(control: ServiceControl | null, path: string): string | null {
   const container = findContainer(control);
   if (container === null) return path;
   const [mount] = container.mounts
@@ -40,7 +40,7 @@ export function hostPath(control: ServiceControl | null, path: string): string |
 }
 
 /** Maps the server's listen address to the address at which its host can connect to it. */
-export function dialAddress(
+export function toDialAddress(
   control: ServiceControl | null,
   host: string,
   port: number,
@@ -59,7 +59,7 @@ export function dialAddress(
 
 const noRuntimeScript = 'echo "$1 must run in a container that Docker and Podman do not list." >&2; exit 1';
 
-/** Returns true for the placeholder command that `toolCommand` builds if the container runtime is unknown. */
+/** Returns true for the placeholder command that `buildToolCommand` builds if the container runtime is unknown. */
 export function lacksRuntime({ argv }: Command): boolean {
   return argv.includes(noRuntimeScript);
 }
@@ -68,7 +68,7 @@ export function lacksRuntime({ argv }: Command): boolean {
  * Builds the command that runs one of the server's tools as the server's account, with paths as the server sees them.
  * For a stopped container the tool runs in a temporary container with the same image, volumes and network.
  */
-export function toolCommand(
+export function buildToolCommand(
   control: ServiceControl | null,
   account: string,
   argv: Command["argv"],
@@ -79,7 +79,7 @@ export function toolCommand(
   const { name, user, image, mounts, networkMode, isRemovedOnStop, unit } = container;
   // Without a known runtime the command fails and says why; it must never run on the host instead.
   if (container.runtime === "other") return { argv: ["/bin/sh", "-c", noRuntimeScript, "sh", argv[0]] };
-  if (state === "running") return runtimeCommand(container, "exec", "-i", "-u", user, name, ...argv);
+  if (state === "running") return buildRuntimeCommand(container, "exec", "-i", "-u", user, name, ...argv);
   const volumes =
     isRemovedOnStop || unit !== undefined
       ? mounts
@@ -90,8 +90,8 @@ export function toolCommand(
           ])
       : ["--volumes-from", name];
   const network = networkMode === "" || networkMode === "default" ? [] : ["--network", networkMode];
-  const [program, ...words] = argv;
+  const [program, ...args] = argv;
   // No tool creates device nodes, and a runtime that is itself confined cannot grant that capability.
   const options = ["--rm", "-i", "--cap-drop", "MKNOD", "-u", user, ...network, ...volumes, "--entrypoint", program];
-  return runtimeCommand(container, "run", ...options, image, ...words);
+  return buildRuntimeCommand(container, "run", ...options, image, ...args);
 }

@@ -1,19 +1,19 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import type { Command, Limits, NodeAccess, Output } from "../../../ssh/access";
-import { quote } from "../../../ssh/quote";
-import { sudoersFor } from "../../../ssh/shell/sudo";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { Command, CommandLimits, NodeAccess, CommandOutput } from "../../../ssh/access";
+import { quoteShellArgs } from "../../../ssh/quote";
+import { buildSudoersRules } from "../../../ssh/shell/sudo";
 import type { HostProcess } from "../../engine";
 
 /** Whether sudo lets the login user run a command. `asks` means that sudo requires a password first. */
-export type Permission = "yes" | "asks" | "no";
+export type SudoPermission = "yes" | "asks" | "no";
 
 /** `sudo -v` refuses an account without any rule before it asks for a password, which `sudo -l` does not. */
-const mayFunction = `may() { said=$(sudo -n -l "$@" 2>&1) && { echo yes; return; }
+const sudoCheckFunction = `may() { said=$(sudo -n -l "$@" 2>&1) && { echo yes; return; }
  case $said in *"password is required"*) said=$(sudo -n -v 2>&1);; *"command not found"*) echo yes; return;; esac
  case $said in *"password is required"*) echo asks;; *) echo no;; esac; }
 command -v sudo >/dev/null || may() { echo no; }`;
 
-const permissionLimits: Limits = { deadlineMs: 20_000, maxBytes: 1 << 16 };
+const permissionLimits: CommandLimits = { deadlineMs: 20_000, maxBytes: 1 << 16 };
 
 async function readLogin(access: NodeAccess): Promise<{ readonly account: string; readonly isRoot: boolean }> {
   await access.ready();
@@ -25,32 +25,32 @@ async function readLogin(access: NodeAccess): Promise<{ readonly account: string
 export async function checkPermissions(
   access: NodeAccess,
   commands: readonly Command[],
-): Promise<readonly Permission[]> {
+): Promise<readonly SudoPermission[]> {
   const { account, isRoot } = await readLogin(access);
   const needsSudo = ({ runAs }: Command): boolean => !isRoot && runAs !== undefined && runAs !== account;
   if (!commands.some(needsSudo)) return commands.map(() => "yes");
   const lines = commands.map((command) =>
-    needsSudo(command) ? `may ${quote(["-u", command.runAs ?? "root", "--", ...command.argv])}` : "echo yes",
+    needsSudo(command) ? `may ${quoteShellArgs(["-u", command.runAs ?? "root", "--", ...command.argv])}` : "echo yes",
   );
   // The script is passed on stdin because an argument holds 128 KiB at most.
-  const stdin = [mayFunction, ...lines.map((line) => `${line} </dev/null`), ""].join("\n");
-  const answers = (await access.run({ argv: ["/bin/sh", "-s"], stdin }, permissionLimits)).stdout.split("\n");
+  const stdin = [sudoCheckFunction, ...lines.map((line) => `${line} </dev/null`), ""].join("\n");
+  const results = (await access.run({ argv: ["/bin/sh", "-s"], stdin }, permissionLimits)).stdout.split("\n");
   // If the check gave no result, running the command will show whether it is allowed.
-  return commands.map((_, at) => (["yes", "no"] as const).find((known) => known === answers[at]) ?? "asks");
+  return commands.map((_, at) => (["yes", "no"] as const).find((known) => known === results[at]) ?? "asks");
 }
 
 /**
  * Lists the commands that the login user may not run. Prompts for the sudo password if sudo requires it. Throws
  * SshError.
  */
-export async function findForbidden(access: NodeAccess, commands: readonly Command[]): Promise<readonly Command[]> {
+export async function findForbiddenCommands(access: NodeAccess, commands: readonly Command[]): Promise<readonly Command[]> {
   const permissions = await checkPermissions(access, commands);
   const forbidden: Command[] = [];
   let hasPassword = true;
   for (const [at, command] of commands.entries()) {
     if (permissions[at] === "yes") continue;
     // Stop trying after a missing or wrong password, because each further attempt could lock the account.
-    const output: Output | null =
+    const output: CommandOutput | null =
       permissions[at] === "asks" && hasPassword
         ? await access.run({ ...command, checksPermissionOnly: true }, permissionLimits)
         : null;
@@ -61,18 +61,18 @@ export async function findForbidden(access: NodeAccess, commands: readonly Comma
 }
 
 /** Explains that the login user may not run these commands, with the sudoers lines that would allow them. */
-export function describeMissingRights(access: NodeAccess, commands: readonly Command[]): Sentence {
+export function describeMissingRights(access: NodeAccess, commands: readonly Command[]): Message {
   const state = access.state();
   const account = state.state === "ready" ? state.account : "";
-  return sentence("control/sudo-missing", {
+  return createMessage("control/sudo-missing", {
     node: access.node,
     account,
-    sudoers: sudoersFor(account, commands).trim(),
+    sudoers: buildSudoersRules(account, commands).trim(),
   });
 }
 
 /** True if sudo declined to run the command. */
-export function wasRefusedBySudo({ ending, stderr }: Output): boolean {
+export function wasRefusedBySudo({ ending, stderr }: CommandOutput): boolean {
   const refusal =
     /^sudo: .*(password|tty)|^Sorry, user |not in the sudoers|not allowed to run this command|no password was/m;
   return ending.kind === "exited" && ending.code === 1 && refusal.test(stderr);
@@ -82,9 +82,9 @@ export function wasRefusedBySudo({ ending, stderr }: Output): boolean {
 export async function runIfAllowed(
   access: NodeAccess,
   command: Command,
-  limits: Limits,
+  limits: CommandLimits,
   mayPrompt = true,
-): Promise<Output | null> {
+): Promise<CommandOutput | null> {
   const [permission] = await checkPermissions(access, [command]);
   if (permission === "no" || (permission === "asks" && !mayPrompt)) return null;
   const output = await access.run(command, limits);
@@ -99,9 +99,9 @@ export async function runIfAllowed(
 export async function runElevated(
   access: NodeAccess,
   argv: Command["argv"],
-  limits: Limits,
+  limits: CommandLimits,
   account = "root",
-): Promise<{ readonly output: Output; readonly problem: Sentence | null }> {
+): Promise<{ readonly output: CommandOutput; readonly problem: Message | null }> {
   const command = { argv, runAs: account };
   const output = await runIfAllowed(access, command, limits);
   if (output !== null) return { output, problem: null };
@@ -109,7 +109,7 @@ export async function runElevated(
 }
 
 /** Returns the path by which the host reaches a file that the running process knows as `path`. */
-export function processPath({ root = "", workingDirectory, pid }: HostProcess, path: string): string {
+export function toProcessFilePath({ root = "", workingDirectory, pid }: HostProcess, path: string): string {
   if (path === "") return "";
   if (path.startsWith("/")) return `${root}${path}`;
   return workingDirectory === "" ? `/proc/${pid}/cwd/${path}` : `${root}${workingDirectory.replace(/\/$/, "")}/${path}`;
@@ -123,18 +123,18 @@ export async function readProcessFile(
   access: NodeAccess,
   process: HostProcess,
   path: string,
-): Promise<{ readonly text: string } | { readonly problem: Sentence }> {
-  const limits: Limits = { deadlineMs: 15_000, maxBytes: 1 << 20 };
-  const argv = ["cat", "--", processPath(process, path)] as const;
+): Promise<{ readonly text: string } | { readonly problem: Message }> {
+  const limits: CommandLimits = { deadlineMs: 15_000, maxBytes: 1 << 20 };
+  const argv = ["cat", "--", toProcessFilePath(process, path)] as const;
   const asLogin = await access.run({ argv }, limits);
   const isDenied = asLogin.stderr.includes("Permission denied") || (process.root ?? "") !== "";
   const { output, problem } =
     !hasSucceeded(asLogin) && isDenied ? await runElevated(access, argv, limits) : { output: asLogin, problem: null };
   if (hasSucceeded(output)) return { text: output.stdout };
   const said = output.stderr.trim() || output.ending.kind;
-  return { problem: problem ?? sentence("control/file-unreadable", { node: access.node, path, said }) };
+  return { problem: problem ?? createMessage("control/file-unreadable", { node: access.node, path, said }) };
 }
 
-export function hasSucceeded({ ending }: Output): boolean {
+export function hasSucceeded({ ending }: CommandOutput): boolean {
   return ending.kind === "exited" && ending.code === 0;
 }

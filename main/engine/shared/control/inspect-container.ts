@@ -1,12 +1,12 @@
 import type { Command } from "../../../ssh/access";
 import type { Container } from "../service-control";
-import { runtimeCommand } from "./container";
+import { buildRuntimeCommand } from "./container";
 
 /**
  * The result of inspecting a container. The query selects specific fields so that the environment and the arguments
  * stay on the host.
  */
-export interface Inspection extends Pick<
+export interface ContainerInspection extends Pick<
   Container,
   | "id"
   | "name"
@@ -28,7 +28,7 @@ export interface Inspection extends Pick<
   readonly isSwarmTask: boolean;
 }
 
-const label = (name: string): string => `(index .Config.Labels "${name}")`;
+const toLabelTemplate = (name: string): string => `(index .Config.Labels "${name}")`;
 const fields = {
   id: ".ID",
   name: ".Name",
@@ -41,17 +41,17 @@ const fields = {
   mounts: ".Mounts",
   ports: ".NetworkSettings.Ports",
   networks: ".NetworkSettings.Networks",
-  compose: label("com.docker.compose.project"),
-  unit: label("PODMAN_SYSTEMD_UNIT"),
-  pod: label("io.kubernetes.pod.name"),
-  task: label("com.docker.swarm.task.id"),
+  compose: toLabelTemplate("com.docker.compose.project"),
+  unit: toLabelTemplate("PODMAN_SYSTEMD_UNIT"),
+  pod: toLabelTemplate("io.kubernetes.pod.name"),
+  task: toLabelTemplate("com.docker.swarm.task.id"),
 };
 const format = `[${Object.values(fields)
   .map((field) => `{{json ${field}}}`)
   .join(",")}]`;
 
-export function inspectCommand(runtime: Parameters<typeof runtimeCommand>[0], nameOrId: string): Command {
-  return runtimeCommand(runtime, "container", "inspect", "--format", format, nameOrId);
+export function buildInspectCommand(runtime: Parameters<typeof buildRuntimeCommand>[0], nameOrId: string): Command {
+  return buildRuntimeCommand(runtime, "container", "inspect", "--format", format, nameOrId);
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -59,8 +59,8 @@ const asFields = (value: unknown): Fields => (typeof value === "object" && value
 const asList = (value: unknown): readonly Fields[] => Object.values(asFields(value)).map(asFields);
 const asText = (value: unknown): string => (typeof value === "string" ? value : "");
 
-/** Returns null if the text is not valid output of `inspectCommand`. */
-export function parseInspection(text: string): Inspection | null {
+/** Returns null if the text is not valid output of `buildInspectCommand`. */
+export function parseInspection(text: string): ContainerInspection | null {
   let values: unknown;
   try {
     values = JSON.parse(text);

@@ -1,12 +1,12 @@
 import type { Command } from "../../../ssh/access";
-import { quote } from "../../../ssh/quote";
+import { quoteShellArgs } from "../../../ssh/quote";
 import type { ServiceControl } from "../service-control";
 import { listCommandFragments } from "./identity";
 
 /** The control method of a process that Evenkeel starts directly, without a service manager. */
-export type Launched = Extract<ServiceControl, { kind: "plain" | "script" }>;
+export type LaunchedControl = Extract<ServiceControl, { kind: "plain" | "script" }>;
 
-export function startArguments(control: Launched): Command["argv"] {
+export function getStartArguments(control: LaunchedControl): Command["argv"] {
   return control.kind === "plain" ? control.argv : control.start;
 }
 
@@ -14,17 +14,17 @@ export function startArguments(control: Launched): Command["argv"] {
  * A foreground process is watched for this many tenths of a second, long enough to catch a bad option or a missing
  * file.
  */
-const watchTenths = "15";
+const startWatchDeciseconds = "15";
 
 /**
  * Sets `$at` to the prefix of this member's state files: `.out` (first output), `.rc` (exit code), `.from` (size of the output file
  * before the start) and `.env` (withheld variables). They are in memory and only the account can read them.
  */
-const locateState = `given=$PATH; PATH=/usr/sbin:/usr/bin:/sbin:/bin; at=/dev/shm/evenkeel.$(id -u)`;
-const createState = `${locateState}
+const locateStateScript = `given=$PATH; PATH=/usr/sbin:/usr/bin:/sbin:/bin; at=/dev/shm/evenkeel.$(id -u)`;
+const createStateScript = `${locateStateScript}
 mkdir -p -m 700 "$at" && [ -O "$at" ] && [ ! -L "$at" ] || { echo "$at belongs to another account or cannot be created" >&2; exit 1; }
 at=$at/$1`;
-const printOutput = `head -c 4096 "$at.out" 2>/dev/null; from=$(cat "$at.from" 2>/dev/null)
+const printOutputScript = `head -c 4096 "$at.out" 2>/dev/null; from=$(cat "$at.from" 2>/dev/null)
 if [ -r "$log" ]; then [ "$(wc -c <"$log")" -gt "\${from:-0}" ] || from=0; tail -c "+$((from + 1))" "$log" | head -c 4096; fi`;
 
 /**
@@ -35,30 +35,30 @@ const detachedScript = `at=$1 log=$2 given=$3; shift 3
 run() { (PATH=$given; exec "$@") </dev/null 2>&1; echo $? >"$at.rc"; }
 if [ "$log" ]; then run "$@" >>"$log"; else run "$@" | { dd bs=1 count=16384 of="$at.out" 2>/dev/null; cat >/dev/null; }; fi`;
 
-const startScript = `${createState} log=$3 tenths=$4 detached=$7
+const startScript = `${createStateScript} log=$3 tenths=$4 detached=$7
 cd "$2" || exit; rm -f "$at.rc" "$at.out" "$at.from"; [ ! -r "$log" ] || wc -c <"$log" >"$at.from"
 [ ! -e "$at.env" ] || while IFS= read -r line; do export "$line"; done <"$at.env"
 umask "$5"; [ -z "$6" ] || ulimit -Sn "$6" || echo "The limit of open files stays at $(ulimit -Sn)."
 shift 7; setsid /bin/sh -c "$detached" sh "$at" "\${tenths:+$log}" "$given" "$@" </dev/null >/dev/null 2>&1 &
 while [ ! -s "$at.rc" ] && [ "$tenths" != 0 ]; do sleep 0.1; tenths=\${tenths:+$((tenths - 1))}; done
 code=$(cat "$at.rc" 2>/dev/null); [ "\${code:-0}" != 0 ] || exit 0
-sleep 0.2; ${printOutput}; exit "$code"`;
+sleep 0.2; ${printOutputScript}; exit "$code"`;
 
 /**
  * Returns the base name of the member's state files. An FNV-1a hash is enough to distinguish the servers of one
  * account.
  */
-function nameState(control: Launched): string {
+function getStateFileName(control: LaunchedControl): string {
   let hash = 0x811c9dc5;
-  for (const character of [control.workingDirectory, ...startArguments(control)].join("\0"))
+  for (const character of [control.workingDirectory, ...getStartArguments(control)].join("\0"))
     hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), 0x01000193);
   return (hash >>> 0).toString(16);
 }
 
-function runScript(control: Launched, account: string, script: string, ...words: readonly string[]): Command {
+function buildScriptCommand(control: LaunchedControl, account: string, script: string, ...words: readonly string[]): Command {
   const { environment = {} } = control;
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-  const shell = ["/bin/sh", "-c", script, "sh", nameState(control), ...words] as const;
+  const shell = ["/bin/sh", "-c", script, "sh", getStateFileName(control), ...words] as const;
   if (variables.length === 0) return { argv: shell, runAs: account };
   // An environment without PATH is incomplete, because the server overwrote it with its process title.
   return { argv: ["env", ...("PATH" in environment ? ["-i"] : []), ...variables, ...shell], runAs: account };
@@ -68,31 +68,31 @@ function runScript(control: Launched, account: string, script: string, ...words:
  * Builds the command that starts the process detached from the SSH session. If the process fails immediately, the
  * command prints its first output and fails too.
  */
-export function launchCommand(control: Launched, account: string): Command {
+export function buildLaunchCommand(control: LaunchedControl, account: string): Command {
   const { workingDirectory, outputFile = "", umask = "022", maxOpenFiles } = control;
-  const tenths = control.kind === "plain" || control.foreground ? watchTenths : "";
+  const tenths = control.kind === "plain" || control.foreground ? startWatchDeciseconds : "";
   const options = [workingDirectory, outputFile, tenths, umask, String(maxOpenFiles ?? "")];
-  return runScript(control, account, startScript, ...options, detachedScript, ...startArguments(control));
+  return buildScriptCommand(control, account, startScript, ...options, detachedScript, ...getStartArguments(control));
 }
 
 /** Saves the variables named in `$3` from process `$2`, so that their values reach the next start without leaving the host. */
-const saveWithheld = `${createState}
+const saveVariablesScript = `${createStateScript}
 (umask 077; tr '\\n\\0' ' \\n' <"/proc/$2/environ" | grep -E "^($3)=" >"$at.new"; mv "$at.new" "$at.env") || exit; PATH=$given`;
 
 /** Builds the command that stops the process, or that runs `kill` instead for a process that hangs. */
-export function terminateCommand(control: Launched, account: string, pid: number, kill?: Command["argv"]): Command {
+export function buildTerminateCommand(control: LaunchedControl, account: string, pid: number, kill?: Command["argv"]): Command {
   const vendor = kill === undefined && control.kind === "script" ? control.stop : null;
   const argv = kill ?? vendor ?? ["kill", "-TERM", String(pid)];
   const withheld = pid === 0 ? [] : (control.withheld ?? []);
   if (vendor === null && withheld.length === 0) return { argv, runAs: account };
   // `kill` is run as the shell's builtin, because minimal hosts have no such program.
   const run = `${vendor === null ? "" : 'cd "$4" || exit; '}shift 4; "$@"`;
-  const script = withheld.length === 0 ? run : `${saveWithheld}\n${run}`;
-  const surroundings = vendor === null ? { ...control, environment: {} } : control;
-  return runScript(surroundings, account, script, String(pid), withheld.join("|"), control.workingDirectory, ...argv);
+  const script = withheld.length === 0 ? run : `${saveVariablesScript}\n${run}`;
+  const launchContext = vendor === null ? { ...control, environment: {} } : control;
+  return buildScriptCommand(launchContext, account, script, String(pid), withheld.join("|"), control.workingDirectory, ...argv);
 }
 
-const checkScript = `${locateState}
+const checkScript = `${locateStateScript}
 [ -w /dev/shm ] && { [ ! -e "$at" ] || [ -O "$at" ]; } || echo "unwritable $at"
 [ ! -s "$at/$1.env" ] || echo saved
 [ "$4" = 0 ] || { echo "cwd $(readlink "/proc/$4/cwd")"; sed -En 's/^(0:|[0-9]+:name=systemd):/cgroup /p' "/proc/$4/cgroup"; }
@@ -105,8 +105,8 @@ done
 shift 6; for file; do [ -r "$file" ] || echo "file $file"; done; echo checked`;
 
 /** Builds the read-only check, run as the server's account, of everything that a start needs. */
-export function launchCheckCommand(control: Launched, account: string, pid: number): Command {
-  const [program, ...words] = startArguments(control);
+export function buildLaunchCheckCommand(control: LaunchedControl, account: string, pid: number): Command {
+  const [program, ...words] = getStartArguments(control);
   const stopProgram = control.kind === "script" ? (control.stop?.[0] ?? "") : "";
   const configurations = words.flatMap(
     (word) => /^(?:--?config(?:[-_]file)?=)?([^-=:][^=:]*\.(?:conf|cfg|ya?ml|properties))$/.exec(word)?.[1] ?? [],
@@ -115,24 +115,24 @@ export function launchCheckCommand(control: Launched, account: string, pid: numb
   const named = configurations.filter((path) => control.kind === "plain" || path.includes("/"));
   const files = [...new Set([...(control.files ?? []), ...named])];
   const options = [control.workingDirectory, control.outputFile ?? "", String(pid), program, stopProgram];
-  return runScript(control, account, checkScript, ...options, ...files);
+  return buildScriptCommand(control, account, checkScript, ...options, ...files);
 }
 
 /** Builds the query that prints `failed` and the first output if the started process has exited. */
-export function launchStatusCommand(control: Launched, account: string): Command {
+export function buildLaunchStatusCommand(control: LaunchedControl, account: string): Command {
   const fragments = listCommandFragments({
     ...control,
     ...(control.kind === "plain" && { match: control.match ?? [] }),
   });
-  const matches = fragments.map((text) => `case $line in *${quote([text])}*) ;; *) continue;; esac; `).join("");
-  const script = `${locateState}/$1 log=$2
+  const matches = fragments.map((text) => `case $line in *${quoteShellArgs([text])}*) ;; *) continue;; esac; `).join("");
+  const script = `${locateStateScript}/$1 log=$2
 code=$(cat "$at.rc" 2>/dev/null) || exit 0
 if [ "$code" = 0 ]; then [ "$3" ] || exit 0
  for p in /proc/[0-9]*; do read -r line <"$p/comm" && [ "$line" = "$3" ] && [ -O "$p" ] || continue
   line=; read -r line <"$p/cmdline"; [ "$line" ] || continue; ${matches}exit 0
  done 2>/dev/null
 fi
-echo failed; ${printOutput}`;
+echo failed; ${printOutputScript}`;
   const words = [control.outputFile ?? "", control.processName ?? ""];
-  return runScript({ ...control, environment: {} }, account, script, ...words);
+  return buildScriptCommand({ ...control, environment: {} }, account, script, ...words);
 }

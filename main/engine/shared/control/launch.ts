@@ -1,7 +1,7 @@
 import { redact } from "../../../../contract/logic/redact";
 import type { Command } from "../../../ssh/access";
 import type { HostProcess } from "../../engine";
-import type { Launch, ServiceControl } from "../service-control";
+import type { LaunchContext, ServiceControl } from "../service-control";
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -27,7 +27,7 @@ export interface ScriptOptions extends LaunchOptions {
 }
 
 /** Controls a process through the vendor's script, unless a service manager, a container or a cluster manager controls it. */
-export function scriptControl(process: HostProcess, options: ScriptOptions): ServiceControl {
+export function createScriptControl(process: HostProcess, options: ScriptOptions): ServiceControl {
   if (process.service.kind !== "plain") return process.service;
   const start = redactArguments(options.start);
   const stop = options.stop === undefined ? null : redactArguments(options.stop);
@@ -45,7 +45,7 @@ export function scriptControl(process: HostProcess, options: ScriptOptions): Ser
  * Replaces the recorded arguments of a process that has no service manager, for servers that overwrite their arguments
  * with a process title.
  */
-export function plainControl(
+export function createPlainControl(
   process: HostProcess,
   options: LaunchOptions & { readonly argv: Command["argv"] },
 ): ServiceControl {
@@ -55,9 +55,9 @@ export function plainControl(
 }
 
 function mergeLaunch(
-  found: Launch,
+  found: LaunchContext,
   { workingDirectory, environment, files, match, outputFile }: LaunchOptions,
-): Launch {
+): LaunchContext {
   const { withheld, required, processName, hasTwin, umask, maxOpenFiles } = found;
   return {
     workingDirectory: workingDirectory ?? found.workingDirectory,
@@ -74,7 +74,7 @@ function mergeLaunch(
   };
 }
 
-export const removedMark = "[removed]";
+export const redactedMarker = "[removed]";
 const secretOption = /^--?[\w.-]*(pass(word|wd|phrase)?|secret|masterauth|auth-pass)$/i;
 
 /** Removes secrets from arguments, in both the `--name=value` and the `--name value` form. */
@@ -84,7 +84,7 @@ export function redactArguments(argv: Command["argv"]): {
 } {
   const [program, ...words] = argv;
   const cleaned = words.map((word, at) =>
-    secretOption.test(argv[at] ?? "") && !word.startsWith("--") ? removedMark : redact(word),
+    secretOption.test(argv[at] ?? "") && !word.startsWith("--") ? redactedMarker : redact(word),
   );
   return { argv: [program, ...cleaned], isRedacted: cleaned.some((word, at) => word !== words[at]) };
 }

@@ -1,19 +1,19 @@
 import type { LogSource } from "../../engine";
-import { controlOf, findDirectControl, type Unit } from "../service-control";
-import { runtimeCommand } from "./container";
-import { isGeneralUnit } from "./systemd";
+import { parseServiceControl, findDirectControl, type SystemdUnit } from "../service-control";
+import { buildRuntimeCommand } from "./container";
+import { isGeneralPurposeUnit } from "./systemd";
 
 /** Lists the places where the member's service manager or container runtime collects its output. */
-export function controlLogSources(controlSetting: string): readonly LogSource[] {
-  const control = findDirectControl(controlOf(controlSetting));
-  if (control?.kind === "systemd") return isGeneralUnit(control.unit) ? [] : [describeJournal(control)];
+export function listServiceLogSources(controlSetting: string): readonly LogSource[] {
+  const control = findDirectControl(parseServiceControl(controlSetting));
+  if (control?.kind === "systemd") return isGeneralPurposeUnit(control.unit) ? [] : [describeJournal(control)];
   if (control?.kind !== "container") return [];
   const { container } = control;
   const journal = container.unit === undefined ? [] : [describeJournal(container.unit)];
   if (container.runtime === "other") return journal;
-  return [{ kind: "container", command: runtimeCommand(container, "logs"), name: container.name }, ...journal];
+  return [{ kind: "container", command: buildRuntimeCommand(container, "logs"), name: container.name }, ...journal];
 }
 
-function describeJournal({ unit, user }: Unit): LogSource {
+function describeJournal({ unit, user }: SystemdUnit): LogSource {
   return { kind: "journal", unit, ...(user !== undefined && { uid: user.uid }) };
 }

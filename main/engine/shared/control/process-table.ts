@@ -54,49 +54,49 @@ export function listAncestors(table: readonly ProcessRow[], pid: number): readon
 }
 
 /** Lists a process and its descendants. */
-export function listFamily(table: readonly ProcessRow[], pid: number): readonly ProcessRow[] {
+export function listProcessTree(table: readonly ProcessRow[], pid: number): readonly ProcessRow[] {
   const family = new Set(table.filter((row) => row.pid === pid));
   for (const parent of family) for (const row of table) if (row.parentPid === parent.pid) family.add(row);
   return [...family];
 }
 
-const wrappers = /^(sh|bash|dash|ash|su|sudo|runuser|tini|docker-init|dumb-init|catatonit|jsvc|.*\.sh|\(sd-pam\))$/;
-const logWriters = /^(tee|cat|tail|logger|rotatelogs|cronolog|svlogd|multilog|systemd-cat|ts)$/;
-const servers = /^((redis|valkey)-(server|sentinel)|etcd|java|postgres|postmaster)$/;
+const wrapperPattern = /^(sh|bash|dash|ash|su|sudo|runuser|tini|docker-init|dumb-init|catatonit|jsvc|.*\.sh|\(sd-pam\))$/;
+const logWriterPattern = /^(tee|cat|tail|logger|rotatelogs|cronolog|svlogd|multilog|systemd-cat|ts)$/;
+const serverNamePattern = /^((redis|valkey)-(server|sentinel)|etcd|java|postgres|postmaster)$/;
 
 /**
  * Lists the processes of a unit or container that would be stopped with the server and are not part of it.
  * `serverPid` is 0 if the server's process is not known; the first process below the wrapper scripts then counts as the server.
  */
-export function findBystanders(
+export function findUnrelatedProcesses(
   group: readonly ProcessRow[],
   mainPid: number,
   serverPid: number,
 ): readonly ProcessRow[] {
-  const candidates = mainPid > 0 ? listFamily(group, mainPid) : group;
+  const candidates = mainPid > 0 ? listProcessTree(group, mainPid) : group;
   const server =
     group.find(({ pid }) => pid === serverPid) ??
-    candidates.find(({ name, isWorker }) => !isWorker && !wrappers.test(name) && !logWriters.test(name));
+    candidates.find(({ name, isWorker }) => !isWorker && !wrapperPattern.test(name) && !logWriterPattern.test(name));
   if (server === undefined) return [];
-  const own = new Set([...listAncestors(group, server.pid), ...listFamily(group, server.pid)]);
+  const own = new Set([...listAncestors(group, server.pid), ...listProcessTree(group, server.pid)]);
   // Patroni detaches the postmaster that it starts, so the postmaster is not its descendant.
   if (/^(patroni|python)/.test(server.name))
     for (const { pid, name } of group)
-      if (/^post(gres|master)$/.test(name)) for (const row of listFamily(group, pid)) own.add(row);
+      if (/^post(gres|master)$/.test(name)) for (const row of listProcessTree(group, pid)) own.add(row);
   // A script that runs `server-a & exec server-b` leaves one server as the child of the other.
   const isSecondServer = (row: ProcessRow): boolean =>
     row.name === server.name &&
-    servers.test(row.name) &&
+    serverNamePattern.test(row.name) &&
     !row.isWorker &&
     (row.parentPid === server.pid || row.pid === server.parentPid);
   return group.filter(
     (row) =>
-      isSecondServer(row) || !(own.has(row) || row.isWorker || logWriters.test(row.name) || wrappers.test(row.name)),
+      isSecondServer(row) || !(own.has(row) || row.isWorker || logWriterPattern.test(row.name) || wrapperPattern.test(row.name)),
   );
 }
 
 /** Formats processes for a message: `redis-server (412), sleep (415)`. */
-export function nameProcesses(rows: readonly ProcessRow[]): string {
+export function formatProcessList(rows: readonly ProcessRow[]): string {
   const named = rows.slice(0, 5).map(({ name, pid }) => `${name} (${pid})`);
   return [...named, ...(rows.length > 5 ? ["…"] : [])].join(", ");
 }

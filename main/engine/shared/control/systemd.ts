@@ -1,26 +1,26 @@
 import type { Command } from "../../../ssh/access";
-import type { Manager, Unit } from "../service-control";
+import type { ExternalManager, SystemdUnit } from "../service-control";
 
 /** Builds a `systemctl` command that changes the unit. */
-export function systemctl({ user }: Unit, ...words: readonly string[]): Command {
-  if (user === undefined) return { argv: ["systemctl", ...words], runAs: "root" };
+export function buildSystemctlCommand({ user }: SystemdUnit, ...args: readonly string[]): Command {
+  if (user === undefined) return { argv: ["systemctl", ...args], runAs: "root" };
   return {
-    argv: ["env", `XDG_RUNTIME_DIR=/run/user/${user.uid}`, "systemctl", "--user", ...words],
+    argv: ["env", `XDG_RUNTIME_DIR=/run/user/${user.uid}`, "systemctl", "--user", ...args],
     runAs: user.account,
   };
 }
 
 /** Builds the query for a unit's properties. Any account may query the system manager. */
-export function showUnit(unit: Unit, properties: readonly string[]): Command {
-  const command = systemctl(unit, "show", unit.unit, ...properties.flatMap((name) => ["-p", name]));
+export function buildShowUnitCommand(unit: SystemdUnit, properties: readonly string[]): Command {
+  const command = buildSystemctlCommand(unit, "show", unit.unit, ...properties.flatMap((name) => ["-p", name]));
   return unit.user === undefined ? { argv: command.argv } : command;
 }
 
 /** Builds a shell script with the unit in `$1`, in which `ctl` calls the unit's manager. */
-export function unitScript(unit: Unit, script: string, ...words: readonly string[]): Command {
+export function buildUnitScript(unit: SystemdUnit, script: string, ...args: readonly string[]): Command {
   const { user } = unit;
   const ctl = user === undefined ? "systemctl" : `XDG_RUNTIME_DIR=/run/user/${user.uid} systemctl --user`;
-  const argv = ["/bin/sh", "-c", script.replace(/\bctl\b/g, ctl), "sh", unit.unit, ...words] as const;
+  const argv = ["/bin/sh", "-c", script.replace(/\bctl\b/g, ctl), "sh", unit.unit, ...args] as const;
   return { argv, runAs: user?.account ?? "root" };
 }
 
@@ -28,14 +28,14 @@ export function unitScript(unit: Unit, script: string, ...words: readonly string
  * Returns true for units that run arbitrary programs, such as cron or sshd. Such a unit never counts as a server's own,
  * even if the server is its only process.
  */
-export function isGeneralUnit(unit: string): boolean {
+export function isGeneralPurposeUnit(unit: string): boolean {
   const names =
     /^(rc[-.]local|(boot|after)[-.]local|user@\d+|sshd?(@.*)?|dropbear|crond?|cronie|anacron|atd|(\w+-)?getty@.*|cloud-(init|config|final).*|google-startup-scripts|waagent|walinuxagent|amazon-ssm-agent|salt-minion|puppet|containerd|docker|podman(-restart)?|supervisord?|runit|monit|run-[ur][0-9a-f]+)\.service$/;
   return names.test(unit) || findUnitManager(unit) !== null;
 }
 
 /** Returns the cluster manager that this unit belongs to, if any. */
-export function findUnitManager(unit: string): Manager | null {
+export function findUnitManager(unit: string): ExternalManager | null {
   if (/^pacemaker(_remote)?\.service$/.test(unit)) return "Pacemaker";
   if (unit.startsWith("cloudera-scm-")) return "Cloudera Manager";
   if (unit === "ambari-agent.service") return "Ambari";
@@ -51,7 +51,7 @@ export function hasPacemakerDropIn(dropInPaths: string): boolean {
  * Returns the innermost service of a cgroup path such as
  * `0::/user.slice/user-1000.slice/user@1000.service/app.slice/x.service`.
  */
-export function findCgroupUnit(cgroup: string, account: string): Unit | null {
+export function findCgroupUnit(cgroup: string, account: string): SystemdUnit | null {
   const unit = cgroup.split("/").findLast((part) => part.endsWith(".service"));
   if (unit === undefined) return null;
   const uid = /\/user@(\d+)\.service\/.*\.service/.exec(cgroup)?.[1];

@@ -1,19 +1,19 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import { pairsOf } from "../../../probe/parse/key-values";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command } from "../../../ssh/access";
-import type { Unit } from "../service-control";
-import { findBystanders, listUnitProcesses, nameProcesses, type ProcessRow } from "./process-table";
-import { hasPacemakerDropIn, unitScript } from "./systemd";
+import type { SystemdUnit } from "../service-control";
+import { findUnrelatedProcesses, listUnitProcesses, formatProcessList, type ProcessRow } from "./process-table";
+import { hasPacemakerDropIn, buildUnitScript } from "./systemd";
 
 /**
  * `absent PATH` succeeds only if the path definitely does not exist. It fails if the login user cannot search the
  * parent directory.
  */
-export const absentFunction = `absent() { [ ! -e "$1" ] || return 1; up=$1
+export const pathAbsentFunction = `absent() { [ ! -e "$1" ] || return 1; up=$1
  while up=\${up%/*}; [ "$up" ] && [ ! -e "$up" ]; do :; done; [ -x "$up/" ]; }`;
 
 /** The arguments of ExecStart may hold secrets, so only the names of missing files leave the host. */
-const script = `${absentFunction}; set -f
+const unitCheckScript = `${pathAbsentFunction}; set -f
 ctl show "$1" -p LoadState -p ActiveState -p SubState -p MainPID -p RefuseManualStart -p RefuseManualStop -p DropInPaths -p Transient || exit
 value() { ctl show "$1" -p "$2" | sed "s/^$2=//"; }
 for other in $(value "$1" RequiredBy) $(value "$1" BoundBy) $(value "$1" ConsistsOf); do
@@ -31,13 +31,13 @@ for word in $(value "$1" ExecStart); do case $word in
 esac; done; exit 0`;
 
 /** `checksFiles` is false for a unit that runs a container, whose arguments name paths inside the container. */
-export function unitCheckCommand(unit: Unit, checksFiles: boolean): Command {
-  const command = unitScript(unit, script, checksFiles ? "files" : "");
+export function buildUnitCheckCommand(unit: SystemdUnit, checksFiles: boolean): Command {
+  const command = buildUnitScript(unit, unitCheckScript, checksFiles ? "files" : "");
   return unit.user === undefined ? { argv: command.argv } : command;
 }
 
 /** Describes how a plan stops or starts one member. */
-export interface Intent {
+export interface ControlIntent {
   readonly node: string;
   readonly account: string;
   /** The process ID; 0 if the plan does not specify one. */
@@ -49,7 +49,7 @@ export interface Intent {
 }
 
 /** Converts the `program`, `directory`, `file`, `unwritable` and `account` lines of a check into blockers. */
-export function listMissingParts(text: string, node: string): readonly Sentence[] {
+export function listMissingPrerequisites(text: string, node: string): readonly Message[] {
   const lines = [...new Set(text.split("\n"))];
   return lines.flatMap((line) => {
     const part = (["program", "directory", "file", "unwritable", "account"] as const).find((word) =>
@@ -57,42 +57,42 @@ export function listMissingParts(text: string, node: string): readonly Sentence[
     );
     return part === undefined
       ? []
-      : [sentence(`control/start-needs.${part}`, { node, name: line.slice(part.length + 1) })];
+      : [createMessage(`control/start-needs.${part}`, { node, name: line.slice(part.length + 1) })];
   });
 }
 
-/** Returns the blockers found in the output of `unitCheckCommand`. `table` is null for a unit that runs a container. */
-export function judgeUnit(
-  { unit, user, remainsActive }: Unit,
-  { node, pid, stops, needsStart }: Intent,
+/** Returns the blockers found in the output of `buildUnitCheckCommand`. `table` is null for a unit that runs a container. */
+export function evaluateUnitCheck(
+  { unit, user, remainsActive }: SystemdUnit,
+  { node, pid, stops, needsStart }: ControlIntent,
   text: string,
   table: readonly ProcessRow[] | null,
-): readonly Sentence[] {
-  const shown = pairsOf(text);
+): readonly Message[] {
+  const shown = parseKeyValueLines(text);
   const facts = { node, unit };
   if (hasPacemakerDropIn(shown.get("DropInPaths") ?? ""))
-    return [sentence("control/managed", { node, manager: "Pacemaker" })];
+    return [createMessage("control/managed", { node, manager: "Pacemaker" })];
   const state = shown.get("LoadState") ?? "";
   if (state !== "loaded" && (needsStart || state !== "masked"))
-    return [sentence("control/unit-not-loaded", { ...facts, state })];
-  const objections: Sentence[] = [];
+    return [createMessage("control/unit-not-loaded", { ...facts, state })];
+  const objections: Message[] = [];
   if ((stops && shown.get("RefuseManualStop") === "yes") || (needsStart && shown.get("RefuseManualStart") === "yes"))
-    objections.push(sentence("control/unit-refuses", facts));
+    objections.push(createMessage("control/unit-refuses", facts));
   if (stops && needsStart && shown.get("Transient") === "yes")
-    objections.push(sentence("control/unit-transient", facts));
+    objections.push(createMessage("control/unit-transient", facts));
   if (table !== null) {
     const group = listUnitProcesses(table, unit, user?.uid);
-    const bystanders = findBystanders(group, Number(shown.get("MainPID")), pid);
+    const bystanders = findUnrelatedProcesses(group, Number(shown.get("MainPID")), pid);
     // `systemctl restart` stops the unit too.
     if ((stops || remainsActive) && bystanders.length > 0)
-      objections.push(sentence("control/unit-shared", { ...facts, processes: nameProcesses(bystanders) }));
+      objections.push(createMessage("control/unit-shared", { ...facts, processes: formatProcessList(bystanders) }));
     if (stops && table.some((row) => row.pid === pid) && !group.some((row) => row.pid === pid))
-      objections.push(sentence("control/outside-unit", { ...facts, pid }));
+      objections.push(createMessage("control/outside-unit", { ...facts, pid }));
     if (!stops && !remainsActive && shown.get("SubState") === "exited")
-      objections.push(sentence("control/unit-still-active", facts));
+      objections.push(createMessage("control/unit-still-active", facts));
   }
   const dependents = [...new Set(text.match(/(?<=^dependent ).+/gm))].join(", ");
   if (stops && needsStart && dependents !== "")
-    objections.push(sentence("control/unit-required", { ...facts, dependents }));
-  return [...objections, ...(needsStart ? listMissingParts(text, node) : [])];
+    objections.push(createMessage("control/unit-required", { ...facts, dependents }));
+  return [...objections, ...(needsStart ? listMissingPrerequisites(text, node) : [])];
 }

@@ -1,33 +1,33 @@
 import { redact } from "../../../../contract/logic/redact";
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import { pairsOf } from "../../../probe/parse/key-values";
-import type { Command, Limits, NodeAccess, Output } from "../../../ssh/access";
-import type { Effect } from "../../engine";
-import { chooseAccount, startCommand } from "../service";
-import { controlOf, type Container, type ServiceControl, type Unit } from "../service-control";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { parseKeyValueLines } from "../../../probe/parse/key-values";
+import type { Command, CommandLimits, NodeAccess, CommandOutput } from "../../../ssh/access";
+import type { StepEffect } from "../../engine";
+import { chooseAccount, buildServiceStartCommand } from "../service";
+import { parseServiceControl, type Container, type ServiceControl, type SystemdUnit } from "../service-control";
 import { lacksRuntime } from "./container";
-import { describeMissingRights, findForbidden, hasSucceeded, runElevated, runIfAllowed } from "./host-access";
-import { inspectCommand, parseInspection } from "./inspect-container";
-import { launchCheckCommand, startArguments, type Launched } from "./launch-commands";
-import { findControlObjections } from "./objections";
+import { describeMissingRights, findForbiddenCommands, hasSucceeded, runElevated, runIfAllowed } from "./host-access";
+import { buildInspectCommand, parseInspection } from "./inspect-container";
+import { buildLaunchCheckCommand, getStartArguments, type LaunchedControl } from "./launch-commands";
+import { findControlBlockers } from "./objections";
 import {
-  findBystanders,
-  listFamily,
+  findUnrelatedProcesses,
+  listProcessTree,
   listUnitProcesses,
-  nameProcesses,
+  formatProcessList,
   parseProcessTable,
   processTableScript,
   type ProcessRow,
 } from "./process-table";
-import { findCgroupUnit, findUnitManager, isGeneralUnit, showUnit } from "./systemd";
-import { absentFunction, judgeUnit, listMissingParts, unitCheckCommand, type Intent } from "./unit-check";
+import { findCgroupUnit, findUnitManager, isGeneralPurposeUnit, buildShowUnitCommand } from "./systemd";
+import { pathAbsentFunction, evaluateUnitCheck, listMissingPrerequisites, buildUnitCheckCommand, type ControlIntent } from "./unit-check";
 
-const limits: Limits = { deadlineMs: 30_000, maxBytes: 4 << 20 };
+const limits: CommandLimits = { deadlineMs: 30_000, maxBytes: 4 << 20 };
 
 /** Thrown to end the checks of one member early. */
-class Unverified extends Error {
-  readonly objection: Sentence;
-  constructor(objection: Sentence) {
+class VerificationAborted extends Error {
+  readonly objection: Message;
+  constructor(objection: Message) {
     super(objection.code);
     this.objection = objection;
   }
@@ -37,14 +37,14 @@ class Unverified extends Error {
  * Checks on one host, without changing anything, that the login user may run a plan's commands and that each stop and
  * start can work. Returns the blockers. Throws SshError.
  */
-export async function verifyEffects(access: NodeAccess, effects: readonly Effect[]): Promise<readonly Sentence[]> {
+export async function verifyEffects(access: NodeAccess, effects: readonly StepEffect[]): Promise<readonly Message[]> {
   const { node } = access;
   const runs = effects.filter((effect) => effect.kind === "run");
   const allTags = runs.flatMap(({ controls }) => controls ?? []);
   const members = [...new Set(allTags.map(({ control }) => control))].map((text) => {
     const tags = allTags.filter(({ control }) => control === text);
     return {
-      control: controlOf(text),
+      control: parseServiceControl(text),
       intent: {
         node,
         account: tags[0]?.account ?? "",
@@ -55,28 +55,28 @@ export async function verifyEffects(access: NodeAccess, effects: readonly Effect
     };
   });
   const known = members.flatMap(({ control, intent }) => (control === null ? [] : [{ control, intent }]));
-  if (known.length < members.length) return [sentence("control/unknown", { node })];
+  if (known.length < members.length) return [createMessage("control/unknown", { node })];
   // A problem that only prevents a start must not block the fencing of a failed primary.
-  const ruledOut = known.flatMap(({ control, intent }) =>
+  const staticBlockers = known.flatMap(({ control, intent }) =>
     intent.needsStart || control.kind === "managed" || control.kind === "systemd"
-      ? findControlObjections(control, node)
+      ? findControlBlockers(control, node)
       : [],
   );
-  if (ruledOut.length > 0) return ruledOut;
-  if (runs.some(({ command }) => lacksRuntime(command))) return [sentence("control/tool-needs-runtime", { node })];
+  if (staticBlockers.length > 0) return staticBlockers;
+  if (runs.some(({ command }) => lacksRuntime(command))) return [createMessage("control/tool-needs-runtime", { node })];
 
   const starts = known
     .filter(({ intent }) => intent.needsStart)
-    .map(({ control, intent }) => startCommand(control, intent.account));
+    .map(({ control, intent }) => buildServiceStartCommand(control, intent.account));
   const all = [...runs.map(({ command }) => command), ...starts];
   const commands = [
     ...new Map(all.map((command) => [JSON.stringify([command.runAs, command.argv]), command])).values(),
   ];
-  const forbidden = await findForbidden(access, commands);
+  const forbidden = await findForbiddenCommands(access, commands);
   if (forbidden.length > 0) {
     // The checks below need privileges too, so report all missing sudo rules at once.
     const checks = known.flatMap(({ control, intent }) => listPrivilegedChecks(control, intent));
-    return [describeMissingRights(access, [...forbidden, ...(await findForbidden(access, checks))])];
+    return [describeMissingRights(access, [...forbidden, ...(await findForbiddenCommands(access, checks))])];
   }
 
   const tools = runs.filter(({ controls }) => controls === undefined).map(({ command }) => command.argv[0]);
@@ -88,12 +88,12 @@ export async function verifyEffects(access: NodeAccess, effects: readonly Effect
           verifyControl(access, control, intent),
     ),
   ];
-  const objections: Sentence[] = [];
+  const objections: Message[] = [];
   for (const check of checks)
     try {
       objections.push(...(await check()));
     } catch (error) {
-      if (!(error instanceof Unverified)) throw error;
+      if (!(error instanceof VerificationAborted)) throw error;
       objections.push(error.objection);
     }
   return objections;
@@ -102,29 +102,29 @@ export async function verifyEffects(access: NodeAccess, effects: readonly Effect
 /**
  * Checks that the tools exist, because a missing one would otherwise be noticed only after the server has been stopped.
  */
-async function verifyTools(access: NodeAccess, programs: readonly string[]): Promise<readonly Sentence[]> {
+async function verifyTools(access: NodeAccess, programs: readonly string[]): Promise<readonly Message[]> {
   const paths = [...new Set(programs)].filter((program) => program.startsWith("/") && program !== "/bin/sh");
-  return (await listAbsent(access, paths)).map((program) =>
-    sentence("control/tool-missing", { node: access.node, program }),
+  return (await listAbsentPaths(access, paths)).map((program) =>
+    createMessage("control/tool-missing", { node: access.node, program }),
   );
 }
 
-async function listAbsent(access: NodeAccess, paths: readonly string[]): Promise<readonly string[]> {
+async function listAbsentPaths(access: NodeAccess, paths: readonly string[]): Promise<readonly string[]> {
   if (paths.length === 0) return [];
-  const script = `${absentFunction}\nfor path; do absent "$path" && echo "$path"; done; exit 0`;
-  const text = readAnswer(access, await query(access, { argv: ["/bin/sh", "-c", script, "sh", ...paths] }));
+  const script = `${pathAbsentFunction}\nfor path; do absent "$path" && echo "$path"; done; exit 0`;
+  const text = requireSuccessOutput(access, await runCheckCommand(access, { argv: ["/bin/sh", "-c", script, "sh", ...paths] }));
   return text.split("\n").filter((line) => line !== "");
 }
 
-function listPrivilegedChecks(control: ServiceControl, { account, pid, needsStart }: Intent): readonly Command[] {
-  if (control.kind === "container") return [inspectCommand(control.container, control.container.name)];
-  if (control.kind === "systemd") return [unitCheckCommand(control, true)];
+function listPrivilegedChecks(control: ServiceControl, { account, pid, needsStart }: ControlIntent): readonly Command[] {
+  if (control.kind === "container") return [buildInspectCommand(control.container, control.container.name)];
+  if (control.kind === "systemd") return [buildUnitCheckCommand(control, true)];
   if (!needsStart) return [];
   if (control.kind === "supervisor") return [{ argv: ["supervisorctl", "status", control.program], runAs: "root" }];
-  return control.kind === "plain" || control.kind === "script" ? [launchCheckCommand(control, account, pid)] : [];
+  return control.kind === "plain" || control.kind === "script" ? [buildLaunchCheckCommand(control, account, pid)] : [];
 }
 
-function verifyControl(access: NodeAccess, control: ServiceControl, intent: Intent): Promise<readonly Sentence[]> {
+function verifyControl(access: NodeAccess, control: ServiceControl, intent: ControlIntent): Promise<readonly Message[]> {
   switch (control.kind) {
     case "systemd":
       return verifyUnit(access, control, intent, true);
@@ -140,108 +140,108 @@ function verifyControl(access: NodeAccess, control: ServiceControl, intent: Inte
       ]).then((all) => all.flat());
     case "runit":
       return Promise.all([
-        findMissing(access, intent, "program", [`${control.directory}/run`]),
+        findMissingPaths(access, intent, "program", [`${control.directory}/run`]),
         verifyDirectChild(access, "runsv", intent),
       ]).then((all) => all.flat());
     case "commands":
       return verifyCommands(access, control, intent);
     case "managed":
-      return Promise.resolve(findControlObjections(control, intent.node));
+      return Promise.resolve(findControlBlockers(control, intent.node));
   }
 }
 
-async function query(access: NodeAccess, command: Command): Promise<Output> {
+async function runCheckCommand(access: NodeAccess, command: Command): Promise<CommandOutput> {
   const output = await runIfAllowed(access, command, limits);
-  if (output === null) throw new Unverified(describeMissingRights(access, [command]));
+  if (output === null) throw new VerificationAborted(describeMissingRights(access, [command]));
   return output;
 }
 
-function readAnswer({ node }: NodeAccess, output: Output): string {
+function requireSuccessOutput({ node }: NodeAccess, output: CommandOutput): string {
   if (hasSucceeded(output)) return output.stdout;
   const said = redact(output.stderr.trim().split("\n").at(-1) ?? "") || output.ending.kind;
-  throw new Unverified(sentence("control/check-failed", { node, said }));
+  throw new VerificationAborted(createMessage("control/check-failed", { node, said }));
 }
 
 async function readProcessTable(access: NodeAccess): Promise<readonly ProcessRow[]> {
   const argv = ["/bin/sh", "-c", `${processTableScript}\nexit 0`] as const;
-  const text = readAnswer(access, await access.run({ argv }, limits));
+  const text = requireSuccessOutput(access, await access.run({ argv }, limits));
   if (!text.startsWith("hidden\n")) return parseProcessTable(text);
   const { output, problem } = await runElevated(access, argv, limits);
-  if (problem !== null) throw new Unverified(sentence("control/hidepid", problem.facts));
-  return parseProcessTable(readAnswer(access, output));
+  if (problem !== null) throw new VerificationAborted(createMessage("control/hidepid", problem.facts));
+  return parseProcessTable(requireSuccessOutput(access, output));
 }
 
 async function verifyUnit(
   access: NodeAccess,
-  unit: Unit,
-  intent: Intent,
+  unit: SystemdUnit,
+  intent: ControlIntent,
   runsServer: boolean,
-): Promise<readonly Sentence[]> {
-  const text = readAnswer(access, await query(access, unitCheckCommand(unit, runsServer)));
-  return judgeUnit(unit, intent, text, runsServer ? await readProcessTable(access) : null);
+): Promise<readonly Message[]> {
+  const text = requireSuccessOutput(access, await runCheckCommand(access, buildUnitCheckCommand(unit, runsServer)));
+  return evaluateUnitCheck(unit, intent, text, runsServer ? await readProcessTable(access) : null);
 }
 
-async function findMissing(
+async function findMissingPaths(
   access: NodeAccess,
-  { node, needsStart }: Intent,
+  { node, needsStart }: ControlIntent,
   part: "program" | "file",
   paths: readonly string[],
-): Promise<readonly Sentence[]> {
-  const absent = needsStart ? await listAbsent(access, paths) : [];
-  return absent.map((name) => sentence(`control/start-needs.${part}`, { node, name }));
+): Promise<readonly Message[]> {
+  const absent = needsStart ? await listAbsentPaths(access, paths) : [];
+  return absent.map((name) => createMessage(`control/start-needs.${part}`, { node, name }));
 }
 
-async function verifyContainer(access: NodeAccess, container: Container, intent: Intent): Promise<readonly Sentence[]> {
+async function verifyContainer(access: NodeAccess, container: Container, intent: ControlIntent): Promise<readonly Message[]> {
   const { node, pid, stops, needsStart } = intent;
   const { name, unit, restartPolicy } = container;
   const facts = { node, name };
   const objections = unit === undefined ? [] : [...(await verifyUnit(access, unit, intent, false))];
-  const output = await query(access, inspectCommand(container, name));
+  const output = await runCheckCommand(access, buildInspectCommand(container, name));
   // A unit recreates its container at each start.
   if (/no such (container|object)/i.test(output.stderr))
-    return unit === undefined ? [sentence("control/container-missing", facts)] : objections;
-  const now = parseInspection(readAnswer(access, output));
-  if (now === null) return [sentence("control/check-failed", { node, said: output.stdout.slice(0, 200) })];
+    return unit === undefined ? [createMessage("control/container-missing", facts)] : objections;
+  const now = parseInspection(requireSuccessOutput(access, output));
+  if (now === null) return [createMessage("control/check-failed", { node, said: output.stdout.slice(0, 200) })];
   if (unit === undefined && now.isRemovedOnStop && needsStart)
-    objections.push(sentence("control/container-removed", facts));
+    objections.push(createMessage("control/container-removed", facts));
   // A fence sets the policy to `no`, and a start restores the stored one.
   if (needsStart && now.restartPolicy !== "no" && now.restartPolicy !== restartPolicy)
-    objections.push(sentence("control/container-changed", facts));
+    objections.push(createMessage("control/container-changed", facts));
   if (stops && needsStart && now.isRemovedOnStop && unit !== undefined && container.mountMarks.length === 0)
-    objections.push(sentence("control/container-without-volume", facts));
+    objections.push(createMessage("control/container-without-volume", facts));
   if (stops && now.pid > 0) {
     const table = await readProcessTable(access);
-    const group = listFamily(table, now.pid);
-    const bystanders = findBystanders(group, now.pid, pid);
+    const group = listProcessTree(table, now.pid);
+    const bystanders = findUnrelatedProcesses(group, now.pid, pid);
     if (table.some((row) => row.pid === pid) && !group.some((row) => row.pid === pid))
-      objections.push(sentence("control/container-changed", facts));
+      objections.push(createMessage("control/container-changed", facts));
     else if (bystanders.length > 0)
-      objections.push(sentence("control/container-shared", { ...facts, processes: nameProcesses(bystanders) }));
+      objections.push(createMessage("control/container-shared", { ...facts, processes: formatProcessList(bystanders) }));
   }
   // The runtime would create a missing source as an empty directory, and the server would start without its data.
   const sources = now.mounts.map(({ source }) => source).filter((source) => source.startsWith("/"));
-  return [...objections, ...(await findMissing(access, intent, "file", sources))];
+  return [...objections, ...(await findMissingPaths(access, intent, "file", sources))];
 }
 
-async function verifyLaunch(access: NodeAccess, control: Launched, intent: Intent): Promise<readonly Sentence[]> {
+async function verifyLaunch(access: NodeAccess, control: LaunchedControl, intent: ControlIntent): Promise<readonly Message[]> {
   const { node, account, pid, stops, needsStart } = intent;
-  const [program] = startArguments(control);
+  const [program] = getStartArguments(control);
   // `kill 0` would signal the whole process group.
   if (stops && pid === 0 && (control.kind === "plain" || control.stop === null))
-    return [sentence("control/pid-unknown", { node, program })];
+    return [createMessage("control/pid-unknown", { node, program })];
   if (!needsStart) return [];
-  const text = readAnswer(access, await query(access, launchCheckCommand(control, account, pid)));
-  const objections = [...listMissingParts(text, node), ...(stops ? await verifyOutsideUnit(access, intent, text) : [])];
+  const text = requireSuccessOutput(access, await runCheckCommand(access, buildLaunchCheckCommand(control, account, pid)));
+  const objections = [...listMissingPrerequisites(text, node), ...(stops ? await verifyOutsideUnit(access, intent, text) : [])];
   const owner = /^owner (.+)$/m.exec(text)?.[1] ?? account;
-  if (owner !== account) objections.push(sentence("control/other-account", { node, pid, owner, account }));
+  if (owner !== account) objections.push(createMessage("control/other-account", { node, pid, owner, account }));
   const directory = /^cwd (.+)$/m.exec(text)?.[1] ?? control.workingDirectory;
   if (control.environment === undefined && directory !== control.workingDirectory)
     objections.push(
-      sentence("control/other-directory", { node, program, directory, stored: control.workingDirectory }),
+      createMessage("control/other-directory", { node, program, directory, stored: control.workingDirectory }),
     );
   const { required = [] } = control;
   if (required.length > 0 && pid === 0 && !/^saved$/m.test(text))
-    objections.push(sentence("control/variables-withheld", { node, program, names: required.join(", ") }));
+    objections.push(createMessage("control/variables-withheld", { node, program, names: required.join(", ") }));
   return objections;
 }
 
@@ -251,35 +251,35 @@ async function verifyLaunch(access: NodeAccess, control: Launched, intent: Inten
  */
 async function verifyOutsideUnit(
   access: NodeAccess,
-  { node, pid, account }: Intent,
+  { node, pid, account }: ControlIntent,
   check: string,
-): Promise<readonly Sentence[]> {
+): Promise<readonly Message[]> {
   const [unit] = (check.match(/(?<=^cgroup ).+/gm) ?? []).flatMap((cgroup) => findCgroupUnit(cgroup, account) ?? []);
   if (unit === undefined) return [];
   const manager = findUnitManager(unit.unit);
-  if (manager !== null) return [sentence("control/managed", { node, manager })];
-  if (isGeneralUnit(unit.unit)) return [];
+  if (manager !== null) return [createMessage("control/managed", { node, manager })];
+  if (isGeneralPurposeUnit(unit.unit)) return [];
   // If the cgroup names come from another system's systemd, the unit does not exist on this host and the query returns
   // nothing.
-  const mainPid = Number(pairsOf((await query(access, showUnit(unit, ["MainPID"]))).stdout).get("MainPID"));
+  const mainPid = Number(parseKeyValueLines((await runCheckCommand(access, buildShowUnitCommand(unit, ["MainPID"]))).stdout).get("MainPID"));
   if (mainPid !== pid) return [];
-  const bystanders = findBystanders(
+  const bystanders = findUnrelatedProcesses(
     listUnitProcesses(await readProcessTable(access), unit.unit, unit.user?.uid),
     mainPid,
     pid,
   );
   const facts = { node, unit: unit.unit };
   return bystanders.length > 0
-    ? [sentence("control/main-of-shared-unit", { ...facts, processes: nameProcesses(bystanders) })]
-    : [sentence("control/now-in-unit", facts)];
+    ? [createMessage("control/main-of-shared-unit", { ...facts, processes: formatProcessList(bystanders) })]
+    : [createMessage("control/now-in-unit", facts)];
 }
 
 /** supervisor and runit signal only their own child. If that is a shell that did not `exec` the server, the server outlives the stop. */
 async function verifyDirectChild(
   access: NodeAccess,
   manager: "supervisord" | "runsv",
-  { node, pid, stops, needsStart }: Intent,
-): Promise<readonly Sentence[]> {
+  { node, pid, stops, needsStart }: ControlIntent,
+): Promise<readonly Message[]> {
   if (!stops || !needsStart || pid === 0) return [];
   const table = await readProcessTable(access);
   const parentPid = table.find((row) => row.pid === pid)?.parentPid;
@@ -287,23 +287,23 @@ async function verifyDirectChild(
   // These wrappers pass SIGTERM on to their child.
   const forwarders = [manager, "sudo", "runuser", "su", "tini", "dumb-init"];
   if (parent === undefined || forwarders.includes(parent.name)) return [];
-  return [sentence("control/not-direct-child", { node, manager, pid, parent: parent.name })];
+  return [createMessage("control/not-direct-child", { node, manager, pid, parent: parent.name })];
 }
 
 async function verifySupervisor(
   access: NodeAccess,
   program: string,
-  { node, needsStart }: Intent,
-): Promise<readonly Sentence[]> {
+  { node, needsStart }: ControlIntent,
+): Promise<readonly Message[]> {
   if (!needsStart) return [];
   // The exit code is nonzero for a stopped program, so check the output instead.
-  const { stdout, stderr } = await query(access, { argv: ["supervisorctl", "status", program], runAs: "root" });
+  const { stdout, stderr } = await runCheckCommand(access, { argv: ["supervisorctl", "status", program], runAs: "root" });
   if (/\s(STOPPED|STARTING|RUNNING|BACKOFF|STOPPING|EXITED|FATAL)\b/.test(stdout)) return [];
-  return [sentence("control/check-failed", { node, said: `${stdout}${stderr}`.trim().split("\n").at(-1) ?? "" })];
+  return [createMessage("control/check-failed", { node, said: `${stdout}${stderr}`.trim().split("\n").at(-1) ?? "" })];
 }
 
 /** Checks the syntax of the operator's commands and that their account and their first program exist. */
-const commandsScript = `${absentFunction}
+const commandsScript = `${pathAbsentFunction}
 id "$1" >/dev/null 2>&1 || echo "account $1"; shift
 for line; do /bin/sh -n -c "$line" || exit; program=\${line%% *}
  case $program in *[!A-Za-z0-9_./+-]*) ;; /*) if absent "$program" || { [ -f "$program" ] && [ -z "$(find -L "$program" -perm /111)" ]; }; then echo "program $program"; fi;;
@@ -313,9 +313,9 @@ done; exit 0`;
 async function verifyCommands(
   access: NodeAccess,
   control: Extract<ServiceControl, { kind: "commands" }>,
-  { node, account, needsStart }: Intent,
-): Promise<readonly Sentence[]> {
+  { node, account, needsStart }: ControlIntent,
+): Promise<readonly Message[]> {
   const lines = needsStart ? [control.stop, control.start] : [control.stop];
   const argv = ["/bin/sh", "-c", commandsScript, "sh", chooseAccount(control, account), ...lines] as const;
-  return listMissingParts(readAnswer(access, await query(access, { argv })), node);
+  return listMissingPrerequisites(requireSuccessOutput(access, await runCheckCommand(access, { argv })), node);
 }

@@ -1,23 +1,23 @@
-import { sentence } from "../../../../contract/i18n/message";
-import { parseHttpAnswer } from "../../../probe/parse/http-answer";
+import { createMessage } from "../../../../contract/i18n/message";
+import { parseHttpResponse } from "../../../probe/parse/http-answer";
 import { parseJsonObject, type JsonObject } from "../../../probe/parse/json";
 import { readOptional, requireField } from "../../../probe/parse/optional";
-import { NotThere, type HttpCall, type HttpLogin } from "../../../probe/probe";
+import { ValueUnavailableError, type HttpCall, type HttpLogin } from "../../../probe/probe";
 
 /** A daemon's JMX beans, looked up by name. */
-export interface Beans {
+export interface JmxBeans {
   /** Returns null if there is no bean with that name. */
   bean(name: string): JsonObject | null;
   /** Returns the first bean whose name starts with the prefix, such as `RpcActivityForPort8020`. */
-  beanLike(beginning: string): JsonObject | null;
-  beansLike(beginning: string): readonly JsonObject[];
+  beanLike(prefix: string): JsonObject | null;
+  beansLike(prefix: string): readonly JsonObject[];
 }
 
 /**
  * Fetches all Hadoop beans in one request per poll, because the daemon logs every request. The JVM's own beans are
  * excluded: the flight recorder bean alone is 200 kB.
  */
-export function beansCall(login: HttpLogin): HttpCall {
+export function buildJmxRequest(login: HttpLogin): HttpCall {
   return { kind: "http", login, method: "GET", path: "/jmx?qry=Hadoop:*" };
 }
 
@@ -30,26 +30,26 @@ const nonFinite = /(" ?: ?)-?(?:NaN|Infinity)(?=\s*[,}])/g;
  * { "beans" : [ { "name" : "Hadoop:service=NameNode,name=NameNodeStatus", "State" : "active", …
  * ```
  */
-export function parseBeans(what: string, text: string): Beans {
-  const { status, body } = parseHttpAnswer(what, text);
-  if (status === 401) throw new NotThere(sentence("probe/wants-kerberos"));
-  if (status !== 200) throw new NotThere(sentence("probe/answered-status", { status }));
+export function parseJmxBeans(what: string, text: string): JmxBeans {
+  const { status, body } = parseHttpResponse(what, text);
+  if (status === 401) throw new ValueUnavailableError(createMessage("probe/wants-kerberos"));
+  if (status !== 200) throw new ValueUnavailableError(createMessage("probe/answered-status", { status }));
   const beans = new Map<string, JsonObject>(
     requireField(what, parseJsonObject(what, body.replace(nonFinite, "$1null")), "beans")
       .objects("beans")
       .map((bean) => [/,name=(.*)$/.exec(bean.text("name"))?.[1] ?? "", bean] as const),
   );
-  const beansLike = (beginning: string): readonly JsonObject[] =>
-    [...beans].filter(([name]) => name.startsWith(beginning)).map(([, bean]) => bean);
+  const beansLike = (prefix: string): readonly JsonObject[] =>
+    [...beans].filter(([name]) => name.startsWith(prefix)).map(([, bean]) => bean);
   return {
     bean: (name) => beans.get(name) ?? null,
-    beanLike: (beginning) => beansLike(beginning)[0] ?? null,
+    beanLike: (prefix) => beansLike(prefix)[0] ?? null,
     beansLike,
   };
 }
 
 /** A daemon's heap and RPC load. Metrics that it does not report are null. */
-export interface Load {
+export interface DaemonLoad {
   readonly heapRatio: number | null;
   /**
    * RPC counts summed over all ports, with the times of the slowest port. Null if the daemon reports no RPC metrics,
@@ -66,7 +66,7 @@ export interface Load {
 }
 
 /** Returns null while the daemon is starting. */
-export function loadIn({ bean, beansLike }: Beans): Load | null {
+export function readDaemonLoad({ bean, beansLike }: JmxBeans): DaemonLoad | null {
   const [memory, ports] = [bean("JvmMetrics"), beansLike("RpcActivityForPort")];
   if (memory === null) return null;
   const sum = (name: string): number | null =>

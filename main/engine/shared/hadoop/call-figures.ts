@@ -1,30 +1,30 @@
-import type { Unit } from "../../../../contract/model/figure";
-import type { NamedFigure } from "../../../../contract/model/health";
-import { sentence } from "../../../../contract/i18n/message";
+import type { MetricUnit } from "../../../../contract/model/figure";
+import type { NamedMetric } from "../../../../contract/model/health";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
-import { figureOf } from "../figure-of";
+import { extractMetric } from "../figure-of";
 import { orNotReported } from "../not-reported";
-import { notableRise } from "../notable-rise";
-import type { Load } from "./beans";
+import { anomalyThresholds } from "../notable-rise";
+import type { DaemonLoad } from "./beans";
 import type { HadoopEngine } from "./messages";
 
 /** Builds a daemon's RPC load metrics. */
-export function callFigures(engine: HadoopEngine, answer: Reading<Load>): readonly NamedFigure[] {
-  const said = (
+export function buildRpcMetrics(engine: HadoopEngine, answer: Reading<DaemonLoad>): readonly NamedMetric[] {
+  const buildMetric = (
     name: "waiting" | "handlers" | "queueTime" | "callTime" | "connections",
-    unit: Unit,
-    pick: (calls: NonNullable<Load["calls"]>) => number | null,
-  ): NamedFigure => ({
+    unit: MetricUnit,
+    pick: (calls: NonNullable<DaemonLoad["calls"]>) => number | null,
+  ): NamedMetric => ({
     name: `${engine}/figure.${name}`,
-    figure: figureOf(answer, unit, ({ calls }) =>
-      calls === null ? sentence(`${engine}/calls-uncounted`) : orNotReported(pick(calls)),
+    figure: extractMetric(answer, unit, ({ calls }) =>
+      calls === null ? createMessage(`${engine}/calls-uncounted`) : orNotReported(pick(calls)),
     ),
   });
   return [
-    { ...said("waiting", "count", ({ waiting }) => waiting), notableRise: notableRise.waiting },
-    said("handlers", "count", ({ handled }) => handled),
-    { ...said("queueTime", "duration", ({ queueMs }) => queueMs), notableRise: notableRise.answerMs },
-    { ...said("callTime", "duration", ({ takesMs }) => takesMs), notableRise: notableRise.answerMs },
-    said("connections", "count", ({ connections }) => connections),
+    { ...buildMetric("waiting", "count", ({ waiting }) => waiting), notableRise: anomalyThresholds.waiting },
+    buildMetric("handlers", "count", ({ handled }) => handled),
+    { ...buildMetric("queueTime", "duration", ({ queueMs }) => queueMs), notableRise: anomalyThresholds.answerMs },
+    { ...buildMetric("callTime", "duration", ({ takesMs }) => takesMs), notableRise: anomalyThresholds.answerMs },
+    buildMetric("connections", "count", ({ connections }) => connections),
   ];
 }

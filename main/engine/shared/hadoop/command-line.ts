@@ -1,12 +1,12 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { HadoopCall } from "../../../probe/probe";
-import type { Effect, Operation, RecoveryAction, Step } from "../../engine";
-import { toolCommand } from "../control/container";
-import { controlOf } from "../service-control";
+import type { StepEffect, Operation, RecoveryAction, Step } from "../../engine";
+import { buildToolCommand } from "../control/container";
+import { parseServiceControl } from "../service-control";
 import type { HadoopEngine } from "./messages";
 
 /** A daemon on whose host the `hdfs` or `yarn` command is run, using the daemon's account and configuration. */
-export interface ToolSite {
+export interface CliMemberConfig {
   readonly member: string;
   readonly node: string;
   readonly settings: {
@@ -18,74 +18,74 @@ export interface ToolSite {
   };
 }
 
-export function toolObjections(engine: HadoopEngine, { member, settings }: ToolSite): readonly Sentence[] {
-  return settings.tool === "" ? [sentence(`${engine}/no-tool`, { member })] : [];
+export function listCliBlockers(engine: HadoopEngine, { member, settings }: CliMemberConfig): readonly Message[] {
+  return settings.tool === "" ? [createMessage(`${engine}/no-tool`, { member })] : [];
 }
 
 /**
  * Runs the `hdfs` or `yarn` command. If `script` is given, it runs instead, with the command as `$0` and `words` as its
  * arguments.
  */
-export function byTool({ settings }: ToolSite, words: readonly string[], script?: string): Effect {
+export function buildCliEffect({ settings }: CliMemberConfig, args: readonly string[], script?: string): StepEffect {
   const { tool, account, configurationDirectory } = settings;
   const shell = script === undefined ? [] : ["/bin/sh", "-c", script];
-  const argv = ["env", `HADOOP_CONF_DIR=${configurationDirectory}`, ...shell, tool, ...words] as const;
-  return { kind: "run", command: toolCommand(controlOf(settings.control), account, argv, "running") };
+  const argv = ["env", `HADOOP_CONF_DIR=${configurationDirectory}`, ...shell, tool, ...args] as const;
+  return { kind: "run", command: buildToolCommand(parseServiceControl(settings.control), account, argv, "running") };
 }
 
 /**
  * Uses the RPC, which avoids starting a JVM, unless the cluster uses Kerberos, which requires the command-line tool.
  */
-export function callOrTool(site: ToolSite, call: HadoopCall, words: readonly string[]): Effect {
-  return site.settings.kerberos ? byTool(site, words) : call;
+export function buildRpcOrCliEffect(site: CliMemberConfig, call: HadoopCall, args: readonly string[]): StepEffect {
+  return site.settings.kerberos ? buildCliEffect(site, args) : call;
 }
 
 /** Allows for starting a JVM and requesting a service ticket. */
-const ticketMs = 120_000;
+const ticketCheckTimeoutMs = 120_000;
 
 /**
  * Returns a wrapper that adds Kerberos ticket checks to a recovery. The plan names each account whose ticket it uses
  * and tests those tickets first, so that a missing ticket does not fail the run halfway. `trial` returns the arguments
  * of a read-only command that requires a ticket.
  */
-export function withTickets<S, T extends ToolSite>(
+export function createKerberosWrapper<S, T extends CliMemberConfig>(
   engine: HadoopEngine,
-  sitesOf: (snapshot: S) => readonly T[],
-  trial: (site: T) => readonly string[],
+  listMembers: (snapshot: S) => readonly T[],
+  buildTestArgs: (site: T) => readonly string[],
 ): (recovery: RecoveryAction<S>) => RecoveryAction<S> {
-  const tried = (site: T): Step => ({
-    title: sentence(`${engine}/step.ticket`, { account: site.settings.account, node: site.node }),
+  const buildTicketCheckStep = (site: T): Step => ({
+    title: createMessage(`${engine}/step.ticket`, { account: site.settings.account, node: site.node }),
     node: site.node,
-    effect: byTool(site, trial(site)),
+    effect: buildCliEffect(site, buildTestArgs(site)),
     changes: false,
-    deadlineMs: ticketMs,
+    deadlineMs: ticketCheckTimeoutMs,
     preconditions: [],
     postconditions: [],
-    undo: { kind: "needless", reason: sentence(`${engine}/no-undo.looked`) },
+    undo: { kind: "needless", reason: createMessage(`${engine}/no-undo.looked`) },
   });
   return (recovery) => ({
     ...recovery,
     plan: (snapshot, target) => {
       const plan = recovery.plan(snapshot, target);
-      const used = sitesOf(snapshot).filter(
-        (site) => site.settings.kerberos && plan.steps.some((step) => usesTool(step, site)),
+      const used = listMembers(snapshot).filter(
+        (site) => site.settings.kerberos && plan.steps.some((step) => usesCli(step, site)),
       );
       const sites = used.filter((site) => used.find(({ node }) => node === site.node) === site);
       if (sites.length === 0) return plan;
-      const whose = sites.map(({ node, settings: { account } }) =>
-        sentence(`${engine}/warning.ticket`, { account, node }),
+      const ticketWarnings = sites.map(({ node, settings: { account } }) =>
+        createMessage(`${engine}/warning.ticket`, { account, node }),
       );
       return {
         ...plan,
-        steps: [...sites.map(tried), ...plan.steps],
-        warnings: [...whose, ...plan.warnings],
-        objections: [...(plan.objections ?? []), ...sites.flatMap((site) => toolObjections(engine, site))],
+        steps: [...sites.map(buildTicketCheckStep), ...plan.steps],
+        warnings: [...ticketWarnings, ...plan.warnings],
+        objections: [...(plan.objections ?? []), ...sites.flatMap((site) => listCliBlockers(engine, site))],
       };
     },
   });
 }
 
-function usesTool({ node, effect }: Operation, site: ToolSite): boolean {
+function usesCli({ node, effect }: Operation, site: CliMemberConfig): boolean {
   return (
     node === site.node &&
     effect.kind === "run" &&

@@ -30,7 +30,7 @@ export const deprecatedKeys: ReadonlyMap<string, string> = new Map([
  * The system properties and environment variables that `${name}` and `${env.NAME}` can refer to, in addition to other
  * settings.
  */
-export interface Variables {
+export interface SubstitutionVariables {
   readonly properties?: ReadonlyMap<string, string>;
   readonly environment?: ReadonlyMap<string, string>;
 }
@@ -46,7 +46,7 @@ const maxSubstitutions = 20;
  * <property name="dfs.replication" value="2" final="true"/>
  * ```
  */
-export function parseConfiguration(text: string, variables: Variables = {}): HadoopConfiguration {
+export function parseConfiguration(text: string, variables: SubstitutionVariables = {}): HadoopConfiguration {
   const settings = new Map<string, string>();
   const finals = new Set<string>();
   const unread = [...text.matchAll(/^unread (.+)$/gm)].map(([, file = ""]) => file);
@@ -60,17 +60,17 @@ export function parseConfiguration(text: string, variables: Variables = {}): Had
   }
   const setting = (name: string): string | null => {
     const value = settings.get(deprecatedKeys.get(name) ?? name);
-    return value === undefined ? null : expand(value, settings, variables);
+    return value === undefined ? null : expandVariables(value, settings, variables);
   };
   return { setting, unread };
 }
 
 /** Hadoop accepts booleans and enum values in any letter case. */
-export function isWord(value: string | null, word: string): boolean {
+export function equalsIgnoreCase(value: string | null, word: string): boolean {
   return value?.toLowerCase() === word.toLowerCase();
 }
 
-function expand(written: string, settings: ReadonlyMap<string, string>, variables: Variables): string {
+function expandVariables(written: string, settings: ReadonlyMap<string, string>, variables: SubstitutionVariables): string {
   let value = written;
   for (let count = 0; count < maxSubstitutions; count++) {
     const [reference, name] = /\$\{([^}$\s]+)\}/.exec(value) ?? [];
@@ -83,7 +83,7 @@ function expand(written: string, settings: ReadonlyMap<string, string>, variable
 }
 
 /** `env.NAME-default` applies if the variable is unset, `env.NAME:-default` also if it is empty. */
-function resolveVariable(name: string, { properties, environment }: Variables): string | undefined {
+function resolveVariable(name: string, { properties, environment }: SubstitutionVariables): string | undefined {
   const [, variable, operator, fallback] = /^env\.(\w+)(?:(:?-)(.*))?$/.exec(name) ?? [];
   if (variable === undefined) return properties?.get(name);
   if (environment === undefined) return undefined;
@@ -146,28 +146,28 @@ export interface HadoopAddress {
   readonly port: number;
 }
 
-export function addressIn(text: string, defaultPort: number): HadoopAddress {
+export function parseAddress(text: string, defaultPort: number): HadoopAddress {
   const found = /^(.*?):(\d+)$/.exec(text.trim());
   const host = (found?.[1] ?? text.trim()).replace(/^\[|\]$/g, "");
   return { host, port: Number(found?.[2] ?? defaultPort) };
 }
 
-export function addressText({ host, port }: HadoopAddress): string {
+export function formatAddress({ host, port }: HadoopAddress): string {
   return `${host}:${port}`;
 }
 
 /** Returns true if a daemon bound to this address accepts connections on all interfaces. */
-export function isEverywhere(host: string): boolean {
+export function isWildcardAddress(host: string): boolean {
   return host === "0.0.0.0" || host === "::" || host === "";
 }
 
 /** Returns the address to connect to, from the same host, for a daemon bound to `host`. */
-export function dialled(host: string): string {
-  return isEverywhere(host) ? "127.0.0.1" : host;
+export function getConnectHost(host: string): string {
+  return isWildcardAddress(host) ? "127.0.0.1" : host;
 }
 
 /** Splits a comma-separated list such as `nn1,nn2`. */
-export function listOf(text: string): readonly string[] {
+export function splitCommaList(text: string): readonly string[] {
   return text
     .split(",")
     .map((one) => one.trim())

@@ -1,11 +1,11 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { NodeAccess } from "../../../ssh/access";
-import type { DiscoveryAsk, HostProcess } from "../../engine";
+import type { DiscoveryContext, HostProcess } from "../../engine";
 import { findContainer } from "../control/container";
 import { findSystemProperty, mapAddress, mapToHost, resolvePath } from "../java-process";
 import { readAsOwner } from "../read-as-owner";
 import type { ServiceControl } from "../service-control";
-import { parseConfiguration, type HadoopConfiguration, deprecatedKeys, type Variables } from "./configuration";
+import { parseConfiguration, type HadoopConfiguration, deprecatedKeys, type SubstitutionVariables } from "./configuration";
 import { findHadoopControl } from "./launch";
 import type { HadoopEngine } from "./messages";
 import { defineSiteFilter } from "./site-filter";
@@ -23,11 +23,11 @@ export interface HadoopDaemon {
   readonly tool: string;
   readonly control: ServiceControl;
   /** Permission errors encountered while reading the daemon's files. */
-  readonly problems: readonly Sentence[];
+  readonly problems: readonly Message[];
 }
 
 /** Every setting that discovery reads, as shell patterns. No other property leaves the host. */
-const wantedSettings = [
+const settingPatterns = [
   ...deprecatedKeys.keys(),
   "fs.defaultFS",
   "hadoop.tmp.dir",
@@ -67,7 +67,7 @@ const wantedSettings = [
  * Prints the daemon's configuration directory and the selected settings in it. Cloudera Manager gives each process its
  * own directory.
  */
-const configureScript = `
+const readConfigScript = `
 pid=$1 home=$2 engine=$3 root=$4 directory=$5 daemon=$6 common=$7
 variable() { tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n "s/^$1=//p"; } 2>/dev/null
 for one in /etc/hadoop/conf "$common/etc/hadoop"; do [ "$directory" ] || [ ! -r "$root$one/core-site.xml" ] || directory=$one; done
@@ -81,7 +81,7 @@ done
 [ ! -x "$root$daemon" ] || echo "script $daemon"
 cat "$root$directory/hadoop-env.sh" "$root$directory/$engine-env.sh" 2>/dev/null | sed -n 's/^[[:space:]]*\\(export[[:space:]]*\\)\\{0,1\\}\\([A-Z_]*\\(OPTS\\|CLASSPATH\\)\\)=.*/assigns \\2/p'
 [ -r "$root$directory/core-site.xml" ] || [ -x "$root$directory/" ] || echo "unread $directory"
-${defineSiteFilter(wantedSettings)}
+${defineSiteFilter(settingPatterns)}
 [ -z "$directory" ] || hx_read "$root" "$root$directory/core-site.xml" "$root$directory/$engine-site.xml"
 [ ! -r "/proc/$pid/environ" ] || echo "environment read"
 for one in $hx_refs; do
@@ -91,12 +91,12 @@ exit 0
 `.trim();
 
 /** The defaults that are paths and refer to other settings. */
-const defaults = `<property name="hadoop.tmp.dir" value="/tmp/hadoop-\${user.name}"/>
+const defaultPathsXml = `<property name="hadoop.tmp.dir" value="/tmp/hadoop-\${user.name}"/>
 <property name="dfs.namenode.name.dir" value="\${hadoop.tmp.dir}/dfs/name"/>
 <property name="dfs.datanode.data.dir" value="\${hadoop.tmp.dir}/dfs/data"/>
 `;
 
-function listVariables({ argv, account }: HostProcess, output: string): Variables {
+function listVariables({ argv, account }: HostProcess, output: string): SubstitutionVariables {
   const toPair = ([, name = "", value = ""]: RegExpMatchArray): readonly [string, string] => [name, value];
   const given = argv.flatMap((word) => [...word.matchAll(/^-D([^=]+)=(.*)$/g)].map(toPair));
   const environment = new Map([...output.matchAll(/^variable (\w+)=(.*)$/gm)].map(toPair));
@@ -109,16 +109,16 @@ function listVariables({ argv, account }: HostProcess, output: string): Variable
 /**
  * Reports the configuration files that could not be read, because their settings are missing from the discovery result.
  */
-export function listUnreadFiles(engine: HadoopEngine, node: string, daemon: HadoopDaemon): readonly Sentence[] {
+export function listUnreadFiles(engine: HadoopEngine, node: string, daemon: HadoopDaemon): readonly Message[] {
   const files = [...new Set(daemon.configuration.unread)];
-  return [...files.map((file) => sentence(`${engine}/file-unread`, { node, file })), ...daemon.problems];
+  return [...files.map((file) => createMessage(`${engine}/file-unread`, { node, file })), ...daemon.problems];
 }
 
 /** Finds the daemons on this host whose main class is in `mainClasses`. */
-export async function hadoopDaemons(
+export async function findHadoopDaemons(
   engine: HadoopEngine,
   access: NodeAccess,
-  ask: DiscoveryAsk,
+  ask: DiscoveryContext,
   mainClasses: readonly string[],
 ): Promise<readonly HadoopDaemon[]> {
   const processes = (await ask.processes()).filter(({ argv }) => argv.some((word) => mainClasses.includes(word)));
@@ -138,7 +138,7 @@ async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: Hos
   const argv = [
     "/bin/sh",
     "-c",
-    configureScript,
+    readConfigScript,
     "sh",
     String(pid),
     home,
@@ -161,7 +161,7 @@ async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: Hos
     ...found,
     process,
     problems,
-    configuration: parseConfiguration(defaults + text, listVariables(process, text)),
+    configuration: parseConfiguration(defaultPathsXml + text, listVariables(process, text)),
     control: findHadoopControl(process, { ...found, assigned, daemonScript: /^script (.+)$/m.exec(text)?.[1] ?? "" }),
     logFile: mapToHost(
       process,
@@ -186,7 +186,7 @@ export function mapPorts<L extends { readonly host: string; readonly port: numbe
   return { ...listening, host: findContainer(process.service)?.address || host };
 }
 
-const ownScript = `
+const localNamesScript = `
 local=" $(hostname -I) 127.0.0.1 127.0.1.1 ::1 "
 for host in "$@"; do
  getent ahosts "$host" | while read -r address _; do case $local in *" $address "*) echo "$host"; break;; esac; done
@@ -198,9 +198,9 @@ exit 0
  * Returns the names in `hosts` that resolve to this host's own addresses. A Hadoop daemon identifies its own settings
  * in the same way.
  */
-export async function ownNames(access: NodeAccess, hosts: readonly string[]): Promise<readonly string[]> {
+export async function filterLocalHostNames(access: NodeAccess, hosts: readonly string[]): Promise<readonly string[]> {
   const { stdout } = await access.run(
-    { argv: ["/bin/sh", "-c", ownScript, "sh", ...new Set(hosts)] },
+    { argv: ["/bin/sh", "-c", localNamesScript, "sh", ...new Set(hosts)] },
     { deadlineMs: 15_000, maxBytes: 1 << 18 },
   );
   return stdout.split("\n").filter((line) => line !== "");

@@ -1,17 +1,17 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import { NotThere, type Probe, type Reading } from "../../../probe/probe";
-import { quote } from "../../../ssh/quote";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { ValueUnavailableError, type Probe, type Reading } from "../../../probe/probe";
+import { quoteShellArgs } from "../../../ssh/quote";
 import type { Condition, Step } from "../../engine";
-import type { OfMember } from "../conditions";
-import { rewriteFile } from "../rewrite-file";
+import type { MemberParams } from "../conditions";
+import { buildRewriteFileArgv } from "../rewrite-file";
 import type { HadoopEngine } from "./messages";
 
 /**
  * Reads the entries of the exclude file, which lists the workers to decommission. The master reflects a change only
  * after it reloads the file.
  */
-export function excludeFileProbe(engine: HadoopEngine, path: string): Probe<readonly string[]> {
-  const file = quote([path]);
+export function createExcludeFileProbe(engine: HadoopEngine, path: string): Probe<readonly string[]> {
+  const file = quoteShellArgs([path]);
   const script = `if [ -r ${file} ]; then while read -r line || [ "$line" ]; do echo "line $line"; done <${file}; else echo closed; fi`;
   return { ask: { kind: "read", script }, parse: (text) => parseExcludeFile(engine, text) };
 }
@@ -23,7 +23,7 @@ export function excludeFileProbe(engine: HadoopEngine, path: string): Probe<read
  * ```
  */
 function parseExcludeFile(engine: HadoopEngine, text: string): readonly string[] {
-  if (/^closed$/m.test(text)) throw new NotThere(sentence(`${engine}/exclude-file-closed`));
+  if (/^closed$/m.test(text)) throw new ValueUnavailableError(createMessage(`${engine}/exclude-file-closed`));
   return [...text.matchAll(/^line (.*)$/gm)].flatMap((found) =>
     (found[1] ?? "")
       .replace(/(^|\s)#.*$/, "")
@@ -33,18 +33,18 @@ function parseExcludeFile(engine: HadoopEngine, text: string): readonly string[]
 }
 
 /** Identifies a worker by the name written into a master's exclude file. */
-export interface OfListed extends OfMember {
+export interface ExcludeEntryParams extends MemberParams {
   readonly name: string;
 }
 
 /** The entries of a master's exclude file, split into those for one worker and all the others. */
-export interface ListRead {
+export interface ExcludeFileEntries {
   readonly own: readonly string[];
   readonly others: string;
 }
 
 /** `ways` lists all names that the file may use for the worker. Returns null if the file could not be read. */
-export function readList(excluded: Reading<readonly string[]> | null, ways: readonly string[]): ListRead | null {
+export function partitionExcludeEntries(excluded: Reading<readonly string[]> | null, ways: readonly string[]): ExcludeFileEntries | null {
   if (excluded?.kind !== "value") return null;
   return {
     own: excluded.value.filter((one) => ways.includes(one)),
@@ -53,43 +53,43 @@ export function readList(excluded: Reading<readonly string[]> | null, ways: read
 }
 
 /** Sorts and deduplicates the names, so that lists that differ only in order produce the same text. */
-export function listText(names: readonly string[]): string {
+export function formatExcludeList(names: readonly string[]): string {
   return [...new Set(names)].toSorted().join(", ");
 }
 
 /** Creates the conditions that recoveries check on exclude files. */
-export function excludeFileChecks<S>(
+export function createExcludeFileChecks<S>(
   engine: HadoopEngine,
-  excludedOf: (now: S, member: string) => Reading<readonly string[]> | null,
-  listOf: (now: S, about: OfListed) => ListRead | null,
+  getExcluded: (now: S, member: string) => Reading<readonly string[]> | null,
+  getEntries: (now: S, about: ExcludeEntryParams) => ExcludeFileEntries | null,
 ) {
   return {
-    listRead: (now: S, { member }: OfMember): Sentence | null => {
-      const excluded = excludedOf(now, member);
+    listRead: (now: S, { member }: MemberParams): Message | null => {
+      const excluded = getExcluded(now, member);
       if (excluded?.kind === "value") return null;
-      return excluded?.reason ?? sentence(`${engine}/no-exclude-file`, { member });
+      return excluded?.reason ?? createMessage(`${engine}/no-exclude-file`, { member });
     },
-    listIs: (now: S, { member, names }: OfMember & { readonly names: string }): Sentence | null => {
-      const excluded = excludedOf(now, member);
-      if (excluded?.kind !== "value") return excluded?.reason ?? sentence(`${engine}/no-exclude-file`, { member });
-      const has = listText(excluded.value);
-      return has === names ? null : sentence(`${engine}/list-differs`, { member, has, names });
+    listIs: (now: S, { member, names }: MemberParams & { readonly names: string }): Message | null => {
+      const excluded = getExcluded(now, member);
+      if (excluded?.kind !== "value") return excluded?.reason ?? createMessage(`${engine}/no-exclude-file`, { member });
+      const has = formatExcludeList(excluded.value);
+      return has === names ? null : createMessage(`${engine}/list-differs`, { member, has, names });
     },
-    excluded: (now: S, { member, name }: OfListed): Sentence | null =>
-      listOf(now, { member, name })?.own.includes(name) === true
+    excluded: (now: S, { member, name }: ExcludeEntryParams): Message | null =>
+      getEntries(now, { member, name })?.own.includes(name) === true
         ? null
-        : sentence(`${engine}/not-in-list`, { member, name }),
-    notExcluded: (now: S, { member, name }: OfListed): Sentence | null =>
-      listOf(now, { member, name })?.own.length === 0 ? null : sentence(`${engine}/in-list`, { member, name }),
+        : createMessage(`${engine}/not-in-list`, { member, name }),
+    notExcluded: (now: S, { member, name }: ExcludeEntryParams): Message | null =>
+      getEntries(now, { member, name })?.own.length === 0 ? null : createMessage(`${engine}/in-list`, { member, name }),
     /** Any other entry that was added or removed would take effect together with the intended change. */
-    othersKept: (now: S, { member, name, others }: OfListed & { readonly others: string }): Sentence | null =>
-      listOf(now, { member, name })?.others === others
+    othersKept: (now: S, { member, name, others }: ExcludeEntryParams & { readonly others: string }): Message | null =>
+      getEntries(now, { member, name })?.others === others
         ? null
-        : sentence(`${engine}/others-changed`, { member, others }),
+        : createMessage(`${engine}/others-changed`, { member, others }),
   };
 }
 
-interface ExcludeHolds {
+interface ExcludeConditions {
   runs(member: string): Condition;
   listRead(member: string): Condition;
   excluded(facts: { readonly member: string; readonly name: string }): Condition;
@@ -97,7 +97,7 @@ interface ExcludeHolds {
 }
 
 /** Describes adding a worker to, or removing it from, one master's exclude file. */
-export interface ListToEdit {
+export interface ExcludeFileEdit {
   readonly master: {
     readonly member: string;
     readonly node: string;
@@ -111,27 +111,27 @@ export interface ListToEdit {
 const deadlineMs = 30_000;
 
 /** Builds the step that adds a worker to one master's exclude file (`exclude`) or removes it (`include`). */
-export function editStep(
+export function buildExcludeEditStep(
   engine: HadoopEngine,
-  holds: ExcludeHolds,
+  holds: ExcludeConditions,
   edit: "exclude" | "include",
-  { master: { member, node, site }, name, ways, othersKept }: ListToEdit,
+  { master: { member, node, site }, name, ways, othersKept }: ExcludeFileEdit,
 ): Step {
   const file = site.settings.excludeFile;
-  const isOut = edit === "exclude";
-  const argv = isOut
-    ? rewrite(file, "{ print } END { for (name in named) print name }", [name])
-    : rewrite(file, withoutNamed, ways);
-  const written = isOut ? holds.excluded({ member, name }) : holds.notExcluded({ member, name });
+  const isExclude = edit === "exclude";
+  const argv = isExclude
+    ? buildRewriteCommand(file, "{ print } END { for (name in named) print name }", [name])
+    : buildRewriteCommand(file, removeNamesProgram, ways);
+  const written = isExclude ? holds.excluded({ member, name }) : holds.notExcluded({ member, name });
   return {
-    title: sentence(`${engine}/step.${edit}`, { name, file, node }),
+    title: createMessage(`${engine}/step.${edit}`, { name, file, node }),
     node,
     effect: { kind: "run", command: { argv, runAs: "root" } },
     changes: true,
     deadlineMs,
     preconditions: [holds.runs(member), holds.listRead(member), othersKept],
     postconditions: [written, othersKept],
-    undo: { kind: "none", reason: sentence(`${engine}/no-undo.${isOut ? "emptying" : "returned"}`, { name }) },
+    undo: { kind: "none", reason: createMessage(`${engine}/no-undo.${isExclude ? "emptying" : "returned"}`, { name }) },
   };
 }
 
@@ -139,13 +139,13 @@ export function editStep(
  * An awk program that removes the given names. As in Hadoop, a line may contain several names and a trailing comment.
  * The comment is removed with the last name.
  */
-const withoutNamed = `{
+const removeNamesProgram = `{
   found = left = 0
   for (i = 1; i <= NF && $i !~ /^#/; i++) if ($i in named) { $i = ""; found = 1 } else if ($i != "") left = 1
   if (left || !found) print
 }`;
 
 /** Splits fields on the same whitespace characters that Hadoop accepts between names. */
-function rewrite(file: string, program: string, names: readonly string[]): readonly [string, ...string[]] {
-  return rewriteFile(file, `BEGIN { FS = "[ \\t\\f\\r]+"; for (at in word) named[word[at]] }\n${program}`, names);
+function buildRewriteCommand(file: string, program: string, names: readonly string[]): readonly [string, ...string[]] {
+  return buildRewriteFileArgv(file, `BEGIN { FS = "[ \\t\\f\\r]+"; for (at in word) named[word[at]] }\n${program}`, names);
 }

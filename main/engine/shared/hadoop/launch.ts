@@ -1,5 +1,5 @@
 import type { HostProcess } from "../../engine";
-import { scriptControl } from "../control/launch";
+import { createScriptControl } from "../control/launch";
 import { findSystemProperty, omitVariables } from "../java-process";
 import type { ServiceControl } from "../service-control";
 
@@ -26,7 +26,7 @@ export function findHadoopControl(process: HostProcess, scripts: HadoopScripts):
   const isDaemon = command !== "" && findSystemProperty(process, "hadoop.log.file")?.includes(`-${command}-`) === true;
   const program = isHadoop2 ? daemonScript : tool;
   if (!isDaemon || program === "" || configurationDirectory === "") return process.service;
-  return scriptControl(process, {
+  return createScriptControl(process, {
     start: [program, "--config", configurationDirectory, ...(isHadoop2 ? [] : ["--daemon"]), "start", command],
     environment: (found) => restoreEnvironment(found, scripts.assigned),
     files: [`${configurationDirectory}/core-site.xml`],

@@ -1,8 +1,8 @@
 import type { EngineLogs, SettingFields } from "../../engine";
-import { controlLogSources } from "../control/logs";
-import { hostTimeBy } from "../log-time";
+import { listServiceLogSources } from "../control/logs";
+import { createLocalTimeParser } from "../log-time";
 
-interface Logging extends SettingFields {
+interface LogSettings extends SettingFields {
   readonly logFile: { readonly kind: "text"; readonly default: string };
   readonly control: { readonly kind: "text"; readonly default: string };
 }
@@ -13,10 +13,10 @@ interface Logging extends SettingFields {
  * 2026-12-17 17:06:37,641 INFO org.apache.hadoop.ha.NodeFencer: ====== Beginning Service Fencing Process... ======
  * ```
  */
-export const hadoopLogs: Pick<EngineLogs<Logging>, "sources" | "timeOf"> = {
+export const hadoopLogs: Pick<EngineLogs<LogSettings>, "sources" | "timeOf"> = {
   sources: ({ settings }) => [
     ...(settings.logFile === "" ? [] : [{ kind: "file", path: settings.logFile } as const]),
-    ...controlLogSources(settings.control),
+    ...listServiceLogSources(settings.control),
   ],
-  timeOf: hostTimeBy(/^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})/),
+  timeOf: createLocalTimeParser(/^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})/),
 };

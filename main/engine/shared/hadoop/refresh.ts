@@ -1,8 +1,8 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { HadoopEngine } from "./messages";
 
-export interface Worker {
+export interface WorkerNode {
   readonly name: string;
   /** All names that an exclude file may use for this worker. */
   readonly ways: readonly string[];
@@ -11,16 +11,16 @@ export interface Worker {
   readonly isKeptOut: boolean;
 }
 
-interface Refresh {
+interface RefreshPreview {
   readonly leaving: readonly string[];
   /** The workers that are certain to return to service. */
   readonly returning: readonly string[];
-  readonly warnings: readonly Sentence[];
+  readonly warnings: readonly Message[];
 }
 
 /** Predicts what happens when a master reloads its current exclude file. */
-export function refreshOf(engine: HadoopEngine, list: readonly string[], workers: readonly Worker[]): Refresh {
-  const isNamed = ({ ways }: Worker): boolean => ways.some((way) => list.includes(way));
+export function previewNodeRefresh(engine: HadoopEngine, list: readonly string[], workers: readonly WorkerNode[]): RefreshPreview {
+  const isNamed = ({ ways }: WorkerNode): boolean => ways.some((alias) => list.includes(alias));
   const leaving = workers
     .filter((one) => one.isServing && isNamed(one))
     .map(({ name }) => name)
@@ -30,14 +30,14 @@ export function refreshOf(engine: HadoopEngine, list: readonly string[], workers
     .map(({ name }) => name)
     .toSorted();
   // Hadoop resolves host names, so an unrecognized entry may be an alias of any worker.
-  const strangers = list.filter((name) => !workers.some(({ ways }) => ways.includes(name)));
+  const unknownNames = list.filter((name) => !workers.some(({ ways }) => ways.includes(name)));
   return {
     leaving,
-    returning: strangers.length === 0 ? returning : [],
+    returning: unknownNames.length === 0 ? returning : [],
     warnings: [
-      sentence(`${engine}/warning.refresh`, { leaving: leaving.join(", "), returning: returning.join(", ") }),
-      ...(strangers.length === 0 ? [] : [sentence(`${engine}/warning.strangers`, { names: strangers.join(", ") })]),
-      sentence(`${engine}/warning.include-file`),
+      createMessage(`${engine}/warning.refresh`, { leaving: leaving.join(", "), returning: returning.join(", ") }),
+      ...(unknownNames.length === 0 ? [] : [createMessage(`${engine}/warning.strangers`, { names: unknownNames.join(", ") })]),
+      createMessage(`${engine}/warning.include-file`),
     ],
   };
 }
@@ -46,14 +46,14 @@ export function refreshOf(engine: HadoopEngine, list: readonly string[], workers
  * A master reloads the entire file, so earlier edits that are still pending would take effect together with the
  * intended change.
  */
-export function whyOthersChange(
+export function listPendingChangeBlockers(
   engine: HadoopEngine,
   list: Reading<readonly string[]> | null,
-  workers: readonly Worker[],
-  meant: string,
-): readonly Sentence[] {
+  workers: readonly WorkerNode[],
+  targetName: string,
+): readonly Message[] {
   if (list?.kind !== "value") return [];
-  const { leaving, returning } = refreshOf(engine, list.value, workers);
-  const names = [...leaving, ...returning].filter((name) => name !== meant).join(", ");
-  return names === "" ? [] : [sentence(`${engine}/others-would-change`, { names })];
+  const { leaving, returning } = previewNodeRefresh(engine, list.value, workers);
+  const names = [...leaving, ...returning].filter((name) => name !== targetName).join(", ");
+  return names === "" ? [] : [createMessage(`${engine}/others-would-change`, { names })];
 }

@@ -1,14 +1,14 @@
 import type { HealthRule } from "../../engine";
 
 /** The message parameter that selects the wording for a cluster without high availability. */
-export const singleMaster = { topology: "single" } as const;
+export const singleMasterParams = { topology: "single" } as const;
 
 /** Wraps a rule so that its findings use the non-HA wording if the cluster has a single NameNode or ResourceManager. */
-export function adviseForTopology<S>(rule: HealthRule<S>, isSingle: (snapshot: S) => boolean): HealthRule<S> {
+export function addTopologyParam<S>(rule: HealthRule<S>, isSingle: (snapshot: S) => boolean): HealthRule<S> {
   const find = (snapshot: S) =>
     rule
       .find(snapshot)
-      .map((seen) => (isSingle(snapshot) ? { ...seen, facts: { ...seen.facts, ...singleMaster } } : seen));
+      .map((seen) => (isSingle(snapshot) ? { ...seen, facts: { ...seen.facts, ...singleMasterParams } } : seen));
   // Only the parameters change, so the findings keep the rule's own kind.
   return { ...rule, find } as HealthRule<S>;
 }

@@ -5,7 +5,7 @@
  */
 
 /** Strips the arguments from fencing commands, because power switch tools take passwords as arguments. */
-const dropFencingArguments = `hx_fence() {
+const redactFencingScript = `hx_fence() {
   hx_rest=$hx_plain$hx_nl hx_value=
   while case $hx_rest in *"&#10;"*) ;; *) false;; esac; do hx_rest=\${hx_rest%%"&#10;"*}$hx_nl\${hx_rest#*"&#10;"}; done
   while [ "$hx_rest" ]; do
@@ -28,7 +28,7 @@ const dropFencingArguments = `hx_fence() {
 }`;
 
 /** Properties that a printed value refers to are printed in the next pass. */
-const printProperty = (patterns: readonly string[]): string => `hx_print() {
+const buildPrintScript = (patterns: readonly string[]): string => `hx_print() {
   hx_name=\${hx_name#"\${hx_name%%[![:space:]]*}"}; hx_name=\${hx_name%%[[:space:]]*}
   case $hx_name in ${patterns.join("|")}) ;; *) case $hx_refs in *" $hx_name "*) ;; *) return 0;; esac;; esac
   case $hx_name:$hx_plain in dfs.ha.fencing.methods*|*"shell("*) hx_fence;; esac
@@ -39,7 +39,7 @@ const printProperty = (patterns: readonly string[]): string => `hx_print() {
   done
 }`;
 
-const readAttribute = `hx_attr() {
+const readAttributeScript = `hx_attr() {
   hx_got= hx_rest=$hx_tag
   while case $hx_rest in *=*[\\"\\']*) ;; *) false;; esac; do
     hx_one=\${hx_rest%%=*}; hx_one=\${hx_one%"\${hx_one##*[![:space:]]}"}; hx_rest=\${hx_rest#*=}
@@ -50,7 +50,7 @@ const readAttribute = `hx_attr() {
 }`;
 
 /** `$1` is the plain text. `$2` is its XML form, if that is different. */
-const addText = `hx_text() {
+const addTextScript = `hx_text() {
   case $hx_in in name) hx_name=$hx_name$1;; final) hx_final=$hx_final$1;; value) hx_value=$hx_value\${2-$1} hx_plain=$hx_plain$1;; esac
 }`;
 
@@ -58,7 +58,7 @@ const addText = `hx_text() {
  * Arguments: the file, its include depth and the rest of the current line. The line is passed in because reading an
  * included file overwrites it.
  */
-const handleTag = `hx_element() {
+const handleTagScript = `hx_element() {
   if [ "$hx_skip" ]; then case $hx_tag in /*include*) hx_skip=;; esac; return 0; fi
   hx_in=
   case \${hx_tag%%[[:space:]]*} in
@@ -79,7 +79,7 @@ const handleTag = `hx_element() {
   esac
 }`;
 
-const scanFile = `hx_file() {
+const scanFileScript = `hx_file() {
   hx_mode= hx_in= hx_skip=
   while IFS= read -r hx_line || [ "$hx_line" ]; do
     hx_line=$hx_line$hx_nl
@@ -111,7 +111,7 @@ const scanFile = `hx_file() {
 export function defineSiteFilter(patterns: readonly string[]): string {
   return `hx_nl='
 '
-${[dropFencingArguments, printProperty(patterns), readAttribute, addText, handleTag, scanFile].join("\n")}
+${[redactFencingScript, buildPrintScript(patterns), readAttributeScript, addTextScript, handleTagScript, scanFileScript].join("\n")}
 hx_read() {
   hx_root=$1 hx_refs=" " hx_again=1; shift
   while [ "$hx_again" ]; do

@@ -1,7 +1,7 @@
-import type { Figure } from "../../../../contract/model/figure";
-import { sentence } from "../../../../contract/i18n/message";
+import type { ObservedMetric } from "../../../../contract/model/figure";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
-import { figureOf, nothing } from "../figure-of";
+import { extractMetric, markNotApplicable } from "../figure-of";
 
 /**
  * Block counters from pg_stat_database, summed over all databases since the last statistics reset, with the server's
@@ -16,7 +16,7 @@ export interface BlockCounters {
 }
 
 /** The number of blocks requested between two readings, and how many of them were found in shared buffers. */
-export interface Blocks {
+export interface BlockAccessDelta {
   readonly asked: number;
   readonly hit: number;
 }
@@ -25,21 +25,21 @@ export interface Blocks {
  * Returns the change between two readings. Returns null if a reading is missing, the server restarted, or the counters
  * were reset.
  */
-export function blocksSince(before: Reading<BlockCounters>, now: Reading<BlockCounters>): Blocks | null {
+export function computeBlockDelta(before: Reading<BlockCounters>, now: Reading<BlockCounters>): BlockAccessDelta | null {
   if (before.kind !== "value" || now.kind !== "value") return null;
   if (before.value.startedAt !== now.value.startedAt) return null;
-  const gain = (of: "hitBlocks" | "readBlocks"): number | null => {
+  const getIncrease = (of: "hitBlocks" | "readBlocks"): number | null => {
     const [from, to] = [before.value[of], now.value[of]];
     return from === null || to === null || to < from ? null : to - from;
   };
-  const [hit, read] = [gain("hitBlocks"), gain("readBlocks")];
+  const [hit, read] = [getIncrease("hitBlocks"), getIncrease("readBlocks")];
   return hit === null || read === null ? null : { asked: hit + read, hit };
 }
 
 /** Returns the cache hit ratio since the previous reading. The cumulative ratio would hide recent changes. */
-export function hitRatio(state: Reading<BlockCounters>, blocks: Blocks | null): Figure {
-  return figureOf(state, "ratio", () => {
-    if (blocks === null) return sentence("probe/needs-two-readings");
-    return blocks.asked === 0 ? nothing(sentence("probe/nothing-read")) : blocks.hit / blocks.asked;
+export function getHitRatioMetric(state: Reading<BlockCounters>, blocks: BlockAccessDelta | null): ObservedMetric {
+  return extractMetric(state, "ratio", () => {
+    if (blocks === null) return createMessage("probe/needs-two-readings");
+    return blocks.asked === 0 ? markNotApplicable(createMessage("probe/nothing-read")) : blocks.hit / blocks.asked;
   });
 }

@@ -1,17 +1,17 @@
 import type { Evidence } from "../../../../contract/model/figure";
-import type { Detection, DoubtfulDetection, HealthRule } from "../../engine";
-import type { Archiving, PostgresqlEngine, PreparedTransaction, Slot } from "./probes";
-import { diskFillerOf, msUntilLost, undeterminedFillerOf, type SlotKeeper } from "./slots";
-import type { Work } from "./work";
+import type { Detection, TentativeDetection, HealthRule } from "../../engine";
+import type { ArchivingStatus, PostgresqlEngine, PreparedTransaction, ReplicationSlot } from "./probes";
+import { forecastDiskFull, estimateMsUntilSlotLost, findUnconfirmedDiskRisk, type ServerSlotUsage } from "./slots";
+import type { HealthIndicators } from "./work";
 import type { Reading } from "../../../probe/probe";
 
 const mebibyte = 1 << 20;
 const slotWatchBytes = 1024 * mebibyte;
 const slotDegradedBytes = 10 * 1024 * mebibyte;
-const slotLastsWatchMs = 24 * 60 * 60_000;
-const slotLastsDegradedMs = 60 * 60_000;
-const diskLastsDegradedMs = 24 * 60 * 60_000;
-const diskLastsCriticalMs = 4 * 60 * 60_000;
+const slotTimeLeftWatchMs = 24 * 60 * 60_000;
+const slotTimeLeftDegradedMs = 60 * 60_000;
+const diskTimeLeftDegradedMs = 24 * 60 * 60_000;
+const diskTimeLeftCriticalMs = 4 * 60 * 60_000;
 const archivingDegradedMs = 5 * 60_000;
 const unarchivedWatchBytes = 1024 * mebibyte;
 const unarchivedDegradedBytes = 10 * 1024 * mebibyte;
@@ -24,12 +24,12 @@ const wraparoundWatchAge = 1_000_000_000;
 const wraparoundCriticalAge = 1_600_000_000;
 
 /** The input of the health rules that the PostgreSQL and Patroni engines share. */
-export interface PostgresqlServer extends SlotKeeper {
+export interface PostgresqlServer extends ServerSlotUsage {
   readonly member: string;
   /** The server's role, or null if it is unknown. */
   readonly role: "primary" | "standby" | null;
   readonly work: Reading<
-    Work & {
+    HealthIndicators & {
       readonly maxConnections: number;
       readonly activity: {
         readonly connectionCount: number;
@@ -40,7 +40,7 @@ export interface PostgresqlServer extends SlotKeeper {
   /** The number of sessions whose writes have made no progress since the previous poll. */
   readonly stalledWriteCount: number;
   readonly prepared: Reading<readonly PreparedTransaction[]>;
-  readonly archiving: Reading<Archiving>;
+  readonly archiving: Reading<ArchivingStatus>;
   /**
    * The WAL file that the archiver failed on, or null. It comes from the process title, so it is available without an
    * SQL login.
@@ -49,17 +49,17 @@ export interface PostgresqlServer extends SlotKeeper {
 }
 
 type Rule<S> = HealthRule<S>;
-type ServersOf<S> = (snapshot: S) => readonly PostgresqlServer[];
-type Seen = Omit<Detection, "subject" | "evidence" | "facts"> & Pick<Detection, "facts">;
+type ServerSelector<S> = (snapshot: S) => readonly PostgresqlServer[];
+type PartialDetection = Omit<Detection, "subject" | "evidence" | "facts"> & Pick<Detection, "facts">;
 
 /** Creates the health rules for the WAL that replication slots retain and the disk space that remains. */
-export function slotRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>): readonly Rule<S>[] {
+export function createSlotRules<S>(engine: PostgresqlEngine, getServers: ServerSelector<S>): readonly Rule<S>[] {
   const idle = [`${engine}/SlotInactive`, `${engine}/SlotLeftOver`] as const;
   return [
     {
       code: `${engine}/SlotLost`,
       level: "degraded",
-      find: eachSlot(serversOf, ({ role }, { walStatus }) => {
+      find: detectPerSlot(getServers, ({ role }, { walStatus }) => {
         if (walStatus !== "lost") return null;
         const on = role === "standby" ? "-on-standby" : "";
         return { facts: { whose: `${engine}/slot-lost.whose${on}`, mend: `${engine}/slot-lost.mend${on}` } };
@@ -68,7 +68,7 @@ export function slotRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>):
     {
       code: `${engine}/SlotRetainsWal`,
       level: "watch",
-      find: eachSlot(serversOf, (_, { walStatus, retainedBytes }) => {
+      find: detectPerSlot(getServers, (_, { walStatus, retainedBytes }) => {
         if (walStatus === "lost" || retainedBytes === null) return null;
         if (walStatus !== "unreserved" && retainedBytes < slotWatchBytes) return null;
         return {
@@ -81,11 +81,11 @@ export function slotRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>):
       code: `${engine}/SlotSoonLost`,
       level: "watch",
       explains: idle,
-      find: eachSlot(serversOf, (server, slot) => {
-        const lastsMs = msUntilLost(server, slot);
-        if (lastsMs === null || lastsMs >= slotLastsWatchMs) return null;
+      find: detectPerSlot(getServers, (server, slot) => {
+        const lastsMs = estimateMsUntilSlotLost(server, slot);
+        if (lastsMs === null || lastsMs >= slotTimeLeftWatchMs) return null;
         const bytesPerSecond = server.slotGrowth.get(slot.name) ?? 0;
-        return { facts: { lastsMs, bytesPerSecond }, level: lastsMs < slotLastsDegradedMs ? "degraded" : "watch" };
+        return { facts: { lastsMs, bytesPerSecond }, level: lastsMs < slotTimeLeftDegradedMs ? "degraded" : "watch" };
       }),
     },
     {
@@ -93,54 +93,54 @@ export function slotRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>):
       level: "degraded",
       explains: [...idle, `${engine}/SlotRetainsWal`],
       find: (snapshot) =>
-        serversOf(snapshot).flatMap((server) =>
-          slotsOf(server).flatMap((slot) => fillsDisk(engine, server, slot) ?? []),
+        getServers(snapshot).flatMap((server) =>
+          listSlots(server).flatMap((slot) => detectWalFillingDisk(engine, server, slot) ?? []),
         ),
     },
   ];
 }
 
-function slotsOf({ slots }: PostgresqlServer): readonly Slot[] {
+function listSlots({ slots }: PostgresqlServer): readonly ReplicationSlot[] {
   return slots.kind === "value" ? slots.value : [];
 }
 
-function ofSlot({ member, slots }: PostgresqlServer, { name }: Slot): Pick<Detection, "subject" | "evidence"> {
+function buildSlotSubject({ member, slots }: PostgresqlServer, { name }: ReplicationSlot): Pick<Detection, "subject" | "evidence"> {
   return { subject: { kind: "object", object: name, member }, evidence: [slots.evidence.id] };
 }
 
 /** Creates a detector that evaluates each replication slot of each server. */
-export function eachSlot<S>(
-  serversOf: ServersOf<S>,
-  see: (server: PostgresqlServer, slot: Slot, snapshot: S) => Seen | null,
+export function detectPerSlot<S>(
+  getServers: ServerSelector<S>,
+  detect: (server: PostgresqlServer, slot: ReplicationSlot, snapshot: S) => PartialDetection | null,
 ): (snapshot: S) => readonly Detection[] {
   return (snapshot) =>
-    serversOf(snapshot).flatMap((server) =>
-      slotsOf(server).flatMap((slot): readonly Detection[] => {
-        const seen = see(server, slot, snapshot);
-        if (seen === null) return [];
+    getServers(snapshot).flatMap((server) =>
+      listSlots(server).flatMap((slot): readonly Detection[] => {
+        const detection = detect(server, slot, snapshot);
+        if (detection === null) return [];
         const { name, retainedBytes } = slot;
         const facts = { member: server.member, slot: name, ...(retainedBytes !== null && { retainedBytes }) };
-        return [{ ...ofSlot(server, slot), ...seen, facts: { ...facts, ...seen.facts } }];
+        return [{ ...buildSlotSubject(server, slot), ...detection, facts: { ...facts, ...detection.facts } }];
       }),
     );
 }
 
-function fillsDisk(engine: PostgresqlEngine, server: PostgresqlServer, slot: Slot): DoubtfulDetection | null {
-  const filler = diskFillerOf(server, slot);
-  const undetermined = undeterminedFillerOf(server, slot);
-  const seen = { ...ofSlot(server, slot), evidence: [server.slots.evidence.id, server.walDisk.evidence.id] };
+function detectWalFillingDisk(engine: PostgresqlEngine, server: PostgresqlServer, slot: ReplicationSlot): TentativeDetection | null {
+  const filler = forecastDiskFull(server, slot);
+  const undetermined = findUnconfirmedDiskRisk(server, slot);
+  const detection = { ...buildSlotSubject(server, slot), evidence: [server.slots.evidence.id, server.walDisk.evidence.id] };
   const facts = { member: server.member, slot: slot.name };
   if (undetermined !== null) {
     const { bytesPerSecond, reason } = undetermined;
     const unknown = { untilFullMs: `${engine}/unknown.duration`, availableBytes: `${engine}/unknown.bytes` };
-    return { ...seen, facts: { ...facts, ...unknown, bytesPerSecond }, cannotTell: reason };
+    return { ...detection, facts: { ...facts, ...unknown, bytesPerSecond }, cannotTell: reason };
   }
-  if (filler === null || filler.untilFullMs >= diskLastsDegradedMs) return null;
+  if (filler === null || filler.untilFullMs >= diskTimeLeftDegradedMs) return null;
   const { untilFullMs, bytesPerSecond, availableBytes } = filler;
   return {
-    ...seen,
+    ...detection,
     facts: { ...facts, untilFullMs, bytesPerSecond, availableBytes },
-    level: untilFullMs < diskLastsCriticalMs ? "critical" : "degraded",
+    level: untilFullMs < diskTimeLeftCriticalMs ? "critical" : "degraded",
   };
 }
 
@@ -155,44 +155,44 @@ export function isOutOfConnections(work: Reading<unknown>): boolean {
 }
 
 /** Creates the health rules for WAL archiving, sessions, transactions and page checksums. */
-export function workRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>): readonly Rule<S>[] {
-  const each = (
+export function createWorkloadRules<S>(engine: PostgresqlEngine, getServers: ServerSelector<S>): readonly Rule<S>[] {
+  const createServerRule = (
     name: string,
     level: NonNullable<Detection["level"]>,
-    see: (server: PostgresqlServer) => (Seen & { readonly by: Evidence }) | null,
+    detect: (server: PostgresqlServer) => (PartialDetection & { readonly by: Evidence }) | null,
   ): Rule<S> => ({
     code: `${engine}/${name}`,
     level,
     find: (snapshot) =>
-      serversOf(snapshot).flatMap((server): readonly Detection[] => {
-        const seen = see(server);
-        if (seen === null) return [];
-        const { by, facts, ...rest } = seen;
+      getServers(snapshot).flatMap((server): readonly Detection[] => {
+        const detection = detect(server);
+        if (detection === null) return [];
+        const { by, facts, ...rest } = detection;
         const { member } = server;
         return [{ subject: { kind: "member", member }, evidence: [by.id], ...rest, facts: { member, ...facts } }];
       }),
   });
   return [
-    each("WritesStalled", "critical", ({ stalledWriteCount, work }) =>
+    createServerRule("WritesStalled", "critical", ({ stalledWriteCount, work }) =>
       stalledWriteCount === 0 ? null : { by: work.evidence, facts: { waiting: stalledWriteCount } },
     ),
-    each("ArchivingFails", "watch", (server) => archivingFails(engine, server)),
-    each("ArchivingBehind", "watch", (server) => archivingBehind(engine, server)),
+    createServerRule("ArchivingFails", "watch", (server) => detectArchivingFailure(engine, server)),
+    createServerRule("ArchivingBehind", "watch", (server) => detectArchivingBacklog(engine, server)),
     {
       code: `${engine}/PreparedTransactionOld`,
       level: "watch",
       // Report only on the primary. Standbys have the same prepared transactions but cannot resolve them.
       find: (snapshot) =>
-        serversOf(snapshot)
+        getServers(snapshot)
           .filter(({ role }) => role === "primary")
-          .flatMap(oldPrepared),
+          .flatMap(detectOldPreparedTransactions),
     },
-    each("ConnectionsUsedUp", "critical", ({ work, role }) =>
+    createServerRule("ConnectionsUsedUp", "critical", ({ work, role }) =>
       isOutOfConnections(work)
         ? { facts: {}, by: work.evidence, ...(role === "standby" && { level: "degraded" as const }) }
         : null,
     ),
-    each("ConnectionsNearLimit", "watch", ({ work }) => {
+    createServerRule("ConnectionsNearLimit", "watch", ({ work }) => {
       if (work.kind !== "value" || work.value.activity === null) return null;
       const { maxConnections } = work.value;
       const { connectionCount } = work.value.activity;
@@ -201,11 +201,11 @@ export function workRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>):
       const level = ratio >= connectionsDegradedRatio ? "degraded" : "watch";
       return { facts: { connectionCount, maxConnections }, level, by: work.evidence };
     }),
-    each("IdleInTransaction", "watch", ({ work }) => {
+    createServerRule("IdleInTransaction", "watch", ({ work }) => {
       const ageMs = work.kind === "value" ? (work.value.activity?.oldestIdleInTransactionMs ?? null) : null;
       return ageMs === null || ageMs < idleInTransactionMs ? null : { facts: { ageMs }, by: work.evidence };
     }),
-    each("WraparoundNear", "watch", ({ work }) => {
+    createServerRule("WraparoundNear", "watch", ({ work }) => {
       if (work.kind !== "value") return null;
       const [transactions, multixacts] = [work.value.oldestTransactionAge ?? 0, work.value.oldestMultixactAge ?? 0];
       const age = Math.max(transactions, multixacts);
@@ -213,11 +213,11 @@ export function workRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>):
       const what = `${engine}/wraparound.${multixacts > transactions ? "multixact" : "transaction"}`;
       return { facts: { age, what }, level: age >= wraparoundCriticalAge ? "critical" : "watch", by: work.evidence };
     }),
-    each("ChecksumFailures", "critical", ({ work }) => {
+    createServerRule("ChecksumFailures", "critical", ({ work }) => {
       const count = work.kind === "value" ? (work.value.checksumFailures ?? 0) : 0;
       return count === 0 ? null : { facts: { count }, by: work.evidence };
     }),
-    each("StartsReadOnly", "degraded", ({ work, role }) =>
+    createServerRule("StartsReadOnly", "degraded", ({ work, role }) =>
       role === "primary" && work.kind === "value" && work.value.startsReadOnly
         ? { facts: {}, by: work.evidence }
         : null,
@@ -229,14 +229,14 @@ export function workRules<S>(engine: PostgresqlEngine, serversOf: ServersOf<S>):
  * Returns whether the server archives WAL. A standby does so only with archive_mode = always; otherwise its statistics
  * date from when it was the primary.
  */
-function archives({ mode }: Archiving, role: PostgresqlServer["role"]): boolean {
+function isArchivingEnabled({ mode }: ArchivingStatus, role: PostgresqlServer["role"]): boolean {
   return mode === "always" || (mode === "on" && role === "primary");
 }
 
-function archivingFails(
+function detectArchivingFailure(
   engine: PostgresqlEngine,
   { archiving, archiver, role }: PostgresqlServer,
-): (Seen & { readonly by: Evidence }) | null {
+): (PartialDetection & { readonly by: Evidence }) | null {
   if (archiving.kind !== "value")
     return archiver === null
       ? null
@@ -250,7 +250,7 @@ function archivingFails(
           by: archiver.evidence,
         };
   const { isFailing, lastFailedFile, sinceArchivedMs, waitingBytes } = archiving.value;
-  if (!isFailing || !archives(archiving.value, role)) return null;
+  if (!isFailing || !isArchivingEnabled(archiving.value, role)) return null;
   return {
     facts: {
       file: lastFailedFile ?? "?",
@@ -270,11 +270,11 @@ function archivingFails(
 /**
  * Detects a WAL backlog without archive errors: archiving is slower than WAL generation, or no archive command is set.
  */
-function archivingBehind(
+function detectArchivingBacklog(
   engine: PostgresqlEngine,
   { archiving, role }: PostgresqlServer,
-): (Seen & { readonly by: Evidence }) | null {
-  if (archiving.kind !== "value" || archiving.value.isFailing || !archives(archiving.value, role)) return null;
+): (PartialDetection & { readonly by: Evidence }) | null {
+  if (archiving.kind !== "value" || archiving.value.isFailing || !isArchivingEnabled(archiving.value, role)) return null;
   const { hasCommand, waitingBytes } = archiving.value;
   const by = archiving.evidence;
   if (!hasCommand) return { facts: { why: `${engine}/archiving.no-command` }, by };
@@ -283,7 +283,7 @@ function archivingBehind(
   return { facts: { why: `${engine}/archiving.slow`, waitingBytes }, level, by };
 }
 
-function oldPrepared({ member, prepared }: PostgresqlServer): readonly Detection[] {
+function detectOldPreparedTransactions({ member, prepared }: PostgresqlServer): readonly Detection[] {
   if (prepared.kind !== "value") return [];
   return prepared.value
     .filter(({ ageMs }) => ageMs >= preparedWatchMs)

@@ -1,8 +1,8 @@
-import { sentence } from "../../../../contract/i18n/message";
-import { availableBytesIn } from "../../../probe/parse/free-space";
+import { createMessage } from "../../../../contract/i18n/message";
+import { parseAvailableBytes } from "../../../probe/parse/free-space";
 import { parseRows } from "../../../probe/parse/rows";
-import { NotThere, ParseError, type PostgresLogin, type Probe } from "../../../probe/probe";
-import { quote } from "../../../ssh/quote";
+import { ValueUnavailableError, ParseError, type PostgresLogin, type Probe } from "../../../probe/probe";
+import { quoteShellArgs } from "../../../ssh/quote";
 
 /** The engines whose members are PostgreSQL servers. */
 export type PostgresqlEngine = "patroni" | "postgresql";
@@ -11,12 +11,12 @@ export type PostgresqlEngine = "patroni" | "postgresql";
  * Returns whether promotion resumes paused WAL replay. Before PostgreSQL 13, the server stays a standby until replay is
  * resumed manually.
  */
-export function promotionResumes(versionNumber: number): boolean {
+export function doesPromotionResumeReplay(versionNumber: number): boolean {
   return versionNumber >= 130_000;
 }
 
 /** The status of WAL archiving, from pg_stat_archiver. */
-export interface Archiving {
+export interface ArchivingStatus {
   /** The archive_mode: `off`, `on` (only a primary archives) or `always`. */
   readonly mode: string;
   readonly lastFailedFile: string | null;
@@ -34,7 +34,7 @@ export interface Archiving {
  * A WAL file name consists of the timeline and the two halves of the position. The query uses the name to compute where
  * the last archived file ends.
  */
-const archivingStatement = `SELECT current_setting('archive_mode') AS mode, last_failed_wal,
+const archivingSql = `SELECT current_setting('archive_mode') AS mode, last_failed_wal,
  coalesce(current_setting('archive_command', true), '') || coalesce(current_setting('archive_library', true), '') <> '' AS has_command,
  coalesce(last_failed_time > last_archived_time, last_failed_time IS NOT NULL) AS failing,
  round(extract(epoch FROM clock_timestamp() - last_archived_time) * 1000) AS since_archived_ms,
@@ -43,10 +43,10 @@ const archivingStatement = `SELECT current_setting('archive_mode') AS mode, last
   + (('x' || substr(last_archived_wal, 17, 8))::bit(32)::bigint + 1) * pg_size_bytes(current_setting('wal_segment_size')))
  END AS waiting_bytes
 FROM pg_stat_archiver`;
-const archivingEveryMs = 30_000;
+const archivingIntervalMs = 30_000;
 
 /** `[{"mode":"on","last_failed_wal":"000000010000000000000005","failing":"t","since_archived_ms":null,"waiting_bytes":null}]` */
-function parseArchiving(text: string): Archiving {
+function parseArchiving(text: string): ArchivingStatus {
   const row = parseRows("the archiving", text)[0];
   if (row === undefined) throw new ParseError("the archiving has no row", text);
   const waitingBytes = row.numberOrNull("waiting_bytes");
@@ -60,7 +60,7 @@ function parseArchiving(text: string): Archiving {
   };
 }
 
-export interface Slot {
+export interface ReplicationSlot {
   readonly name: string;
   readonly kind: string;
   readonly isActive: boolean;
@@ -80,13 +80,13 @@ export interface Slot {
  * Version-specific columns are read through to_jsonb, so the query works on every version. Before PostgreSQL 13, slots
  * are never invalidated and have no wal_status.
  */
-const slotsStatement = `SELECT slot_name, slot_type, active, pg_wal_lsn_diff(w.lsn, restart_lsn) AS retained_bytes,
+const slotsSql = `SELECT slot_name, slot_type, active, pg_wal_lsn_diff(w.lsn, restart_lsn) AS retained_bytes,
  coalesce(to_jsonb(s) ->> 'wal_status', CASE WHEN restart_lsn IS NOT NULL THEN 'reserved' END) AS wal_status,
  to_jsonb(s) ->> 'safe_wal_size' AS safe_wal_size, to_jsonb(s) ->> 'synced' AS synced
 FROM pg_replication_slots s,
  (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS lsn) w ORDER BY slot_name`;
 
-function parseSlots(text: string): readonly Slot[] {
+function parseSlots(text: string): readonly ReplicationSlot[] {
   return parseRows("the replication slots", text).map((row) => ({
     name: row.text("slot_name"),
     kind: row.text("slot_type"),
@@ -112,12 +112,12 @@ export interface PreparedTransaction {
 }
 
 /** A prepared transaction has no process, so pg_locks lists its locks under the virtual transaction `-1/<xid>`. */
-const preparedStatement = `SELECT gid, transaction, round(extract(epoch FROM prepared) * 1000) AS prepared_at, owner, database,
+const preparedTransactionsSql = `SELECT gid, transaction, round(extract(epoch FROM prepared) * 1000) AS prepared_at, owner, database,
  round(extract(epoch FROM clock_timestamp() - prepared) * 1000) AS age_ms,
  (SELECT count(*) FROM pg_locks l WHERE l.virtualtransaction = '-1/' || p.transaction AND l.locktype = 'relation') AS locked
 FROM pg_prepared_xacts p ORDER BY prepared`;
 
-function parsePrepared(text: string): readonly PreparedTransaction[] {
+function parsePreparedTransactions(text: string): readonly PreparedTransaction[] {
   return parseRows("the prepared transactions", text).map((row) => ({
     gid: row.text("gid"),
     transactionId: row.text("transaction"),
@@ -130,14 +130,14 @@ function parsePrepared(text: string): readonly PreparedTransaction[] {
 }
 
 /** Slots are also sampled once a minute for their growth rate, because a rate over a few seconds is too noisy. */
-const slotsEveryMs = 60_000;
+const slotsIntervalMs = 60_000;
 
 /** No shell builtin reports free space, so this script starts df. It runs only once a minute. */
 const walDiskScript = `[ -x "$1" ] || { echo closed; exit; }
 df -Pk "$1/pg_wal/."`;
-const walDiskEveryMs = 60_000;
+const walDiskIntervalMs = 60_000;
 
-export interface WalDisk {
+export interface WalDiskSpace {
   /** The free space available to the server's account on the pg_wal file system. */
   readonly availableBytes: number;
 }
@@ -146,24 +146,24 @@ export interface WalDisk {
  * Creates the parser for the df output. The script prints `closed` if the data directory is unreadable, because pg_wal
  * could then be a link to an unknown disk.
  */
-function parseWalDisk(engine: PostgresqlEngine): (text: string) => WalDisk {
+function createWalDiskParser(engine: PostgresqlEngine): (text: string) => WalDiskSpace {
   return (text) => {
-    if (text.trim() === "closed") throw new NotThere(sentence(`${engine}/wal-directory-closed`));
-    return { availableBytes: availableBytesIn("the free space where pg_wal is", text) };
+    if (text.trim() === "closed") throw new ValueUnavailableError(createMessage(`${engine}/wal-directory-closed`));
+    return { availableBytes: parseAvailableBytes("the free space where pg_wal is", text) };
   };
 }
 
 /** The probes that the PostgreSQL and Patroni engines share. */
 export interface ServerProbes {
-  readonly slots: Probe<readonly Slot[]>;
-  readonly slotsEachMinute: Probe<readonly Slot[]>;
-  readonly walDisk: Probe<WalDisk>;
+  readonly slots: Probe<readonly ReplicationSlot[]>;
+  readonly slotsEachMinute: Probe<readonly ReplicationSlot[]>;
+  readonly walDisk: Probe<WalDiskSpace>;
   readonly prepared: Probe<readonly PreparedTransaction[]>;
-  readonly archiving: Probe<Archiving>;
+  readonly archiving: Probe<ArchivingStatus>;
 }
 
 /** Returns a function that creates SQL probes for this login. */
-export function askedBy(
+export function createSqlProbeFactory(
   login: PostgresLogin,
 ): <T>(statement: string, parse: (text: string) => T, everyMs?: number) => Probe<T> {
   return (statement, parse, everyMs = 0) => ({
@@ -174,27 +174,27 @@ export function askedBy(
   });
 }
 
-export function serverProbes(
+export function createServerProbes(
   engine: PostgresqlEngine,
   login: PostgresLogin,
   dataDirectory: string,
   fileAccount = "",
 ): ServerProbes {
-  const sql = askedBy(login);
+  const sql = createSqlProbeFactory(login);
   const argv = ["/bin/sh", "-c", walDiskScript, "sh", dataDirectory] as const;
   return {
-    slots: sql(slotsStatement, parseSlots),
-    slotsEachMinute: sql(slotsStatement, parseSlots, slotsEveryMs),
+    slots: sql(slotsSql, parseSlots),
+    slotsEachMinute: sql(slotsSql, parseSlots, slotsIntervalMs),
     walDisk: {
       // Using the account's persistent shell avoids a sudo call, and its entry in the host's log, every minute.
       ask:
         fileAccount === ""
           ? { kind: "run", command: { argv } }
-          : { kind: "read", script: quote(argv), runAs: fileAccount },
-      parse: parseWalDisk(engine),
-      everyMs: walDiskEveryMs,
+          : { kind: "read", script: quoteShellArgs(argv), runAs: fileAccount },
+      parse: createWalDiskParser(engine),
+      everyMs: walDiskIntervalMs,
     },
-    prepared: sql(preparedStatement, parsePrepared),
-    archiving: sql(archivingStatement, parseArchiving, archivingEveryMs),
+    prepared: sql(preparedTransactionsSql, parsePreparedTransactions),
+    archiving: sql(archivingSql, parseArchiving, archivingIntervalMs),
   };
 }

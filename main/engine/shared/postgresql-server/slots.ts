@@ -1,11 +1,11 @@
-import type { Sentence } from "../../../../contract/i18n/message";
+import type { Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
-import type { Slot, WalDisk } from "./probes";
+import type { ReplicationSlot, WalDiskSpace } from "./probes";
 
 /** A server's replication slots, their growth, and the free space for WAL. */
-export interface SlotKeeper {
-  readonly slots: Reading<readonly Slot[]>;
-  readonly walDisk: Reading<WalDisk>;
+export interface ServerSlotUsage {
+  readonly slots: Reading<readonly ReplicationSlot[]>;
+  readonly walDisk: Reading<WalDiskSpace>;
   /**
    * The growth of each slot's retained WAL in bytes per second, over the last minute or two. Slots without an old
    * enough reading are omitted.
@@ -17,19 +17,19 @@ export interface SlotKeeper {
  * The minimum period for measuring slot growth. WAL comes in bursts, so over a shorter period a checkpoint or an import
  * would cause a false alarm.
  */
-const shortestGrowthMs = 30_000;
+const minGrowthWindowMs = 30_000;
 
-export function growthOfSlots(
-  before: Reading<readonly Slot[]>,
-  now: Reading<readonly Slot[]>,
+export function computeSlotGrowth(
+  before: Reading<readonly ReplicationSlot[]>,
+  now: Reading<readonly ReplicationSlot[]>,
 ): ReadonlyMap<string, number> {
   if (before.kind !== "value" || now.kind !== "value") return new Map();
   const spanMs = now.evidence.takenAt - before.evidence.takenAt;
-  if (spanMs < shortestGrowthMs) return new Map();
-  const had = new Map(before.value.map(({ name, retainedBytes }) => [name, retainedBytes]));
+  if (spanMs < minGrowthWindowMs) return new Map();
+  const previousBytes = new Map(before.value.map(({ name, retainedBytes }) => [name, retainedBytes]));
   return new Map(
     now.value.flatMap(({ name, retainedBytes }) => {
-      const from = had.get(name) ?? null;
+      const from = previousBytes.get(name) ?? null;
       return from === null || retainedBytes === null ? [] : [[name, ((retainedBytes - from) / spanMs) * 1000] as const];
     }),
   );
@@ -39,9 +39,9 @@ export function growthOfSlots(
  * Estimates the time until an inactive slot is invalidated. Returns null if the slot is active, is not growing, or has
  * no known limit.
  */
-export function msUntilLost(
-  { slotGrowth: growth }: SlotKeeper,
-  { name, isActive, bytesUntilLost }: Slot,
+export function estimateMsUntilSlotLost(
+  { slotGrowth: growth }: ServerSlotUsage,
+  { name, isActive, bytesUntilLost }: ReplicationSlot,
 ): number | null {
   const bytesPerSecond = growth.get(name) ?? 0;
   return isActive || bytesUntilLost === null || bytesPerSecond <= 0
@@ -50,21 +50,21 @@ export function msUntilLost(
 }
 
 /** A consumer that lags by this much is treated like a disconnected one. */
-const readerLeftBehindBytes = 1 << 30;
+const laggingConsumerBytes = 1 << 30;
 
 /**
  * Returns the growth in bytes per second of a slot whose consumer is disconnected or far behind. Returns null for other
  * slots, including invalidated ones, which retain no WAL.
  */
-function growthLeftBehind({ slotGrowth: growth }: SlotKeeper, slot: Slot): number | null {
+function getLaggingSlotGrowth({ slotGrowth: growth }: ServerSlotUsage, slot: ReplicationSlot): number | null {
   const bytesPerSecond = growth.get(slot.name) ?? 0;
-  const isLeftBehind = !slot.isActive || (slot.retainedBytes ?? 0) >= readerLeftBehindBytes;
+  const isLeftBehind = !slot.isActive || (slot.retainedBytes ?? 0) >= laggingConsumerBytes;
   return slot.walStatus === "lost" || !isLeftBehind || bytesPerSecond <= 0 ? null : bytesPerSecond;
 }
 
 /** A forecast for a growing slot whose retained WAL will fill the disk before any limit applies. */
-export interface DiskFiller {
-  readonly slot: Slot;
+export interface DiskFullForecast {
+  readonly slot: ReplicationSlot;
   readonly bytesPerSecond: number;
   readonly availableBytes: number;
   readonly untilFullMs: number;
@@ -74,8 +74,8 @@ export interface DiskFiller {
  * Predicts when a slot will fill the disk. Returns null if its consumer is keeping up, it is not growing, it is or will
  * first be invalidated, or its growth or the free space is unknown.
  */
-export function diskFillerOf(server: SlotKeeper, slot: Slot): DiskFiller | null {
-  const bytesPerSecond = growthLeftBehind(server, slot);
+export function forecastDiskFull(server: ServerSlotUsage, slot: ReplicationSlot): DiskFullForecast | null {
+  const bytesPerSecond = getLaggingSlotGrowth(server, slot);
   if (bytesPerSecond === null || server.walDisk.kind !== "value") return null;
   const { availableBytes } = server.walDisk.value;
   if (slot.bytesUntilLost !== null && slot.bytesUntilLost <= availableBytes) return null;
@@ -86,11 +86,11 @@ export function diskFillerOf(server: SlotKeeper, slot: Slot): DiskFiller | null 
  * Returns the growth of a slot that has no size limit if the free disk space could not be read. Returns null for every
  * other slot.
  */
-export function undeterminedFillerOf(
-  server: SlotKeeper,
-  slot: Slot,
-): { readonly bytesPerSecond: number; readonly reason: Sentence } | null {
-  const bytesPerSecond = growthLeftBehind(server, slot);
+export function findUnconfirmedDiskRisk(
+  server: ServerSlotUsage,
+  slot: ReplicationSlot,
+): { readonly bytesPerSecond: number; readonly reason: Message } | null {
+  const bytesPerSecond = getLaggingSlotGrowth(server, slot);
   if (bytesPerSecond === null || slot.bytesUntilLost !== null || server.walDisk.kind === "value") return null;
   return { bytesPerSecond, reason: server.walDisk.reason };
 }

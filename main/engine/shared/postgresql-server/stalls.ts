@@ -1,4 +1,4 @@
-import type { Row } from "../../../probe/parse/rows";
+import type { PostgresRow } from "../../../probe/parse/rows";
 import type { Reading } from "../../../probe/probe";
 
 /**
@@ -16,7 +16,7 @@ export const writeProgressColumns = `CASE WHEN NOT pg_is_in_recovery() THEN pg_w
  CASE WHEN NOT pg_is_in_recovery() THEN (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'
   AND wait_event ~* '^(WAL(Write|Sync|Init|Insert|BufMapping)|DataFileExtend)' AND clock_timestamp() - query_start > interval '3 s') END AS disk_waits`;
 
-export function readWriteProgress(row: Row): WriteProgress {
+export function readWriteProgress(row: PostgresRow): WriteProgress {
   const read = (column: string): number | null => (row.has(column) ? row.numberOrNull(column) : null);
   return { flushBytes: read("flush_bytes"), diskWaitCount: read("disk_waits") };
 }

@@ -1,8 +1,8 @@
-import type { Row } from "../../../probe/parse/rows";
+import type { PostgresRow } from "../../../probe/parse/rows";
 import { readWriteProgress, writeProgressColumns, type WriteProgress } from "./stalls";
 
 /** Indicators of problems that degrade a server or prevent it from accepting writes. */
-export interface Work extends WriteProgress {
+export interface HealthIndicators extends WriteProgress {
   /** The age of the oldest unfrozen transaction ID, or null if it is not reported. */
   readonly oldestTransactionAge: number | null;
   /** The age of the oldest multixact ID, or null if it is not reported. */
@@ -14,14 +14,14 @@ export interface Work extends WriteProgress {
 }
 
 /** SQL columns that can be added to any SELECT. Checksum failures are not counted before PostgreSQL 12. */
-export const workColumns = `(SELECT max(age(datfrozenxid)) FROM pg_database) AS transaction_age,
+export const healthIndicatorColumns = `(SELECT max(age(datfrozenxid)) FROM pg_database) AS transaction_age,
  (SELECT max(mxid_age(datminmxid)) FROM pg_database) AS multixact_age,
  (SELECT sum((to_jsonb(s) ->> 'checksum_failures')::bigint) FROM pg_stat_database s) AS checksum_failures,
  current_setting('default_transaction_read_only') = 'on' AS starts_read_only,
  ${writeProgressColumns}`;
 
-/** Parses the `workColumns` of a row. Older recordings may lack some of the columns. */
-export function workIn(row: Row): Work {
+/** Parses the `healthIndicatorColumns` of a row. Older recordings may lack some of the columns. */
+export function parseHealthIndicators(row: PostgresRow): HealthIndicators {
   const number = (column: string): number | null => (row.has(column) ? row.numberOrNull(column) : null);
   return {
     ...readWriteProgress(row),

@@ -1,5 +1,5 @@
-import { sentence } from "../../../../contract/i18n/message";
-import { NotThere, ParseError } from "../../../probe/probe";
+import { createMessage } from "../../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError } from "../../../probe/probe";
 
 /** What a server would load at its next start, apart from command-line options. */
 export interface ConfigFile {
@@ -21,7 +21,7 @@ export interface ConfigFile {
  * Scans the configuration file and follows `include`, which accepts wildcards since Redis 7. Passwords are masked on
  * the host. Redis 7 keeps its append-only files in a directory with a manifest; older versions have one file.
  */
-const script = String.raw`data=$2 names=$3
+const configScanScript = String.raw`data=$2 names=$3
 scan() {
  [ -f "$1" ] && [ -r "$1" ] && [ "$2" -lt 8 ] || { echo "unreadable $1"; return; }
  real=$(readlink -f "$1"); [ -w "$real" ] && [ -w "$(dirname "$real")" ] && echo "writable $1"
@@ -53,7 +53,7 @@ export function buildConfigFileCommand(
   dataDirectory: string,
   directives: readonly string[] = [],
 ): readonly [string, ...string[]] {
-  return ["/bin/sh", "-c", script, "sh", file, dataDirectory, [...dataDirectives, ...directives].join(" ")];
+  return ["/bin/sh", "-c", configScanScript, "sh", file, dataDirectory, [...dataDirectives, ...directives].join(" ")];
 }
 
 /**
@@ -73,7 +73,7 @@ export function parseConfigFile(text: string): ConfigFile {
   const select = (word: string): readonly string[] =>
     lines.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1));
   const [file] = select("unreadable");
-  if (file !== undefined) throw new NotThere(sentence("redis-replication/config-unreadable", { file }));
+  if (file !== undefined) throw new ValueUnavailableError(createMessage("redis-replication/config-unreadable", { file }));
   const [age] = select("snapshot");
   return {
     directives: new Map(select("set").map((line) => [line.replace(/ .*/, ""), line.replace(/^\S+ ?/, "")])),

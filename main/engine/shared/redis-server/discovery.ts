@@ -1,29 +1,29 @@
 import type { SettingValue } from "../../../../contract/model/inventory";
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
-import type { DiscoveryAsk, HostProcess } from "../../engine";
-import { parseInfo, type RedisInfo } from "../../../probe/parse/redis-info";
-import { parsePairs } from "../../../probe/parse/redis-lists";
-import { NotThere, type RedisCall } from "../../../probe/probe";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { DiscoveryContext, HostProcess } from "../../engine";
+import { parseRedisInfo, type RedisInfo } from "../../../probe/parse/redis-info";
+import { parseRedisMap } from "../../../probe/parse/redis-lists";
+import { ValueUnavailableError, type RedisCall } from "../../../probe/probe";
 import type { NodeAccess } from "../../../ssh/access";
-import { dialled } from "../loopback";
-import { controlText } from "../service-control";
-import { givenTls, inClearOrTls, tlsOf, type TlsSettings } from "../tls";
+import { listenToConnectHost } from "../loopback";
+import { serializeControl } from "../service-control";
+import { getInitialTlsSettings, tryPlaintextThenTls, getTlsOptions, type TlsSettings } from "../tls";
 import type { redisServerSettings } from "./settings";
-import { findControl } from "./launch";
-import { replyOf } from "../../../probe/parse/redis-reply";
+import { findRedisServiceControl } from "./launch";
+import { parseSuccessReply } from "../../../probe/parse/redis-reply";
 import { compareVersion } from "../versions";
-import { dialAddress, findContainer, hostPath } from "../control/container";
+import { toDialAddress, findContainer, mapPathToHost } from "../control/container";
 
 /** A Redis server process and the address shown in its process title. */
-export interface FoundServer {
+export interface RedisServerProcess {
   readonly process: HostProcess;
   readonly host: string;
   readonly port: number;
   /** The user and TLS settings for connecting. Absent until they have been detected. */
-  readonly speech?: RedisSpeech;
+  readonly speech?: RedisConnectionOptions;
 }
 
-export interface RedisSpeech extends TlsSettings {
+export interface RedisConnectionOptions extends TlsSettings {
   readonly user: string;
 }
 
@@ -42,36 +42,36 @@ const titleAddress = /\s-?(\S+):(\d+)(?:\s|$)/;
  * ```
  * The last one is a background save process and is skipped.
  */
-export function foundServers(processes: readonly HostProcess[], names: readonly string[]): readonly FoundServer[] {
+export function findRedisServers(processes: readonly HostProcess[], names: readonly string[]): readonly RedisServerProcess[] {
   return processes
     .filter(({ name }) => names.includes(name))
-    .flatMap((process): readonly FoundServer[] => {
+    .flatMap((process): readonly RedisServerProcess[] => {
       const title = process.argv.join(" ");
       if (childTitle.test(title)) return [];
       const place = titleAddress.exec(title);
       if (place === null) return [];
       const [, host = "", port] = place;
-      return [{ process, ...dialAddress(process.service, dialled(host), Number(port)) }];
+      return [{ process, ...toDialAddress(process.service, listenToConnectHost(host), Number(port)) }];
     });
 }
 
-/** Reports the servers that `foundServers` leaves out: those with only a Unix socket, or with `set-proc-title no`. */
-export function reportUnaddressed(node: string, processes: readonly HostProcess[]): readonly Sentence[] {
+/** Reports the servers that `findRedisServers` leaves out: those with only a Unix socket, or with `set-proc-title no`. */
+export function reportServersWithoutAddress(node: string, processes: readonly HostProcess[]): readonly Message[] {
   return processes
     .filter(({ name }) => sentinelProcessNames.includes(name))
     .filter(({ argv }) => !childTitle.test(argv.join(" ")) && !titleAddress.test(argv.join(" ")))
-    .map(({ name, pid }) => sentence("redis-replication/no-address", { node, name, pid: String(pid) }));
+    .map(({ name, pid }) => createMessage("redis-replication/no-address", { node, name, pid: String(pid) }));
 }
 
 /** A server's address and connection options. */
-export type RedisPlace = Pick<FoundServer, "host" | "port" | "speech">;
+export type RedisEndpoint = Pick<RedisServerProcess, "host" | "port" | "speech">;
 
-export function callOf(
-  { host, port, speech }: RedisPlace,
+export function buildDiscoveryCall(
+  { host, port, speech }: RedisEndpoint,
   command: RedisCall["command"],
   isSentinel = false,
 ): RedisCall {
-  const tls = speech === undefined ? null : tlsOf(speech);
+  const tls = speech === undefined ? null : getTlsOptions(speech);
   return {
     kind: "redis",
     login: {
@@ -89,16 +89,16 @@ export function callOf(
  * the certificate named in the server's configuration file if the SSH user can read it. Throws the error of the last
  * attempt.
  */
-export function spokenTo(
+export function detectConnectionOptions(
   access: NodeAccess,
-  ask: DiscoveryAsk,
-  found: FoundServer,
+  ask: DiscoveryContext,
+  found: RedisServerProcess,
   isSentinel: boolean,
-): Promise<FoundServer> {
-  const ofHost = logins.get(ask) ?? new Map<string, Promise<FoundServer>>();
+): Promise<RedisServerProcess> {
+  const hostLogins = logins.get(ask) ?? new Map<string, Promise<RedisServerProcess>>();
   const key = JSON.stringify([found.host, found.port, isSentinel]);
-  const login = ofHost.get(key) ?? logIn(access, ask, found, isSentinel);
-  logins.set(ask, ofHost.set(key, login));
+  const login = hostLogins.get(key) ?? logIn(access, ask, found, isSentinel);
+  logins.set(ask, hostLogins.set(key, login));
   return login.then(({ speech }) => ({ ...found, ...(speech && { speech }) }));
 }
 
@@ -106,25 +106,25 @@ export function spokenTo(
  * Several engines inspect the same server during one discovery. They share one login attempt, because two
  * authentication failures block all further attempts.
  */
-const logins = new WeakMap<DiscoveryAsk, Map<string, Promise<FoundServer>>>();
+const logins = new WeakMap<DiscoveryContext, Map<string, Promise<RedisServerProcess>>>();
 
 async function logIn(
   access: NodeAccess,
-  ask: DiscoveryAsk,
-  found: FoundServer,
+  ask: DiscoveryContext,
+  found: RedisServerProcess,
   isSentinel: boolean,
-): Promise<FoundServer> {
-  const attempt = async (speech: RedisSpeech): Promise<FoundServer> => {
-    await ask.call(callOf({ ...found, speech }, ["INFO"], isSentinel));
+): Promise<RedisServerProcess> {
+  const attempt = async (speech: RedisConnectionOptions): Promise<RedisServerProcess> => {
+    await ask.call(buildDiscoveryCall({ ...found, speech }, ["INFO"], isSentinel));
     return { ...found, speech };
   };
-  const given: RedisSpeech = { ...givenTls(ask), user: ask.given.user };
-  return inClearOrTls(ask, async (tls) => {
+  const given: RedisConnectionOptions = { ...getInitialTlsSettings(ask), user: ask.given.user };
+  return tryPlaintextThenTls(ask, async (tls) => {
     try {
       return await attempt({ ...given, tls });
     } catch (error) {
       if (ask.reasonOf(error).code !== "wire/client-certificate-missing") throw error;
-      const own = await ownCertificate(access, found);
+      const own = await findServerCertificate(access, found);
       if (own === null) throw error;
       return attempt({ ...given, tls, ...own });
     }
@@ -149,9 +149,9 @@ done
 exit 0
 `.trim();
 
-async function ownCertificate(
+async function findServerCertificate(
   access: NodeAccess,
-  { port, process }: FoundServer,
+  { port, process }: RedisServerProcess,
 ): Promise<Pick<TlsSettings, "certFile" | "keyFile"> | null> {
   const { stdout } = await access.run(
     { argv: ["/bin/sh", "-c", certificateScript, "sh", String(port), process.workingDirectory] },
@@ -168,31 +168,31 @@ export interface InspectedServer {
   readonly settings: Record<keyof typeof redisServerSettings, SettingValue>;
   /** The configuration file's path on the host; empty if there is none. */
   readonly configFile: string;
-  readonly problems: readonly Sentence[];
+  readonly problems: readonly Message[];
 }
 
 /** Reads a server's INFO and the settings to store for it. Errors from the server are passed on to the caller. */
-export async function lookAtServer(
+export async function inspectRedisServer(
   access: NodeAccess,
-  ask: DiscoveryAsk,
-  found: FoundServer,
+  ask: DiscoveryContext,
+  found: RedisServerProcess,
   isSentinel: boolean,
 ): Promise<InspectedServer> {
-  const info = parseInfo(await ask.call(callOf(found, ["INFO"], isSentinel)));
+  const info = parseRedisInfo(await ask.call(buildDiscoveryCall(found, ["INFO"], isSentinel)));
   const [logFile, directory, pidFile] = await Promise.all(
     ["logfile", "dir", "pidfile"].map((name) => readSetting(ask, found, name, isSentinel)),
   );
-  const { process, host, port, speech = { ...givenTls(ask), user: "" } } = found;
-  const programDirectory = directoryOf(process.program) || directoryOf(info.executable) || "/usr/bin";
+  const { process, host, port, speech = { ...getInitialTlsSettings(ask), user: "" } } = found;
+  const programDirectory = getParentDirectory(process.program) || getParentDirectory(info.executable) || "/usr/bin";
   const dataDirectory = directory || process.workingDirectory;
-  const { control, problems } = await findControl(access, process, {
+  const { control, problems } = await findRedisServiceControl(access, process, {
     info,
     program: `${programDirectory}/${process.name}`,
     dataDirectory,
     readSetting: (name) => readSetting(ask, found, name, isSentinel),
     requiresPassword: () => requiresPassword(ask, found, info),
   });
-  const toHostPath = (path: string): string => (path === "" ? "" : (hostPath(process.service, path) ?? ""));
+  const toHostPath = (path: string): string => (path === "" ? "" : (mapPathToHost(process.service, path) ?? ""));
   const isContained = findContainer(process.service) !== null;
   return {
     info,
@@ -203,10 +203,10 @@ export async function lookAtServer(
       port,
       ...speech,
       account: process.account,
-      control: control === null ? "" : controlText(control),
+      control: control === null ? "" : serializeControl(control),
       // A container's PID file is ignored, because the PID belongs to another namespace.
-      pidFile: isContained ? "" : absolute(pidFile ?? "", dataDirectory),
-      logFile: toHostPath(absolute(logFile ?? "", dataDirectory) || process.outputFile),
+      pidFile: isContained ? "" : toAbsolutePath(pidFile ?? "", dataDirectory),
+      logFile: toHostPath(toAbsolutePath(logFile ?? "", dataDirectory) || process.outputFile),
       dataDirectory: toHostPath(dataDirectory),
       hidesProcesses: await hidesProcesses(access),
       programDirectory,
@@ -218,16 +218,16 @@ export async function lookAtServer(
  * Returns null if the setting cannot be queried: CONFIG may be renamed or forbidden, and Sentinel does not support it.
  */
 export async function readSetting(
-  ask: DiscoveryAsk,
-  found: FoundServer,
+  ask: DiscoveryContext,
+  found: RedisServerProcess,
   name: string,
   isSentinel = false,
 ): Promise<string | null> {
   try {
-    return parsePairs(name, await ask.call(callOf(found, ["CONFIG", "GET", name], isSentinel))).get(name) ?? null;
+    return parseRedisMap(name, await ask.call(buildDiscoveryCall(found, ["CONFIG", "GET", name], isSentinel))).get(name) ?? null;
   } catch (error) {
     // If the server refuses the query, anything that depends on the setting is reported as unknown.
-    if (error instanceof NotThere || ask.reasonOf(error).code === "wire/permission-denied") return null;
+    if (error instanceof ValueUnavailableError || ask.reasonOf(error).code === "wire/permission-denied") return null;
     throw error;
   }
 }
@@ -238,20 +238,20 @@ async function hidesProcesses(access: NodeAccess): Promise<boolean> {
 }
 
 /** Lists the addresses of a host and its containers, which discovery must not treat as other hosts. */
-export async function listLocalAddresses(ask: DiscoveryAsk): Promise<readonly string[]> {
+export async function listLocalAddresses(ask: DiscoveryContext): Promise<readonly string[]> {
   const containers = (await ask.processes()).flatMap(({ service }) => findContainer(service)?.address ?? []);
   return [...ask.addresses, ...containers];
 }
 
 /** ACL GETUSER returns only hashes. Redis 5 has no users, so its `requirepass` is the password that this session already sent. */
 async function requiresPassword(
-  ask: DiscoveryAsk,
-  found: FoundServer,
+  ask: DiscoveryContext,
+  found: RedisServerProcess,
   { version }: RedisInfo,
 ): Promise<boolean | null> {
   if ((compareVersion(version, "6") ?? 0) < 0) return ((await readSetting(ask, found, "requirepass")) ?? "") !== "";
-  const user = await askOptionally(async () =>
-    replyOf("ACL GETUSER", await ask.call(callOf(found, ["ACL", "GETUSER", "default"]))),
+  const user = await tryOptionalQuery(async () =>
+    parseSuccessReply("ACL GETUSER", await ask.call(buildDiscoveryCall(found, ["ACL", "GETUSER", "default"]))),
   );
   return user === null ? null : !JSON.stringify(user).includes('"nopass"');
 }
@@ -260,7 +260,7 @@ async function requiresPassword(
  * Returns null if a server refuses an optional query or is unreachable from this host. Recovery actions repeat the
  * check and are blocked if necessary.
  */
-export async function askOptionally<T>(query: () => Promise<T>): Promise<T | null> {
+export async function tryOptionalQuery<T>(query: () => Promise<T>): Promise<T | null> {
   try {
     return await query();
   } catch (error) {
@@ -269,10 +269,10 @@ export async function askOptionally<T>(query: () => Promise<T>): Promise<T | nul
   }
 }
 
-function absolute(file: string, directory: string): string {
+function toAbsolutePath(file: string, directory: string): string {
   return file === "" || file.startsWith("/") ? file : `${directory}/${file}`;
 }
 
-function directoryOf(path: string): string {
+function getParentDirectory(path: string): string {
   return path.includes("/") ? path.slice(0, path.lastIndexOf("/")) : "";
 }

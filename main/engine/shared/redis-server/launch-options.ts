@@ -1,5 +1,5 @@
 /** The settings that decide which server starts, which data it loads and who can reach it, with their default values. */
-const defaults: Readonly<Record<string, readonly string[]>> = {
+const launchSettingDefaults: Readonly<Record<string, readonly string[]>> = {
   port: ["6379"],
   bind: ["", "* -::*"],
   "protected-mode": ["yes"],
@@ -16,9 +16,9 @@ const defaults: Readonly<Record<string, readonly string[]>> = {
   "tls-port": ["0"],
 };
 
-export const checkedDirectives = Object.keys(defaults);
+export const checkedDirectives = Object.keys(launchSettingDefaults);
 
-interface Evidence {
+interface LaunchEvidence {
   readonly configFile: string;
   readonly saved: ReadonlyMap<string, string>;
   /** The running values. A value is null if CONFIG GET does not return it. */
@@ -33,9 +33,9 @@ type Launch =
   | { readonly missing: readonly string[] };
 
 /** Finds the directory and the options with which the configuration file starts the same server again. */
-export function reconstructLaunch(evidence: Evidence): Launch {
+export function reconstructLaunch(evidence: LaunchEvidence): Launch {
   const { saved, running, dataDirectory, requiresPassword } = evidence;
-  const differing = checkedDirectives.filter((name) => differs(name, saved.get(name), running.get(name) ?? null));
+  const differing = checkedDirectives.filter((name) => differsFromSaved(name, saved.get(name), running.get(name) ?? null));
   const savesPassword = ["client-login", "aclfile", "user"].some((name) => (saved.get(name) ?? "") !== "");
   const missing = [
     ...(requiresPassword && !savesPassword ? ["requirepass"] : []),
@@ -53,12 +53,12 @@ export function reconstructLaunch(evidence: Evidence): Launch {
     : { options, workingDirectory };
 }
 
-function differs(name: string, saved: string | undefined, running: string | null): boolean {
+function differsFromSaved(name: string, saved: string | undefined, running: string | null): boolean {
   // Skip a saved maxmemory, because the file writes sizes with units. Skip "appendonly no", because that option would
   // make the server ignore an AOF that is enabled later.
   if (running === null || (name === "maxmemory" && saved !== undefined) || (name === "appendonly" && running === "no"))
     return false;
-  const expected = saved === undefined ? (defaults[name] ?? []) : [saved];
+  const expected = saved === undefined ? (launchSettingDefaults[name] ?? []) : [saved];
   return !expected.some((value) => value.replace(/\s+/g, " ").toLowerCase() === running.toLowerCase());
 }
 
@@ -66,7 +66,7 @@ function differs(name: string, saved: string | undefined, running: string | null
  * Redis changes to `dir` while it reads the file, so a relative `dir` depends on the start directory. Returns null if
  * no candidate resolves to the data directory.
  */
-function findStartDirectory({ configFile, saved, dataDirectory }: Evidence): string | null {
+function findStartDirectory({ configFile, saved, dataDirectory }: LaunchEvidence): string | null {
   const dir = saved.get("dir") ?? ".";
   const depth = dir.split("/").filter((part) => part !== "" && part !== ".").length;
   const candidates = [resolvePath(configFile, ".."), dataDirectory, resolvePath(dataDirectory, "../".repeat(depth))];

@@ -1,13 +1,13 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
-import { NotThere, ParseError } from "../../../probe/probe";
+import { ValueUnavailableError, ParseError } from "../../../probe/probe";
 import type { NodeAccess } from "../../../ssh/access";
 import type { HostProcess } from "../../engine";
 import type { ServiceControl } from "../service-control";
 import { buildConfigFileCommand, parseConfigFile, type ConfigFile } from "./config-file";
 import { checkedDirectives, reconstructLaunch } from "./launch-options";
 import { runElevated } from "../control/host-access";
-import { plainControl } from "../control/launch";
+import { createPlainControl } from "../control/launch";
 
 export interface RunningServer {
   readonly info: RedisInfo;
@@ -17,28 +17,28 @@ export interface RunningServer {
   requiresPassword(): Promise<boolean | null>;
 }
 
-interface FoundControl {
+interface ServiceControlResult {
   /** Null if Evenkeel would be unable to restart the server. */
   readonly control: ServiceControl | null;
-  readonly problems: readonly Sentence[];
+  readonly problems: readonly Message[];
 }
 
 /**
  * Redis overwrites its command line, so the start command of a manually started server is rebuilt from its
  * configuration file and running settings.
  */
-export async function findControl(
+export async function findRedisServiceControl(
   access: NodeAccess,
   process: HostProcess,
   server: RunningServer,
-): Promise<FoundControl> {
+): Promise<ServiceControlResult> {
   if (process.service.kind !== "plain") return { control: process.service, problems: [] };
   const { info, program, dataDirectory } = server;
   const facts = { node: access.node, port: String(info.port), file: info.configFile, account: process.account };
-  const refuse = (problem: Sentence): FoundControl => ({ control: null, problems: [problem] });
-  if (info.configFile === "") return refuse(sentence("redis-replication/launch.no-file", facts));
+  const refuse = (problem: Message): ServiceControlResult => ({ control: null, problems: [problem] });
+  if (info.configFile === "") return refuse(createMessage("redis-replication/launch.no-file", facts));
   const config = await readConfigFile(access, process, info.configFile);
-  if (config === null) return refuse(sentence("redis-replication/launch.unreadable", facts));
+  if (config === null) return refuse(createMessage("redis-replication/launch.unreadable", facts));
   const values = await Promise.all(checkedDirectives.map((name) => server.readSetting(name)));
   const isSentinel = info.mode === "sentinel";
   const launch = reconstructLaunch({
@@ -49,12 +49,12 @@ export async function findControl(
     requiresPassword: !isSentinel && (await server.requiresPassword()) === true,
   });
   if ("missing" in launch)
-    return refuse(sentence("redis-replication/launch.differs", { ...facts, names: launch.missing.join(", ") }));
+    return refuse(createMessage("redis-replication/launch.differs", { ...facts, names: launch.missing.join(", ") }));
   const mode = isSentinel && !process.name.endsWith("-sentinel") ? ["--sentinel"] : [];
   const argv = [program, info.configFile, ...launch.options, ...mode] as const;
   const { workingDirectory } = launch;
   const match = [`:${info.port}`];
-  return { control: plainControl(process, { argv, workingDirectory, files: [info.configFile], match }), problems: [] };
+  return { control: createPlainControl(process, { argv, workingDirectory, files: [info.configFile], match }), problems: [] };
 }
 
 async function readConfigFile(access: NodeAccess, { account }: HostProcess, file: string): Promise<ConfigFile | null> {
@@ -63,7 +63,7 @@ async function readConfigFile(access: NodeAccess, { account }: HostProcess, file
   try {
     return parseConfigFile(output.stdout);
   } catch (error) {
-    if (error instanceof NotThere || error instanceof ParseError) return null;
+    if (error instanceof ValueUnavailableError || error instanceof ParseError) return null;
     throw error;
   }
 }

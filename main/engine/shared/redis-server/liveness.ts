@@ -1,11 +1,11 @@
-import { sentence } from "../../../../contract/i18n/message";
-import { NotThere, ParseError, type Ask, type Probe } from "../../../probe/probe";
-import { quote } from "../../../ssh/quote";
-import { activityScript, parseActivity, type Activity } from "../process-activity";
+import { createMessage } from "../../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError, type ProbeQuery, type Probe } from "../../../probe/probe";
+import { quoteShellArgs } from "../../../ssh/quote";
+import { buildActivityScript, parseActivity, type ProcessActivityStats } from "../process-activity";
 import type { Liveness } from "../process-liveness";
-import { controlOfServer, findOwnPort, type RedisServerSite } from "./settings";
+import { getRedisServiceControl, findInternalPort, type RedisServerConfig } from "./settings";
 import { findContainer } from "../control/container";
-import { ownsProcessScript } from "../control/identity";
+import { buildProcessOwnerTest } from "../control/identity";
 import { findDirectControl } from "../service-control";
 
 /** NSpid lists one number for each PID namespace that the process is in. */
@@ -18,11 +18,11 @@ const isOnHostScript = `{ inner=; while read -r field _ inner; do [ "$field" = N
  * but a different title, and zombies are skipped. If the process of the PID file or service serves another port, the
  * member is running but its configured port is wrong.
  */
-function searchScript(site: RedisServerSite): string {
+function buildProcessSearchScript(site: RedisServerConfig): string {
   const pidFile = maySharePidFile(site) ? "" : site.settings.pidFile;
-  const port = findOwnPort(site);
-  const control = controlOfServer(site);
-  const owns = ownsProcessScript(control, "$d");
+  const port = findInternalPort(site);
+  const control = getRedisServiceControl(site);
+  const owns = buildProcessOwnerTest(control, "$d");
   // Containers on a bridge network can all use the same port, and a manually started server on the host may use it too.
   const filter =
     findContainer(control) !== null
@@ -30,7 +30,7 @@ function searchScript(site: RedisServerSite): string {
       : control?.kind === "plain" && control.environment !== undefined
         ? isOnHostScript
         : ":";
-  return `f=${quote([pidFile])} found= unclear= elsewhere= p=
+  return `f=${quoteShellArgs([pidFile])} found= unclear= elsewhere= p=
 [ -n "$f" ] && [ -r "$f" ] && read -r p <"$f"
 for d in "/proc/\${p:-none}" /proc/[0-9]*; do
  name=; [ -r "$d/comm" ] && read -r name <"$d/comm"
@@ -50,15 +50,15 @@ done 2>/dev/null`;
  * Manually started servers on one host often share a PID file, by default or through a copied configuration, so the
  * file may name another server. The file is still used if the configured port differs from the discovered one.
  */
-function maySharePidFile(site: RedisServerSite): boolean {
+function maySharePidFile(site: RedisServerConfig): boolean {
   const { pidFile, port } = site.settings;
-  const control = findDirectControl(controlOfServer(site));
+  const control = findDirectControl(getRedisServiceControl(site));
   if (control?.kind !== "plain" || control.match?.includes(`:${port}`) === false) return false;
   return control.hasTwin === true || /^(?:\/var)?\/run\/(?:redis|valkey)\.pid$/.test(pidFile);
 }
 
-function livenessScript(site: RedisServerSite): string {
-  return `${searchScript(site)}
+function buildLivenessScript(site: RedisServerConfig): string {
+  return `${buildProcessSearchScript(site)}
 if [ -n "$found" ]; then echo "running $found"
 elif [ ! -r /proc/1/comm ]; then echo closed
 elif [ -n "$elsewhere" ]; then echo elsewhere
@@ -77,25 +77,25 @@ else echo absent; fi`;
 export function parseLiveness(text: string): Liveness {
   const line = text.trim();
   if (line === "absent") return { kind: "not-running" };
-  if (line === "elsewhere") throw new NotThere(sentence("probe/process-serves-other-port"));
-  if (line === "unclear") throw new NotThere(sentence("probe/processes-unclear"));
-  if (line === "closed") throw new NotThere(sentence("probe/processes-closed"));
+  if (line === "elsewhere") throw new ValueUnavailableError(createMessage("probe/process-serves-other-port"));
+  if (line === "unclear") throw new ValueUnavailableError(createMessage("probe/processes-unclear"));
+  if (line === "closed") throw new ValueUnavailableError(createMessage("probe/processes-closed"));
   const found = /^running (\d+) \(.*\) (\w) /.exec(line);
   if (found === null) throw new ParseError("whether the server runs", line);
   // State T means stopped by a signal: the process keeps its port open but does not respond.
   return { kind: "running", pid: Number(found[1]), isStopped: found[2] === "T" || found[2] === "t", ageMs: null };
 }
 
-export function livenessProbe(site: RedisServerSite): Probe<Liveness> {
-  return { ask: buildRead(site, livenessScript(site)), parse: parseLiveness };
+export function createRedisLivenessProbe(site: RedisServerConfig): Probe<Liveness> {
+  return { ask: buildReadQuery(site, buildLivenessScript(site)), parse: parseLiveness };
 }
 
-export function serverActivityProbe(site: RedisServerSite): Probe<Activity> {
-  const script = `${searchScript(site)}
-[ -z "$found" ] || ${activityScript('"${found%% *}"', findOwnPort(site))}`;
-  return { ask: buildRead(site, script), parse: parseActivity, asked: "when-silent" };
+export function createRedisActivityProbe(site: RedisServerConfig): Probe<ProcessActivityStats> {
+  const script = `${buildProcessSearchScript(site)}
+[ -z "$found" ] || ${buildActivityScript('"${found%% *}"', findInternalPort(site))}`;
+  return { ask: buildReadQuery(site, script), parse: parseActivity, asked: "when-silent" };
 }
 
-function buildRead({ settings }: RedisServerSite, script: string): Ask {
+function buildReadQuery({ settings }: RedisServerConfig, script: string): ProbeQuery {
   return { kind: "read", script, ...(settings.hidesProcesses && { runAs: "root" }) };
 }

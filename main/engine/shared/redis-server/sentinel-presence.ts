@@ -1,4 +1,4 @@
-import { isList, replyOf } from "../../../probe/parse/redis-reply";
+import { isArrayReply, parseSuccessReply } from "../../../probe/parse/redis-reply";
 import { ParseError } from "../../../probe/probe";
 
 /** Every sentinel subscribes to this channel on every server that it manages. */
@@ -6,8 +6,8 @@ export const countSentinelsCommand = ["PUBSUB", "NUMSUB", "__sentinel__:hello"] 
 
 /** Parses a reply such as `["__sentinel__:hello",3]`. */
 export function parseSentinelCount(text: string): number {
-  const reply = replyOf("PUBSUB NUMSUB", text);
-  const count = isList(reply) ? reply[1] : null;
+  const reply = parseSuccessReply("PUBSUB NUMSUB", text);
+  const count = isArrayReply(reply) ? reply[1] : null;
   if (typeof count !== "number") throw new ParseError("PUBSUB NUMSUB", text);
   return count;
 }

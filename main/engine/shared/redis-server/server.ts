@@ -1,35 +1,35 @@
 import type { EvidenceId } from "../../../../contract/model/figure";
 import type { Reachability } from "../../../../contract/model/health";
-import { sentence } from "../../../../contract/i18n/message";
-import { parseInfo, type RedisInfo, type RedisReplication } from "../../../probe/parse/redis-info";
-import { parsePairs, parseSlowCalls, type SlowCall } from "../../../probe/parse/redis-lists";
-import { NotThere, ParseError, type Probe, type Reading, type Readings } from "../../../probe/probe";
+import { createMessage } from "../../../../contract/i18n/message";
+import { parseRedisInfo, type RedisInfo, type RedisReplication } from "../../../probe/parse/redis-info";
+import { parseRedisMap, parseSlowLog, type SlowLogEntry } from "../../../probe/parse/redis-lists";
+import { ValueUnavailableError, ParseError, type Probe, type Reading, type Readings } from "../../../probe/probe";
 import type { ReplacedMember } from "../keep-down";
-import { keeperProbe, type Keeper } from "../keeper";
-import { isUnknown, notServing, type NotServing } from "../member-process";
-import type { Activity } from "../process-activity";
+import { createServiceManagerProbe, type ServiceManagerState } from "../keeper";
+import { isUnknownState, classifyNotServing, type NotServingState } from "../member-process";
+import type { ProcessActivityStats } from "../process-activity";
 import type { Liveness } from "../process-liveness";
-import { livenessProbe, serverActivityProbe } from "./liveness";
-import { loginOf, type RedisServerSite } from "./settings";
+import { createRedisLivenessProbe, createRedisActivityProbe } from "./liveness";
+import { getRedisLogin, type RedisServerConfig } from "./settings";
 
 /** The engines whose members are Redis servers. */
 export type RedisEngine = "redis-cluster" | "redis-replication" | "redis-sentinel";
 
 /** The current state of a server: serving, or the reason why it is not. */
-export type Standing = { readonly kind: "serving"; readonly info: RedisInfo } | NotServing;
+export type RedisServerState = { readonly kind: "serving"; readonly info: RedisInfo } | NotServingState;
 
 /** The readings common to all data servers and sentinels. */
 export interface RedisServer extends ReplacedMember {
-  readonly site: RedisServerSite;
+  readonly site: RedisServerConfig;
   readonly reachability: Reachability;
-  readonly standing: Standing;
+  readonly standing: RedisServerState;
   readonly info: Reading<RedisInfo>;
   /** The SLOWLOG entries. Null for a sentinel. */
-  readonly slowCalls: Reading<readonly SlowCall[]> | null;
+  readonly slowCalls: Reading<readonly SlowLogEntry[]> | null;
   /** The value of `min-replicas-to-write`: a master with fewer healthy replicas rejects writes. Null for a sentinel. */
   readonly replicasNeeded: Reading<number> | null;
   /** The RDB save settings. Null for a sentinel. */
-  readonly saving: Reading<Saving> | null;
+  readonly saving: Reading<RdbSaveSettings> | null;
   /** The previous INFO reading, which may come from an earlier process. Null if there is none. */
   readonly before: { readonly info: RedisInfo; readonly takenAt: number } | null;
 }
@@ -38,54 +38,54 @@ export interface RedisServer extends ReplacedMember {
 export interface ServerProbes {
   readonly info: Probe<RedisInfo>;
   readonly liveness: Probe<Liveness>;
-  readonly activity: Probe<Activity>;
-  readonly keeper: Probe<Keeper>;
+  readonly activity: Probe<ProcessActivityStats>;
+  readonly keeper: Probe<ServiceManagerState>;
 }
 
 /** All Redis probes use the same timeout, so an unresponsive server fails them consistently. */
-export const answerMs = 4_000;
-const slowCallsEveryMs = 30_000;
-const replicasNeededEveryMs = 30_000;
+export const responseTimeoutMs = 4_000;
+const slowLogIntervalMs = 30_000;
+const configIntervalMs = 30_000;
 
-export function callProbe<T>(
-  site: RedisServerSite,
+export function createRedisCommandProbe<T>(
+  site: RedisServerConfig,
   command: readonly [string, ...string[]],
   parse: (text: string) => T,
   everyMs = 0,
 ): Probe<T> {
-  return { ask: { kind: "redis", login: loginOf(site), command }, parse, everyMs, deadlineMs: answerMs };
+  return { ask: { kind: "redis", login: getRedisLogin(site), command }, parse, everyMs, deadlineMs: responseTimeoutMs };
 }
 
-export function serverProbes(site: RedisServerSite): ServerProbes {
+export function createCommonRedisProbes(site: RedisServerConfig): ServerProbes {
   return {
-    info: callProbe(site, ["INFO"], parseInfo),
-    liveness: livenessProbe(site),
-    activity: serverActivityProbe(site),
-    keeper: keeperProbe(site.settings.control),
+    info: createRedisCommandProbe(site, ["INFO"], parseRedisInfo),
+    liveness: createRedisLivenessProbe(site),
+    activity: createRedisActivityProbe(site),
+    keeper: createServiceManagerProbe(site.settings.control),
   };
 }
 
-export function slowCallsProbe(site: RedisServerSite): Probe<readonly SlowCall[]> {
-  return callProbe(site, ["SLOWLOG", "GET", "10"], parseSlowCalls, slowCallsEveryMs);
+export function createSlowLogProbe(site: RedisServerConfig): Probe<readonly SlowLogEntry[]> {
+  return createRedisCommandProbe(site, ["SLOWLOG", "GET", "10"], parseSlowLog, slowLogIntervalMs);
 }
 
-export function replicasNeededProbe(site: RedisServerSite): Probe<number> {
-  return callProbe(site, ["CONFIG", "GET", "min-*-to-write"], parseReplicasNeeded, replicasNeededEveryMs);
+export function createMinReplicasProbe(site: RedisServerConfig): Probe<number> {
+  return createRedisCommandProbe(site, ["CONFIG", "GET", "min-*-to-write"], parseMinReplicas, configIntervalMs);
 }
 
 /**
  * Parses a reply such as `["min-replicas-to-write","0","min-slaves-to-write","0"]`. Older servers have only the second
  * name.
  */
-function parseReplicasNeeded(text: string): number {
-  const told = [...parsePairs("CONFIG GET min-*-to-write", text).values()];
-  if (told.length === 0) throw new NotThere(sentence("probe/not-told"));
-  if (!told.every((value) => /^\d+$/.test(value))) throw new ParseError("min-replicas-to-write", text);
-  return Math.max(...told.map(Number));
+function parseMinReplicas(text: string): number {
+  const configValues = [...parseRedisMap("CONFIG GET min-*-to-write", text).values()];
+  if (configValues.length === 0) throw new ValueUnavailableError(createMessage("probe/not-told"));
+  if (!configValues.every((value) => /^\d+$/.test(value))) throw new ParseError("min-replicas-to-write", text);
+  return Math.max(...configValues.map(Number));
 }
 
 /** A server's settings for saving RDB files. */
-export interface Saving {
+export interface RdbSaveSettings {
   /** No save points are configured, so RDB persistence is deliberately disabled. */
   readonly isOff: boolean;
   /** The server rejects writes after a failed save (`stop-writes-on-bgsave-error`). */
@@ -96,31 +96,31 @@ export interface Saving {
  * One glob matches both `save` and `stop-writes-on-bgsave-error`, because CONFIG GET on older servers accepts only one
  * pattern.
  */
-export function savingProbe(site: RedisServerSite): Probe<Saving> {
-  return callProbe(site, ["CONFIG", "GET", "s[at][vo][ep]*"], parseSaving, replicasNeededEveryMs);
+export function createRdbSettingsProbe(site: RedisServerConfig): Probe<RdbSaveSettings> {
+  return createRedisCommandProbe(site, ["CONFIG", "GET", "s[at][vo][ep]*"], parseRdbSettings, configIntervalMs);
 }
 
 /** Parses a reply such as `["save","3600 1 300 100","stop-writes-on-bgsave-error","yes"]`. */
-function parseSaving(text: string): Saving {
-  const told = parsePairs("CONFIG GET save", text);
-  const save = told.get("save");
-  if (save === undefined) throw new NotThere(sentence("probe/not-told"));
-  return { isOff: save === "", stopsWrites: save !== "" && told.get("stop-writes-on-bgsave-error") !== "no" };
+function parseRdbSettings(text: string): RdbSaveSettings {
+  const configValues = parseRedisMap("CONFIG GET save", text);
+  const save = configValues.get("save");
+  if (save === undefined) throw new ValueUnavailableError(createMessage("probe/not-told"));
+  return { isOff: save === "", stopsWrites: save !== "" && configValues.get("stop-writes-on-bgsave-error") !== "no" };
 }
 
 /** One server's readings from the current and the previous poll. */
 export interface ServerReadings {
-  readonly site: RedisServerSite;
+  readonly site: RedisServerConfig;
   readonly reachability: Reachability;
   readonly readings: Readings<{ readonly [N in keyof ServerProbes]: ServerProbes[N] }>;
   readonly previous?: Readings<{ readonly [N in keyof ServerProbes]: ServerProbes[N] }>;
 }
 
 /** `hearers` lists the members that have been in contact with this server since the previous poll. */
-export function serverOf(
+export function buildRedisServer(
   engine: RedisEngine,
   { site, reachability, readings, previous }: ServerReadings,
-  hearers: readonly string[],
+  peersInContact: readonly string[],
 ): Omit<RedisServer, "slowCalls" | "replicasNeeded" | "saving"> {
   const before = previous?.info.kind === "value" ? previous.info : null;
   return {
@@ -128,7 +128,7 @@ export function serverOf(
     member: site.member,
     node: site.node,
     reachability,
-    standing: standingOf(engine, site.member, readings, previous, hearers),
+    standing: determineServerState(engine, site.member, readings, previous, peersInContact),
     info: readings.info,
     liveness: readings.liveness,
     keeper: readings.keeper,
@@ -136,21 +136,21 @@ export function serverOf(
   };
 }
 
-function standingOf(
+function determineServerState(
   engine: RedisEngine,
   member: string,
   { info, liveness, activity }: ServerReadings["readings"],
   previous: ServerReadings["previous"],
-  hearers: readonly string[],
-): Standing {
+  peersInContact: readonly string[],
+): RedisServerState {
   if (info.kind === "value") return { kind: "serving", info: info.value };
   const { reason } = info;
-  const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: hearers };
-  return notServing(engine, member, reason, witnesses);
+  const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: peersInContact };
+  return classifyNotServing(engine, member, reason, witnesses);
 }
 
 /** Returns the time of the previous poll on this computer's clock, or null during the first poll. */
-export function lookBefore({ previous }: Pick<ServerReadings, "previous">): number | null {
+export function getPreviousPollTime({ previous }: Pick<ServerReadings, "previous">): number | null {
   return previous?.liveness.evidence.takenAt ?? null;
 }
 
@@ -158,36 +158,36 @@ export function lookBefore({ previous }: Pick<ServerReadings, "previous">): numb
  * Returns true if a replica has certainly received data from its master since `sinceMs`. Redis reports whole seconds,
  * so the age is rounded up.
  */
-export function hasHeardMasterSince(info: Reading<RedisInfo>, sinceMs: number | null): boolean {
+export function hasMasterContactSince(info: Reading<RedisInfo>, sinceMs: number | null): boolean {
   const replication = info.kind === "value" ? info.value.replication : null;
   if (sinceMs === null || replication?.role !== "replica" || !replication.isLinkUp) return false;
   const { lastHeardSeconds } = replication;
   return lastHeardSeconds !== null && info.evidence.takenAt - (lastHeardSeconds + 1) * 1000 > sinceMs;
 }
 
-export function infoOf(server: RedisServer): RedisInfo | null {
+export function getServerInfo(server: RedisServer): RedisInfo | null {
   return server.standing.kind === "serving" ? server.standing.info : null;
 }
 
-export function replicationOf(server: RedisServer): RedisReplication | null {
-  return infoOf(server)?.replication ?? null;
+export function getReplicationInfo(server: RedisServer): RedisReplication | null {
+  return getServerInfo(server)?.replication ?? null;
 }
 
 /** Returns true if a check on the host confirmed that the server is stopped or hung. */
-export function isGone({ standing }: RedisServer): boolean {
+export function isServerDown({ standing }: RedisServer): boolean {
   return standing.kind === "stopped" || standing.kind === "hung";
 }
 
 /** Returns true if the server's state could not be determined. */
-export function isUndetermined({ standing }: RedisServer): boolean {
-  return isUnknown(standing);
+export function isServerStateUnknown({ standing }: RedisServer): boolean {
+  return isUnknownState(standing);
 }
 
-export function evidenceOf(server: RedisServer): readonly EvidenceId[] {
+export function listServerEvidence(server: RedisServer): readonly EvidenceId[] {
   return [server.info.evidence.id, server.liveness.evidence.id];
 }
 
-export function namesOf(servers: readonly { readonly member: string }[]): string {
+export function joinMemberNames(servers: readonly { readonly member: string }[]): string {
   return servers.map(({ member }) => member).join(", ");
 }
 
@@ -195,8 +195,8 @@ export function namesOf(servers: readonly { readonly member: string }[]): string
  * Returns a counter's increase since the previous reading. Returns null if there is no previous reading or the server
  * has restarted.
  */
-export function gained(server: RedisServer, counter: (info: RedisInfo) => number): number | null {
-  const now = infoOf(server);
+export function getCounterIncrease(server: RedisServer, counter: (info: RedisInfo) => number): number | null {
+  const now = getServerInfo(server);
   if (now === null || server.before === null || server.before.info.runId !== now.runId) return null;
   return counter(now) - counter(server.before.info);
 }

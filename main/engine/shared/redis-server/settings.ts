@@ -1,7 +1,7 @@
 import type { RedisLogin } from "../../../probe/probe";
-import type { SettingFields, Site } from "../../engine";
-import { tlsOf, tlsSettings } from "../tls";
-import { controlOf, controlText, type ServiceControl } from "../service-control";
+import type { SettingFields, MemberConfig } from "../../engine";
+import { getTlsOptions, tlsSettings } from "../tls";
+import { parseServiceControl, serializeControl, type ServiceControl } from "../service-control";
 import { findContainer } from "../control/container";
 
 /** The settings common to all Redis servers and sentinels, filled in by discovery. */
@@ -26,11 +26,11 @@ export const redisServerSettings = {
   programDirectory: { kind: "text", default: "/usr/bin" },
 } as const satisfies SettingFields;
 
-export type RedisServerSite = Pick<Site<typeof redisServerSettings>, "member" | "node" | "settings">;
+export type RedisServerConfig = Pick<MemberConfig<typeof redisServerSettings>, "member" | "node" | "settings">;
 
-export function loginOf({ settings }: RedisServerSite): RedisLogin {
+export function getRedisLogin({ settings }: RedisServerConfig): RedisLogin {
   const { host, port, user } = settings;
-  const tls = tlsOf(settings);
+  const tls = getTlsOptions(settings);
   return {
     // Sentinels use a separate credential, because their password often differs from that of the data servers.
     ...("kind" in settings && settings.kind === "sentinel" && { service: "Redis Sentinel" }),
@@ -41,26 +41,26 @@ export function loginOf({ settings }: RedisServerSite): RedisLogin {
 }
 
 /** Returns null if the service is unknown, in which case the server cannot be started or stopped. */
-export function controlOfServer({ settings }: RedisServerSite): ServiceControl | null {
-  return controlOf(settings.control);
+export function getRedisServiceControl({ settings }: RedisServerConfig): ServiceControl | null {
+  return parseServiceControl(settings.control);
 }
 
 /** The port inside the server's container, which may differ from the published one. */
-export function findOwnPort(site: RedisServerSite): number {
+export function findInternalPort(site: RedisServerConfig): number {
   const { port } = site.settings;
-  return findContainer(controlOfServer(site))?.ports.find(({ hostPort }) => hostPort === port)?.port ?? port;
+  return findContainer(getRedisServiceControl(site))?.ports.find(({ hostPort }) => hostPort === port)?.port ?? port;
 }
 
 /**
  * Earlier releases stored `/` as the start directory of a manually started server. With `dir ./`, the server would
  * start there without its data.
  */
-export function repairControl<S extends RedisServerSite>(site: S): S {
-  const control = controlOfServer(site);
+export function migrateLegacyStartCommand<S extends RedisServerConfig>(site: S): S {
+  const control = getRedisServiceControl(site);
   const { settings } = site;
   if (control?.kind !== "plain" || control.environment !== undefined || control.workingDirectory !== "/") return site;
   const needsMode = "kind" in settings && settings.kind === "sentinel" && !control.argv[0].endsWith("-sentinel");
   const argv = [...control.argv, ...(needsMode ? ["--sentinel"] : [])] as const;
-  const repaired = controlText({ ...control, argv, workingDirectory: settings.dataDirectory });
+  const repaired = serializeControl({ ...control, argv, workingDirectory: settings.dataDirectory });
   return { ...site, settings: { ...settings, control: repaired } };
 }

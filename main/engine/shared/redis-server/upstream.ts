@@ -1,10 +1,10 @@
-import { parseInfo, type RedisInfo } from "../../../probe/parse/redis-info";
-import type { DiscoveryAsk } from "../../engine";
-import { askOptionally, callOf, type RedisPlace } from "./discovery";
+import { parseRedisInfo, type RedisInfo } from "../../../probe/parse/redis-info";
+import type { DiscoveryContext } from "../../engine";
+import { tryOptionalQuery, buildDiscoveryCall, type RedisEndpoint } from "./discovery";
 import { countSentinelsCommand, parseSentinelCount } from "./sentinel-presence";
 
-export interface ChainLink {
-  readonly place: RedisPlace;
+export interface ReplicationChainLink {
+  readonly place: RedisEndpoint;
   readonly info: RedisInfo;
 }
 
@@ -14,12 +14,12 @@ const maxHops = 4;
  * Finds the nearest server with a connected sentinel, starting at `server` and following its masters. Sentinel takes up
  * to ten seconds to learn of a new replica and never learns of a chained one, yet both belong to its deployment.
  */
-export async function findSentinelManaged(ask: DiscoveryAsk, server: ChainLink): Promise<ChainLink | null> {
-  let link: ChainLink | null = server;
+export async function findSentinelManagedServer(ask: DiscoveryContext, server: ReplicationChainLink): Promise<ReplicationChainLink | null> {
+  let link: ReplicationChainLink | null = server;
   for (let hops = 0; link !== null && hops < maxHops; hops += 1) {
     const { place } = link;
-    const count = await askOptionally(async () =>
-      parseSentinelCount(await ask.call(callOf(place, countSentinelsCommand))),
+    const count = await tryOptionalQuery(async () =>
+      parseSentinelCount(await ask.call(buildDiscoveryCall(place, countSentinelsCommand))),
     );
     if (count !== null && count > 0) return link;
     link = await readMaster(ask, link);
@@ -27,8 +27,8 @@ export async function findSentinelManaged(ask: DiscoveryAsk, server: ChainLink):
   return null;
 }
 
-async function readMaster(ask: DiscoveryAsk, { place, info: { replication } }: ChainLink): Promise<ChainLink | null> {
+async function readMaster(ask: DiscoveryContext, { place, info: { replication } }: ReplicationChainLink): Promise<ReplicationChainLink | null> {
   if (replication?.role !== "replica" || !replication.isLinkUp) return null;
   const master = { ...place, host: replication.masterHost, port: replication.masterPort };
-  return askOptionally(async () => ({ place: master, info: parseInfo(await ask.call(callOf(master, ["INFO"]))) }));
+  return tryOptionalQuery(async () => ({ place: master, info: parseRedisInfo(await ask.call(buildDiscoveryCall(master, ["INFO"]))) }));
 }

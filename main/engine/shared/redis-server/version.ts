@@ -1,9 +1,9 @@
 import { compareVersion, type VersionSupport } from "../versions";
-import { infoOf, isGone, type RedisServer } from "./server";
+import { getServerInfo, isServerDown, type RedisServer } from "./server";
 
 /** CLIENT PAUSE WRITE, CLIENT UNPAUSE and FAILOVER arrived in Redis 6.2. Valkey's numbering starts at 7.2. */
 export function canPauseWrites(server: RedisServer): boolean {
-  return (compareVersion(infoOf(server)?.version ?? "", "6.2") ?? -1) >= 0;
+  return (compareVersion(getServerInfo(server)?.version ?? "", "6.2") ?? -1) >= 0;
 }
 
 const products = {
@@ -12,7 +12,7 @@ const products = {
 } as const;
 
 /** `startAction` starts a stopped server, which works the same on every version. */
-export function declareVersions<S>(
+export function createRedisVersionSupport<S>(
   listServers: (snapshot: S) => readonly RedisServer[],
   startAction: string,
 ): VersionSupport<S> {
@@ -26,6 +26,6 @@ export function declareVersions<S>(
       ),
     isVersionIndependent: (action, target, snapshot) =>
       action === startAction ||
-      (action.includes("/restart-") && listServers(snapshot).some((one) => one.member === target && isGone(one))),
+      (action.includes("/restart-") && listServers(snapshot).some((one) => one.member === target && isServerDown(one))),
   };
 }

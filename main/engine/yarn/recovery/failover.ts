@@ -1,11 +1,11 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { controlObjections, layout, nothingToDo, processSteps } from "../../shared/member-process";
-import { activeOf, clusterOf, type YarnSnapshot } from "../snapshot";
+import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps, createProcessSteps } from "../../shared/member-process";
+import { findActiveResourceManager, getClusterView, type YarnSnapshot } from "../snapshot";
 import { checks, holds } from "./conditions";
-import { keepsApplications } from "./restart";
+import { hasStateStore } from "./restart";
 
-const { stop, start } = processSteps("yarn", holds, { stopMs: 120_000, startMs: 120_000 });
+const { stop, start } = createProcessSteps("yarn", holds, { stopMs: 120_000, startMs: 120_000 });
 
 /**
  * Restarts the active ResourceManager so that a standby takes over. With automatic failover this is the only safe
@@ -18,23 +18,23 @@ export const failover: RecoveryAction<YarnSnapshot> = {
   answers: [],
   verifyWithinMs: 90_000,
 
-  objections: (snapshot) => (activeOf(snapshot) === null ? [sentence("yarn/no-one-active")] : []),
+  objections: (snapshot) => (findActiveResourceManager(snapshot) === null ? [createMessage("yarn/no-one-active")] : []),
   targets: (snapshot) => {
-    const active = activeOf(snapshot);
+    const active = findActiveResourceManager(snapshot);
     if (active === null) return [];
     const { member } = active;
     const reasons = [checks.active(snapshot, active), checks.succeeded(snapshot, active)].filter((one) => one !== null);
-    const lost = keepsApplications(active) ? [] : [sentence("yarn/applications-not-kept", { member })];
+    const lost = hasStateStore(active) ? [] : [createMessage("yarn/applications-not-kept", { member })];
     return [
-      { target: member, objections: [...controlObjections("yarn", active), ...reasons, ...lost], relieves: member },
+      { target: member, objections: [...listControlBlockers("yarn", active), ...reasons, ...lost], relieves: member },
     ];
   },
 
   plan: (snapshot, target) => {
-    const active = activeOf(snapshot);
-    if (active?.member !== target) return nothingToDo;
-    const emptying = (clusterOf(snapshot)?.nodeManagers ?? []).filter(({ state }) => state === "DECOMMISSIONING");
-    const hosts = emptying
+    const active = findActiveResourceManager(snapshot);
+    if (active?.member !== target) return emptyPlannedSteps;
+    const decommissioning = (getClusterView(snapshot)?.nodeManagers ?? []).filter(({ state }) => state === "DECOMMISSIONING");
+    const hosts = decommissioning
       .map(({ host }) => host)
       .toSorted()
       .join(", ");
@@ -45,10 +45,10 @@ export const failover: RecoveryAction<YarnSnapshot> = {
         start(active, [holds.runs(target)]),
       ],
       warnings: [
-        sentence("yarn/warning.clients-wait"),
-        ...(hosts === "" ? [] : [sentence("yarn/warning.grace-ends", { hosts })]),
+        createMessage("yarn/warning.clients-wait"),
+        ...(hosts === "" ? [] : [createMessage("yarn/warning.grace-ends", { hosts })]),
       ],
-      assumptions: layout("yarn", snapshot.resourceManagers),
+      assumptions: listRoleAssumptions("yarn", snapshot.resourceManagers),
       goal: [handedOver, holds.runs(target)],
     };
   },

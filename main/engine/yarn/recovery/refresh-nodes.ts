@@ -1,11 +1,11 @@
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
-import { listText } from "../../shared/hadoop/exclude-file";
-import { refreshOf } from "../../shared/hadoop/refresh";
-import { layout, nothingToDo } from "../../shared/member-process";
-import { activeAmong, activeOf, listedIn, type YarnSnapshot } from "../snapshot";
+import { formatExcludeList } from "../../shared/hadoop/exclude-file";
+import { previewNodeRefresh } from "../../shared/hadoop/refresh";
+import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listActiveResourceManagers, findActiveResourceManager, listKnownNodeManagers, type YarnSnapshot } from "../snapshot";
 import { checks, holds } from "./conditions";
-import { graceSeconds, objectionsTo, refresh, workersOf } from "./decommission";
+import { decommissionTimeoutSeconds, listRefreshBlockers, buildRefreshNodesEffect, listNodeManagerWorkers } from "./decommission";
 
 /**
  * Makes the active ResourceManager reload include and exclude files that were edited outside Evenkeel. A standby
@@ -16,51 +16,51 @@ export const refreshNodes: RecoveryAction<YarnSnapshot> = {
   risk: "R2",
   answers: [],
   verifyWithinMs: 60_000,
-  objections: objectionsTo,
+  objections: listRefreshBlockers,
   targets: (snapshot) =>
-    activeAmong(snapshot).map(({ member }) => ({
+    listActiveResourceManagers(snapshot).map(({ member }) => ({
       target: member,
-      objections: listedIn(snapshot) === null ? [sentence("yarn/not-read", { member })] : [],
+      objections: listKnownNodeManagers(snapshot) === null ? [createMessage("yarn/not-read", { member })] : [],
     })),
-  plan: planned,
+  plan: planRefreshNodes,
 };
 
-function planned(snapshot: YarnSnapshot): PlannedSteps {
-  const [active, listed] = [activeOf(snapshot), listedIn(snapshot)];
-  if (active === null || active.excluded === null || listed === null) return nothingToDo;
+function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
+  const [active, listed] = [findActiveResourceManager(snapshot), listKnownNodeManagers(snapshot)];
+  if (active === null || active.excluded === null || listed === null) return emptyPlannedSteps;
   const { member, node, site, excluded } = active;
-  if (excluded.kind !== "value") return { ...nothingToDo, objections: [excluded.reason] };
-  const { leaving, returning, warnings } = refreshOf("yarn", excluded.value, workersOf(snapshot));
-  const lists = snapshot.resourceManagers.map((one) => ({ member: one.member, names: listText(excluded.value) }));
-  const same = lists.map((one) => holds.listIs(one));
+  if (excluded.kind !== "value") return { ...emptyPlannedSteps, objections: [excluded.reason] };
+  const { leaving, returning, warnings } = previewNodeRefresh("yarn", excluded.value, listNodeManagerWorkers(snapshot));
+  const lists = snapshot.resourceManagers.map((one) => ({ member: one.member, names: formatExcludeList(excluded.value) }));
+  const listsMatch = lists.map((one) => holds.listIs(one));
   const postconditions = [
     ...leaving.map((name) => holds.emptying({ name })),
     ...returning.map((name) => holds.inService({ name })),
   ];
   const step: Step = {
-    title: sentence("yarn/step.readLists", { member }),
+    title: createMessage("yarn/step.readLists", { member }),
     node,
-    effect: refresh(site),
+    effect: buildRefreshNodesEffect(site),
     changes: leaving.length + returning.length > 0,
     deadlineMs: 30_000,
-    preconditions: [holds.active(member), ...same],
+    preconditions: [holds.active(member), ...listsMatch],
     postconditions,
-    undo: { kind: "none", reason: sentence("yarn/no-undo.lists") },
+    undo: { kind: "none", reason: createMessage("yarn/no-undo.lists") },
   };
   // The goal verifies that these nodes stay in service, because the include file may reject nodes unexpectedly.
   const staying = listed.filter(({ host, state }) => state === "RUNNING" && !leaving.includes(host));
   const isOneLeft = returning.length + staying.length > 0;
   return {
     steps: [step],
-    warnings: [...warnings, sentence("yarn/warning.grace", { graceMs: graceSeconds * 1_000 })],
+    warnings: [...warnings, createMessage("yarn/warning.grace", { graceMs: decommissionTimeoutSeconds * 1_000 })],
     objections: [
       ...lists.flatMap((one) => checks.listIs(snapshot, one) ?? []),
-      ...(leaving.length === 0 || isOneLeft ? [] : [sentence("yarn/nowhere-else")]),
+      ...(leaving.length === 0 || isOneLeft ? [] : [createMessage("yarn/nowhere-else")]),
     ],
-    assumptions: layout("yarn", snapshot.resourceManagers),
+    assumptions: listRoleAssumptions("yarn", snapshot.resourceManagers),
     goal: [
       ...postconditions,
-      ...same,
+      ...listsMatch,
       ...staying
         .map(({ host }) => host)
         .toSorted()

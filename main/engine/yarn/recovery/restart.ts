@@ -1,11 +1,11 @@
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../engine";
-import { controlObjections, hungPid, isUnknown, layout, nothingToDo, processSteps } from "../../shared/member-process";
-import { activeOf, daemonIn, heirsIn, type AnyDaemon, type YarnSnapshot } from "../snapshot";
+import { listControlBlockers, getHungPid, isUnknownState, listRoleAssumptions, emptyPlannedSteps, createProcessSteps } from "../../shared/member-process";
+import { findActiveResourceManager, findDaemon, listFailoverCandidates, type YarnDaemon, type YarnSnapshot } from "../snapshot";
 import { checks, holds } from "./conditions";
 
 /** A ResourceManager that becomes active must first recover all applications. */
-const daemonSteps = processSteps("yarn", holds, { stopMs: 100_000, startMs: 120_000 });
+const daemonSteps = createProcessSteps("yarn", holds, { stopMs: 100_000, startMs: 120_000 });
 
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<YarnSnapshot> = {
@@ -24,62 +24,62 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
 
   objections: () => [],
   targets: (snapshot) =>
-    snapshot.daemons.map((daemon) => ({ target: daemon.member, objections: objectionsTo(snapshot, daemon) })),
+    snapshot.daemons.map((daemon) => ({ target: daemon.member, objections: listRestartBlockers(snapshot, daemon) })),
 
   plan: (snapshot, target) => {
-    const daemon = daemonIn(snapshot, target);
-    if (daemon === null) return nothingToDo;
-    const isThere = daemon.standing.kind !== "stopped" && hungPid(daemon) === null;
-    const active = activeOf(snapshot);
+    const daemon = findDaemon(snapshot, target);
+    if (daemon === null) return emptyPlannedSteps;
+    const isRunning = daemon.standing.kind !== "stopped" && getHungPid(daemon) === null;
+    const active = findActiveResourceManager(snapshot);
     const goal = [
       holds.runs(target),
       ...(daemon.kind === "nodemanager" && active !== null ? [holds.heard(target)] : []),
     ];
     return {
-      steps: daemonSteps.restart(daemon, isThere ? safeTo(daemon, active?.member ?? null) : [], goal),
-      warnings: isThere && daemon.kind === "resourcemanager" ? [warningOf(daemon, active?.member ?? null)] : [],
-      assumptions: layout("yarn", snapshot.resourceManagers),
+      steps: daemonSteps.restart(daemon, isRunning ? listStopPreconditions(daemon, active?.member ?? null) : [], goal),
+      warnings: isRunning && daemon.kind === "resourcemanager" ? [buildRestartWarning(daemon, active?.member ?? null)] : [],
+      assumptions: listRoleAssumptions("yarn", snapshot.resourceManagers),
       goal,
     };
   },
 };
 
 /** Lists the conditions that must be true immediately before a running daemon is stopped. */
-function safeTo(daemon: AnyDaemon, active: string | null): readonly Condition[] {
+function listStopPreconditions(daemon: YarnDaemon, active: string | null): readonly Condition[] {
   const { kind, member } = daemon;
   if (kind === "nodemanager") return [holds.idle(member)];
-  if (active === member && !keepsApplications(daemon)) return [holds.active(member), holds.noApplications(member)];
+  if (active === member && !hasStateStore(daemon)) return [holds.active(member), holds.noApplications(member)];
   return active === null ? [] : [holds.active(active)];
 }
 
-function warningOf({ member }: AnyDaemon, active: string | null): Sentence {
+function buildRestartWarning({ member }: YarnDaemon, active: string | null): Message {
   return active === member
-    ? sentence("yarn/warning.nobody-schedules", { member })
-    : sentence("yarn/warning.no-standby", { member });
+    ? createMessage("yarn/warning.nobody-schedules", { member })
+    : createMessage("yarn/warning.no-standby", { member });
 }
 
-function objectionsTo(snapshot: YarnSnapshot, daemon: AnyDaemon): readonly Sentence[] {
+function listRestartBlockers(snapshot: YarnSnapshot, daemon: YarnDaemon): readonly Message[] {
   const { member, standing } = daemon;
-  const always = controlObjections("yarn", daemon);
-  if (isUnknown(standing)) return [...always, sentence("yarn/not-read", { member })];
-  if (standing.kind === "stopped" || standing.kind === "hung") return always;
-  const reason = whyNotStopped(snapshot, daemon);
-  return reason === null ? always : [...always, reason];
+  const controlBlockers = listControlBlockers("yarn", daemon);
+  if (isUnknownState(standing)) return [...controlBlockers, createMessage("yarn/not-read", { member })];
+  if (standing.kind === "stopped" || standing.kind === "hung") return controlBlockers;
+  const reason = findStopBlocker(snapshot, daemon);
+  return reason === null ? controlBlockers : [...controlBlockers, reason];
 }
 
-function whyNotStopped(snapshot: YarnSnapshot, daemon: AnyDaemon): Sentence | null {
+function findStopBlocker(snapshot: YarnSnapshot, daemon: YarnDaemon): Message | null {
   const { member } = daemon;
   if (daemon.kind === "nodemanager") return checks.idle(snapshot, { member });
-  const active = activeOf(snapshot);
-  if (active === null) return sentence("yarn/no-one-active");
+  const active = findActiveResourceManager(snapshot);
+  if (active === null) return createMessage("yarn/no-one-active");
   if (active !== daemon) return checks.active(snapshot, active);
-  if (heirsIn(snapshot).length > 0) return sentence("yarn/is-active", { member });
+  if (listFailoverCandidates(snapshot).length > 0) return createMessage("yarn/is-active", { member });
   // With no standby to take over, the ResourceManager recovers its applications after the restart only if it has a
   // state store.
-  return keepsApplications(active) ? null : checks.noApplications(snapshot, { member });
+  return hasStateStore(active) ? null : checks.noApplications(snapshot, { member });
 }
 
 /** Without a state store, restarting the active ResourceManager kills every running application. */
-export function keepsApplications({ info }: NonNullable<ReturnType<typeof activeOf>>): boolean {
+export function hasStateStore({ info }: NonNullable<ReturnType<typeof findActiveResourceManager>>): boolean {
   return info.kind === "value" && info.value.keepsApplications;
 }

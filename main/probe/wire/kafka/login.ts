@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { WireError } from "../../wire-error";
-import type { Service } from "../contain";
+import type { ServiceIdentity } from "../contain";
 import type { KafkaSession } from "./session";
-import { scram, type ScramHash } from "./scram";
+import { createScramClient, type ScramHash } from "./scram";
 
 /** The supported SASL mechanisms, strongest first. */
 const mechanisms: readonly { readonly name: string; readonly hash: ScramHash | null }[] = [
@@ -12,7 +12,7 @@ const mechanisms: readonly { readonly name: string; readonly hash: ScramHash | n
 ];
 const unsupportedMechanism = 33;
 
-export interface LoggedIn {
+export interface AuthenticatedSession {
   readonly session: KafkaSession;
   /** How long the server allows the session to be used, or 0 if there is no limit. */
   readonly lifetimeMs: number;
@@ -25,23 +25,23 @@ export interface LoggedIn {
  * Each attempt uses a new connection, because the broker disconnects after a failed login or an unsupported mechanism.
  * PLAIN is used only if the broker offers nothing else and `mayTell` is true.
  */
-export async function openLoggedIn(
+export async function openAuthenticatedSession(
   open: () => Promise<KafkaSession>,
-  about: Service & { readonly user: string },
+  about: ServiceIdentity & { readonly user: string },
   password: string,
-  mayTell: boolean,
-): Promise<LoggedIn> {
+  allowPlain: boolean,
+): Promise<AuthenticatedSession> {
   let known: readonly string[] | null = null;
   let refusal: WireError | null = null;
   for (const { name, hash } of mechanisms) {
     if (known !== null && !known.includes(name)) continue;
-    if (hash === null && (!mayTell || refusal !== null)) continue;
+    if (hash === null && (!allowPlain || refusal !== null)) continue;
     const session = await open();
     try {
       const answer = await session.ask("SaslHandshake", { mechanism: name });
       known = answer["mechanisms"] as readonly string[];
       if (answer["errorCode"] !== unsupportedMechanism)
-        return { session, lifetimeMs: await prove(session, hash, about, password), wasTold: hash === null };
+        return { session, lifetimeMs: await authenticate(session, hash, about, password), wasTold: hash === null };
     } catch (error) {
       session.drop();
       if (!(error instanceof WireError) || error.kind !== "login-refused") throw error;
@@ -55,14 +55,14 @@ export async function openLoggedIn(
 }
 
 /** Runs the SASL exchange. Returns the session lifetime in milliseconds, or 0 if it is unlimited. */
-async function prove(
+async function authenticate(
   session: KafkaSession,
   hash: ScramHash | null,
-  about: Service & { readonly user: string },
+  about: ServiceIdentity & { readonly user: string },
   password: string,
 ): Promise<number> {
   let lifetimeMs = 0;
-  const say = async (text: string): Promise<string> => {
+  const sendSaslMessage = async (text: string): Promise<string> => {
     const answer = await session.ask("SaslAuthenticate", { authBytes: Buffer.from(text).toString("base64") });
     if (answer["errorCode"] !== 0)
       throw new WireError("login-refused", {
@@ -73,15 +73,15 @@ async function prove(
     return Buffer.from(answer["authBytes"] as string, "base64").toString();
   };
   if (hash === null) {
-    await say(`\0${about.user}\0${password}`);
+    await sendSaslMessage(`\0${about.user}\0${password}`);
     return lifetimeMs;
   }
-  const login = scram(hash, about.user, password, randomBytes(18).toString("base64"));
-  const first = await say(login.first);
+  const login = createScramClient(hash, about.user, password, randomBytes(18).toString("base64"));
+  const first = await sendSaslMessage(login.first);
   const reply = await login.reply(first).catch((error: unknown) => {
     throw new WireError("garbled", { ...about, problem: (error as Error).message }, error);
   });
-  if (!login.isProven(await say(reply)))
+  if (!login.isProven(await sendSaslMessage(reply)))
     throw new WireError("garbled", { ...about, problem: "it does not know the password itself" });
   return lifetimeMs;
 }

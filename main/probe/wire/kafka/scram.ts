@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 export type ScramHash = "sha256" | "sha512";
 
 /** The client side of one SCRAM login (RFC 5802), without channel binding. */
-export interface Scram {
+export interface ScramClient {
   readonly first: string;
   /** Computes the client-final message from the server-first message. Throws if the server's message is invalid. */
   reply(serverFirst: string): Promise<string>;
@@ -16,13 +16,13 @@ export interface Scram {
  * The accepted range of iteration counts. Fewer would let an eavesdropper crack the password, and more would only waste
  * the client's CPU.
  */
-const fewestRounds = 4_096;
-const mostRounds = 1_000_000;
+const minIterations = 4_096;
+const maxIterations = 1_000_000;
 
 /** Starts a SCRAM login. `nonce` must be a new random string without commas. */
-export function scram(hash: ScramHash, user: string, password: string, nonce: string): Scram {
+export function createScramClient(hash: ScramHash, user: string, password: string, nonce: string): ScramClient {
   const bare = `n=${user.replaceAll("=", "=3D").replaceAll(",", "=2C")},r=${nonce}`;
-  const keyed = (key: Buffer, text: string): Buffer => createHmac(hash, key).update(text).digest();
+  const computeHmac = (key: Buffer, text: string): Buffer => createHmac(hash, key).update(text).digest();
   let expected: Buffer | null = null;
   return {
     first: `n,,${bare}`,
@@ -31,21 +31,21 @@ export function scram(hash: ScramHash, user: string, password: string, nonce: st
       const count = Number(rounds);
       if (joint === undefined || salt === undefined || !joint.startsWith(nonce) || joint === nonce)
         throw new Error(`an answer to another login: ${serverFirst}`);
-      if (!(count >= fewestRounds && count <= mostRounds)) throw new Error(`${rounds} rounds of hashing`);
+      if (!(count >= minIterations && count <= maxIterations)) throw new Error(`${rounds} rounds of hashing`);
       const bytes = createHash(hash).digest().length;
       // The RFC requires the password to be normalized, but Kafka uses its bytes unchanged.
       const salted = await promisify(pbkdf2)(password, Buffer.from(salt, "base64"), count, bytes, hash);
-      const clientKey = keyed(salted, "Client Key");
+      const clientKey = computeHmac(salted, "Client Key");
       const last = `c=biws,r=${joint}`;
-      const said = `${bare},${serverFirst},${last}`;
-      const signature = keyed(createHash(hash).update(clientKey).digest(), said);
+      const authMessage = `${bare},${serverFirst},${last}`;
+      const signature = computeHmac(createHash(hash).update(clientKey).digest(), authMessage);
       const proof = clientKey.map((byte, at) => byte ^ (signature[at] ?? 0));
-      expected = keyed(keyed(salted, "Server Key"), said);
+      expected = computeHmac(computeHmac(salted, "Server Key"), authMessage);
       return `${last},p=${Buffer.from(proof).toString("base64")}`;
     },
     isProven: (serverLast) => {
-      const told = Buffer.from(/^v=([^,]+)/.exec(serverLast)?.[1] ?? "", "base64");
-      return expected !== null && told.length === expected.length && timingSafeEqual(told, expected);
+      const serverSignature = Buffer.from(/^v=([^,]+)/.exec(serverLast)?.[1] ?? "", "base64");
+      return expected !== null && serverSignature.length === expected.length && timingSafeEqual(serverSignature, expected);
     },
   };
 }

@@ -1,14 +1,14 @@
 import type { Duplex } from "node:stream";
 import { WireError } from "../../wire-error";
-import { contain, listen, type Service } from "../contain";
+import { guardStream, attachStreamListeners, type ServiceIdentity } from "../contain";
 import {
   decodeResponse,
   encodeRequest,
-  spokenHere,
-  tellResponse,
-  type Fields,
+  getSupportedVersions,
+  decodeResponseToJson,
+  type KafkaFields,
   type KafkaRequest,
-  type Wanted,
+  type FieldSelection,
 } from "./codec";
 
 /** A connection to one broker or controller. It never retries and sends no background requests. */
@@ -19,11 +19,11 @@ export interface KafkaSession {
    */
   ask(
     request: KafkaRequest,
-    body?: Fields,
-    limits?: { readonly maxBytes?: number; readonly newest?: number; readonly wanted?: Wanted },
-  ): Promise<Fields>;
+    body?: KafkaFields,
+    limits?: { readonly maxBytes?: number; readonly newest?: number; readonly wanted?: FieldSelection },
+  ): Promise<KafkaFields>;
   /** Like `ask`, but resolves with the selected response fields as JSON text. */
-  tell(request: KafkaRequest, body: Fields, wanted: Wanted, maxBytes: number): Promise<string>;
+  tell(request: KafkaRequest, body: KafkaFields, wanted: FieldSelection, maxBytes: number): Promise<string>;
   readonly isUsable: () => boolean;
   /** Closes the session after a timeout, and rejects all pending requests with a `silent` error. */
   silence(deadlineMs: number): void;
@@ -38,10 +38,10 @@ interface Pending {
 }
 
 /** The size limit for the ApiVersions response and for unsolicited data. */
-const mostGreetingBytes = 64 << 10;
-const mostAnswerBytes = 16 << 20;
+const maxHandshakeBytes = 64 << 10;
+const maxResponseBytes = 16 << 20;
 
-interface Spoken {
+interface VersionRange {
   readonly min: number;
   readonly max: number;
 }
@@ -50,22 +50,22 @@ interface Spoken {
  * Opens a session on the stream and asks the server which API versions it supports. `gone` is called once when the
  * session ends.
  */
-export async function openSession(
+export async function openKafkaSession(
   stream: Duplex,
-  about: Service,
-  gone: () => void = () => undefined,
+  about: ServiceIdentity,
+  onClosed: () => void = () => undefined,
 ): Promise<KafkaSession> {
-  const spoken = new Map<number, Spoken>();
-  const { send, ...session } = speak(stream, about, gone);
+  const serverVersions = new Map<number, VersionRange>();
+  const { send, ...session } = createConnection(stream, about, onClosed);
   // Every server answers ApiVersions version 0, even before authentication.
-  const greeting = await send("ApiVersions", 0, {}, mostGreetingBytes, (frame) =>
+  const greeting = await send("ApiVersions", 0, {}, maxHandshakeBytes, (frame) =>
     decodeResponse("ApiVersions", 0, frame),
   );
   for (const { apiKey, minVersion, maxVersion } of greeting["apiKeys"] as readonly Record<string, number>[])
-    spoken.set(apiKey ?? -1, { min: minVersion ?? 0, max: maxVersion ?? 0 });
-  const versionOf = (request: KafkaRequest, newest = Infinity): number => {
-    const here = spokenHere(request);
-    const there = spoken.get(here.key);
+    serverVersions.set(apiKey ?? -1, { min: minVersion ?? 0, max: maxVersion ?? 0 });
+  const negotiateVersion = (request: KafkaRequest, newest = Infinity): number => {
+    const here = getSupportedVersions(request);
+    const there = serverVersions.get(here.key);
     const version = Math.min(there?.max ?? -1, here.max, newest);
     if (there === undefined || version < Math.max(there.min, here.min))
       throw new WireError("request-unknown", { ...about, request });
@@ -73,28 +73,28 @@ export async function openSession(
   };
   return {
     ...session,
-    ask: async (request, body = {}, { maxBytes = mostAnswerBytes, newest, wanted } = {}) => {
-      const version = versionOf(request, newest);
+    ask: async (request, body = {}, { maxBytes = maxResponseBytes, newest, wanted } = {}) => {
+      const version = negotiateVersion(request, newest);
       return send(request, version, body, maxBytes, (frame) => decodeResponse(request, version, frame, wanted));
     },
     tell: async (request, body, wanted, maxBytes) => {
-      const version = versionOf(request);
-      return send(request, version, body, maxBytes, (frame) => tellResponse(request, version, frame, wanted));
+      const version = negotiateVersion(request);
+      return send(request, version, body, maxBytes, (frame) => decodeResponseToJson(request, version, frame, wanted));
     },
   };
 }
 
-interface Speaker extends Omit<KafkaSession, "ask" | "tell"> {
+interface KafkaConnection extends Omit<KafkaSession, "ask" | "tell"> {
   send<T>(
     request: KafkaRequest,
     version: number,
-    body: Fields,
+    body: KafkaFields,
     maxBytes: number,
     read: (frame: Buffer) => T,
   ): Promise<T>;
 }
 
-function speak(stream: Duplex, about: Service, gone: () => void): Speaker {
+function createConnection(stream: Duplex, about: ServiceIdentity, onClosed: () => void): KafkaConnection {
   // The server responds in request order, but correlation IDs are still verified.
   const waiting: Pending[] = [];
   let answered = 0;
@@ -102,17 +102,17 @@ function speak(stream: Duplex, about: Service, gone: () => void): Speaker {
   const end = (error: WireError): void => {
     if (!usable) return;
     usable = false;
-    gone();
+    onClosed();
     stream.destroy();
     const [first, ...others] = waiting.splice(0);
     first?.lost(error);
-    const isOfOne = error.kind === "garbled" || error.kind === "too-large";
-    for (const pending of others) pending.lost(isOfOne ? new WireError("interrupted", { ...about }) : error);
+    const affectsOnlyFirst = error.kind === "garbled" || error.kind === "too-large";
+    for (const pending of others) pending.lost(affectsOnlyFirst ? new WireError("interrupted", { ...about }) : error);
   };
-  const contained = contain(stream, about);
+  const contained = guardStream(stream, about);
   // Allow four extra bytes for the length prefix.
-  const awaitNext = (): void => contained.await((waiting[0]?.maxBytes ?? mostGreetingBytes) + 4);
-  const take = frames((frame) => {
+  const awaitNext = (): void => contained.await((waiting[0]?.maxBytes ?? maxHandshakeBytes) + 4);
+  const take = createFrameSplitter((frame) => {
     const pending = waiting[0];
     if (pending === undefined) throw new Error("an answer to nothing that was asked");
     if (frame.readInt32BE() !== answered + 1) throw new Error("an answer to something else than was asked");
@@ -122,7 +122,7 @@ function speak(stream: Duplex, about: Service, gone: () => void): Speaker {
     awaitNext();
     answer();
   });
-  const lose = listen(stream, about, take, end);
+  const lose = attachStreamListeners(stream, about, take, end);
   return {
     send: (request, version, body, maxBytes, read) =>
       new Promise((answer, lost) => {
@@ -130,8 +130,8 @@ function speak(stream: Duplex, about: Service, gone: () => void): Speaker {
         const frame = encodeRequest(request, version, answered + waiting.length + 1, body);
         waiting.push({
           maxBytes,
-          read: (whole) => {
-            const value = read(whole);
+          read: (buffer) => {
+            const value = read(buffer);
             return () => answer(value);
           },
           lost,
@@ -146,7 +146,7 @@ function speak(stream: Duplex, about: Service, gone: () => void): Speaker {
 }
 
 /** Splits a stream into frames, each consisting of a four-byte length followed by that many bytes. */
-function frames(take: (frame: Buffer) => void): (chunk: Buffer) => void {
+function createFrameSplitter(take: (frame: Buffer) => void): (chunk: Buffer) => void {
   let chunks: Buffer[] = [];
   let bytes = 0;
   /** The size of the current frame including its length prefix, or 4 until the prefix has been read. */
@@ -155,16 +155,16 @@ function frames(take: (frame: Buffer) => void): (chunk: Buffer) => void {
     chunks.push(chunk);
     bytes += chunk.length;
     while (bytes >= wanted) {
-      const whole = chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks);
-      const length = whole.readInt32BE();
+      const buffer = chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks);
+      const length = buffer.readInt32BE();
       if (length < 4) throw new Error(`an answer of ${length} bytes`);
-      chunks = [whole];
+      chunks = [buffer];
       wanted = 4 + length;
       if (bytes < wanted) return;
-      const rest = whole.subarray(wanted);
+      const rest = buffer.subarray(wanted);
       chunks = rest.length === 0 ? [] : [rest];
       bytes = rest.length;
-      const frame = whole.subarray(4, wanted);
+      const frame = buffer.subarray(4, wanted);
       wanted = 4;
       take(frame);
     }

@@ -3,19 +3,19 @@ import type { KafkaCall, KafkaLogin } from "../../probe";
 import { WireError } from "../../wire-error";
 import { startCallTimer } from "../call-timer";
 import { withDeadline } from "../deadline";
-import { OutcomeUnknown, type PasswordSource } from "../service-login";
-import type { Fields, KafkaRequest } from "./codec";
-import { askOfEvery } from "./lists";
-import { openLoggedIn } from "./login";
-import { openSession, type KafkaSession } from "./session";
+import { OutcomeUnknownError, type PasswordSource } from "../service-login";
+import type { KafkaFields, KafkaRequest } from "./codec";
+import { queryAllItems } from "./lists";
+import { openAuthenticatedSession } from "./login";
+import { openKafkaSession, type KafkaSession } from "./session";
 
-export interface KafkaWire {
+export interface KafkaClient {
   call(
     access: NodeAccess,
     call: KafkaCall,
     deadlineMs: number,
     maxBytes: number,
-    mayLeave: () => void,
+    beforeSend: () => void,
   ): Promise<string>;
   close(): void;
 }
@@ -24,7 +24,7 @@ export interface KafkaWire {
  * Requests that a broker forwards to the active controller. If there is no controller, they block all later requests on
  * the same connection, so they use a separate connection.
  */
-const handedOn: readonly KafkaRequest[] = [
+const forwardedRequests: readonly KafkaRequest[] = [
   "DescribeQuorum",
   "ListPartitionReassignments",
   "AlterPartitionReassignments",
@@ -36,15 +36,15 @@ const handedOn: readonly KafkaRequest[] = [
  * Creates a Kafka client with at most two persistent connections per server. Requests that change state are sent only
  * once.
  */
-export function createKafkaWire(passwords: PasswordSource): KafkaWire {
+export function createKafkaClient(passwords: PasswordSource): KafkaClient {
   const sessions = new Map<string, Promise<KafkaSession>>();
-  const parts: LoginParts = { passwords, scrammed: new Set() };
+  const loginDeps: LoginDeps = { passwords, scrammed: new Set() };
 
-  function sessionOf(access: NodeAccess, login: KafkaLogin, isHandedOn: boolean, deadlineMs: number) {
-    const key = JSON.stringify([access.node, login, isHandedOn]);
+  function getOrOpenSession(access: NodeAccess, login: KafkaLogin, isForwarded: boolean, deadlineMs: number) {
+    const key = JSON.stringify([access.node, login, isForwarded]);
     const existing = sessions.get(key);
     if (existing !== undefined) return existing;
-    const made = open(access, login, deadlineMs, parts, () => forget());
+    const made = connectAndLogIn(access, login, deadlineMs, loginDeps, () => forget());
     const forget = (): void => {
       if (sessions.get(key) === made) sessions.delete(key);
     };
@@ -54,21 +54,21 @@ export function createKafkaWire(passwords: PasswordSource): KafkaWire {
   }
 
   return {
-    call: async (access, { login, request, body, wanted, ofEvery }, deadlineMs, maxBytes, mayLeave) => {
+    call: async (access, { login, request, body, wanted, ofEvery }, deadlineMs, maxBytes, beforeSend) => {
       const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
       const about = { service: "Kafka", node: access.node };
-      const session = await sessionOf(access, login, handedOn.includes(request), deadlineMs);
+      const session = await getOrOpenSession(access, login, forwardedRequests.includes(request), deadlineMs);
       const leftMs = remainingMs();
-      mayLeave();
+      beforeSend();
       const asked =
         ofEvery !== undefined
-          ? askOfEvery(session, request, ofEvery, maxBytes).then((answer) => JSON.stringify(answer))
+          ? queryAllItems(session, request, ofEvery, maxBytes).then((answer) => JSON.stringify(answer))
           : wanted !== undefined
             ? session.tell(request, body, wanted, maxBytes)
-            : askWithFallback(session, request, body, maxBytes).then((answer) => JSON.stringify(answer));
+            : sendWithMetadataFallback(session, request, body, maxBytes).then((answer) => JSON.stringify(answer));
       return withDeadline(asked, leftMs, about, () => session.silence(deadlineMs)).catch((error: unknown) => {
         const wasSent = error instanceof WireError && error.kind !== "request-unknown";
-        throw wasSent ? new OutcomeUnknown(error) : error;
+        throw wasSent ? new OutcomeUnknownError(error) : error;
       });
     },
     close: () => {
@@ -86,12 +86,12 @@ export function createKafkaWire(passwords: PasswordSource): KafkaWire {
  * Sends a request, and falls back from `DescribeCluster`, which brokers before 2.8 lack, to `Metadata` with no topics,
  * which returns the same fields.
  */
-export async function askWithFallback(
+export async function sendWithMetadataFallback(
   session: KafkaSession,
   request: KafkaRequest,
-  body: Fields,
+  body: KafkaFields,
   maxBytes: number,
-): Promise<Fields> {
+): Promise<KafkaFields> {
   try {
     return await session.ask(request, body, { maxBytes });
   } catch (error) {
@@ -101,7 +101,7 @@ export async function askWithFallback(
   }
 }
 
-interface LoginParts {
+interface LoginDeps {
   readonly passwords: PasswordSource;
   /**
    * The endpoints that have accepted a SCRAM login. They are never sent the plain password, because a later request for
@@ -111,17 +111,17 @@ interface LoginParts {
 }
 
 /**
- * A session is replaced after this fraction of its lifetime. Its pending requests then have `lastAnswersMs` to finish.
+ * A session is replaced after this fraction of its lifetime. Its pending requests then have `drainTimeoutMs` to finish.
  */
-const usedLifetime = 0.8;
-const lastAnswersMs = 60_000;
+const sessionRenewalFraction = 0.8;
+const drainTimeoutMs = 60_000;
 
-async function open(
+async function connectAndLogIn(
   access: NodeAccess,
   login: KafkaLogin,
   deadlineMs: number,
-  { passwords, scrammed }: LoginParts,
-  gone: () => void,
+  { passwords, scrammed }: LoginDeps,
+  onClosed: () => void,
 ): Promise<KafkaSession> {
   const about = { service: "Kafka", node: access.node };
   const { target, user = "" } = login;
@@ -129,10 +129,10 @@ async function open(
   // that opens after the timeout is dropped.
   let stage: "opening" | "open" | "given up" = "opening";
   let current: KafkaSession | null = null;
-  const greet = async (): Promise<KafkaSession> => {
+  const connectSession = async (): Promise<KafkaSession> => {
     const stream = await access.dial(target, { deadlineMs });
     try {
-      const greeting = openSession(stream, about, () => void (stage === "open" && gone()));
+      const greeting = openKafkaSession(stream, about, () => void (stage === "open" && onClosed()));
       current = await withDeadline(greeting, deadlineMs, about, () => stream.destroy());
     } catch (error) {
       stream.destroy();
@@ -141,26 +141,26 @@ async function open(
     if (stage === "given up") current.drop();
     return current;
   };
-  const opened = (session: KafkaSession): KafkaSession => {
+  const markOpen = (session: KafkaSession): KafkaSession => {
     stage = "open";
-    if (!session.isUsable()) gone();
+    if (!session.isUsable()) onClosed();
     return session;
   };
-  if (user === "") return opened(await greet());
+  if (user === "") return markOpen(await connectSession());
   const tried = await passwords.take(access.node, { service: about.service, user, target });
   let isRight: boolean | null = null;
   try {
     if (tried.secret === null) throw new WireError("password-missing", { ...about, user });
-    const place = JSON.stringify([access.node, target, user]);
-    const loggingIn = openLoggedIn(greet, { ...about, user }, tried.secret, !scrammed.has(place));
+    const endpointKey = JSON.stringify([access.node, target, user]);
+    const loggingIn = openAuthenticatedSession(connectSession, { ...about, user }, tried.secret, !scrammed.has(endpointKey));
     const { session, lifetimeMs, wasTold } = await withDeadline(loggingIn, deadlineMs, about, () => {
       stage = "given up";
       current?.drop();
     });
     isRight = true;
-    if (!wasTold) scrammed.add(place);
-    if (lifetimeMs > 0) setTimeout(() => retire(session, gone), lifetimeMs * usedLifetime).unref();
-    return opened(session);
+    if (!wasTold) scrammed.add(endpointKey);
+    if (lifetimeMs > 0) setTimeout(() => retireSession(session, onClosed), lifetimeMs * sessionRenewalFraction).unref();
+    return markOpen(session);
   } catch (error) {
     if (error instanceof WireError && error.kind === "login-refused") isRight = false;
     throw error;
@@ -169,7 +169,7 @@ async function open(
   }
 }
 
-function retire(session: KafkaSession, gone: () => void): void {
-  gone();
-  setTimeout(() => session.drop(), lastAnswersMs).unref();
+function retireSession(session: KafkaSession, onClosed: () => void): void {
+  onClosed();
+  setTimeout(() => session.drop(), drainTimeoutMs).unref();
 }

@@ -1,10 +1,10 @@
 import { Alert, Button, Code, Group, Stack, Text, TextInput } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import type { Certificate, ServiceCertificate } from "../../../../contract/model/certificates";
-import { visible } from "../../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../../contract/logic/visible";
 import { request } from "../../../api";
-import { useWords } from "../../../i18n/words";
-import { ask } from "../../../state/store";
+import { useTranslator } from "../../../i18n/words";
+import { unwrapReply } from "../../../state/store";
 
 /**
  * Lists each service's trusted and presented certificates. The user can accept changed certificates by typing the
@@ -17,50 +17,50 @@ export function CertificateList({
   readonly clusterId: string;
   readonly name: string;
 }): ReactElement {
-  const { word, said } = useWords();
+  const { word, said } = useTranslator();
   const [services, setServices] = useState<readonly ServiceCertificate[] | null>(null);
   useEffect(() => {
-    void ask(request("certificates:read", { clusterId })).then((found) => setServices(found ?? []));
+    void unwrapReply(request("certificates:read", { clusterId })).then((found) => setServices(found ?? []));
   }, [clusterId]);
   if (services === null) return <Text size="sm">{word("ui/loading")}</Text>;
   if (services.length === 0) return <Text size="sm">{word("ui/certificates.none")}</Text>;
-  const others = services.filter(isOther);
+  const others = services.filter(isCertificateChanged);
   return (
     <Stack>
       <Text size="sm">{word("ui/certificates.help")}</Text>
       {services.map((one) => (
         <Stack key={`${one.member} ${one.service}`} gap={4}>
           <Text fw={600}>{`${one.member} · ${one.service} · ${one.target}`}</Text>
-          {one.known !== null && <Shown label={word("ui/certificates.known")} certificate={one.known} />}
-          {one.presented !== null && isOther(one) && (
-            <Shown label={word("ui/certificates.presented")} certificate={one.presented} />
+          {one.known !== null && <CertificateDetails label={word("ui/certificates.known")} certificate={one.known} />}
+          {one.presented !== null && isCertificateChanged(one) && (
+            <CertificateDetails label={word("ui/certificates.presented")} certificate={one.presented} />
           )}
           {one.problem !== null && <Alert color="orange">{said(one.problem)}</Alert>}
         </Stack>
       ))}
-      {others.length > 0 && <Accept clusterId={clusterId} name={name} others={others} accepted={setServices} />}
+      {others.length > 0 && <AcceptCertificatesForm clusterId={clusterId} name={name} others={others} accepted={setServices} />}
     </Stack>
   );
 }
 
-type Other = ServiceCertificate & { readonly known: Certificate; readonly presented: Certificate };
+type ChangedCertificate = ServiceCertificate & { readonly known: Certificate; readonly presented: Certificate };
 
-function isOther(one: ServiceCertificate): one is Other {
+function isCertificateChanged(one: ServiceCertificate): one is ChangedCertificate {
   return one.known !== null && one.presented !== null && one.known.fingerprint !== one.presented.fingerprint;
 }
 
-function Shown({ label, certificate }: { readonly label: string; readonly certificate: Certificate }): ReactElement {
-  const { word } = useWords();
+function CertificateDetails({ label, certificate }: { readonly label: string; readonly certificate: Certificate }): ReactElement {
+  const { word } = useTranslator();
   const { fingerprint, subject, issuer, validUntil } = certificate;
   return (
     <div>
       <Text size="sm">{`${label}: ${word("ui/certificates.until", { subject, issuer, until: validUntil })}`}</Text>
-      <Code style={{ overflowWrap: "anywhere" }}>{visible(fingerprint)}</Code>
+      <Code style={{ overflowWrap: "anywhere" }}>{escapeInvisibleChars(fingerprint)}</Code>
     </div>
   );
 }
 
-function Accept({
+function AcceptCertificatesForm({
   clusterId,
   name,
   others,
@@ -68,18 +68,18 @@ function Accept({
 }: {
   readonly clusterId: string;
   readonly name: string;
-  readonly others: readonly Other[];
+  readonly others: readonly ChangedCertificate[];
   readonly accepted: (services: readonly ServiceCertificate[]) => void;
 }): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [typed, setTyped] = useState("");
   const [reason, setReason] = useState("");
   const accept = async (): Promise<void> => {
-    const asked = others.map(({ node, service, target, known, presented }) => ({
+    const replacements = others.map(({ node, service, target, known, presented }) => ({
       ...{ node, service, target },
       ...{ oldFingerprint: known.fingerprint, newFingerprint: presented.fingerprint },
     }));
-    const now = await ask(request("certificates:accept", { clusterId, typed, reason, accepted: asked }));
+    const now = await unwrapReply(request("certificates:accept", { clusterId, typed, reason, accepted: replacements }));
     if (now !== null) accepted(now);
   };
   return (

@@ -1,11 +1,11 @@
 import { Button, Modal, Stack, Tabs } from "@mantine/core";
 import { IconSettings } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import { useWords } from "../../../i18n/words";
+import { useTranslator } from "../../../i18n/words";
 import { DiscoveryActions } from "../../add-cluster/discover-again";
 import { CertificateList } from "./certificate-list";
 import { MemberSettingsForm } from "./member-settings-form";
-import { NameAndEnd } from "./name-and-end";
+import { RenameOrRemoveForm } from "./name-and-end";
 
 interface Props {
   readonly clusterId: string;
@@ -13,11 +13,11 @@ interface Props {
   readonly name: string;
 }
 
-const parts = ["members", "certificates", "cluster"] as const;
+const settingsTabs = ["members", "certificates", "cluster"] as const;
 
 /** A button that opens the settings dialog of a saved cluster. */
 export function ClusterSettings({ clusterId, engine, name }: Props): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [isOpen, setOpen] = useState(false);
   return (
     <>
@@ -38,9 +38,9 @@ export function ClusterSettings({ clusterId, engine, name }: Props): ReactElemen
       >
         <Tabs defaultValue="members" keepMounted={false}>
           <Tabs.List mb="md">
-            {parts.map((part) => (
-              <Tabs.Tab key={part} value={part}>
-                {word(`ui/correct.${part}`)}
+            {settingsTabs.map((tab) => (
+              <Tabs.Tab key={tab} value={tab}>
+                {word(`ui/correct.${tab}`)}
               </Tabs.Tab>
             ))}
           </Tabs.List>
@@ -54,7 +54,7 @@ export function ClusterSettings({ clusterId, engine, name }: Props): ReactElemen
             <CertificateList clusterId={clusterId} name={name} />
           </Tabs.Panel>
           <Tabs.Panel value="cluster">
-            <NameAndEnd clusterId={clusterId} name={name} close={() => setOpen(false)} />
+            <RenameOrRemoveForm clusterId={clusterId} name={name} close={() => setOpen(false)} />
           </Tabs.Panel>
         </Tabs>
       </Modal>

@@ -14,8 +14,8 @@ import { useEffect, useState, type ReactElement } from "react";
 import type { SettingValue } from "../../../../contract/model/inventory";
 import type { MemberSetting, MemberSettings, SettingsChange } from "../../../../contract/model/settings";
 import { request } from "../../../api";
-import { useWords } from "../../../i18n/words";
-import { ask } from "../../../state/store";
+import { useTranslator } from "../../../i18n/words";
+import { unwrapReply } from "../../../state/store";
 
 interface Props {
   readonly clusterId: string;
@@ -27,19 +27,19 @@ interface Props {
  * members.
  */
 export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
-  const { word } = useWords();
+  const { word } = useTranslator();
   const [members, setMembers] = useState<readonly MemberSettings[]>([]);
   const [chosen, setChosen] = useState<string | null>(null);
   const [change, setChange] = useState<SettingsChange>({});
   const [isForAll, setForAll] = useState(false);
   useEffect(() => {
-    void ask(request("settings:read", { clusterId })).then((found) => setMembers(found ?? []));
+    void unwrapReply(request("settings:read", { clusterId })).then((found) => setMembers(found ?? []));
   }, [clusterId]);
   const member = members.find((one) => one.member === chosen) ?? members[0];
   const save = async (): Promise<void> => {
     if (member === undefined) return;
     const names = isForAll ? members.map((one) => one.member) : [member.member];
-    const now = await ask(request("settings:change", { clusterId, members: names, change }));
+    const now = await unwrapReply(request("settings:change", { clusterId, members: names, change }));
     if (now === null) return;
     setMembers(now);
     setChange({});
@@ -64,12 +64,12 @@ export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
       />
       <SimpleGrid cols={{ base: 1, sm: 2 }}>
         {member?.settings.map((setting) => (
-          <Setting
+          <SettingField
             key={`${member.member} ${setting.name}`}
             label={word(`${engine}/setting.${setting.name}`)}
             setting={setting}
             given={change[setting.name]}
-            give={(value) => setChange((now) => withChange(now, setting, value))}
+            give={(value) => setChange((now) => applySettingEdit(now, setting, value))}
           />
         ))}
       </SimpleGrid>
@@ -92,12 +92,12 @@ export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
  * Records an edit, or drops it if it equals the saved value, so that saving for all members does not overwrite their
  * own values.
  */
-function withChange(now: SettingsChange, { name, value }: MemberSetting, given: SettingValue | null): SettingsChange {
+function applySettingEdit(now: SettingsChange, { name, value }: MemberSetting, given: SettingValue | null): SettingsChange {
   const { [name]: _, ...others } = now;
   return given === value ? others : { ...others, [name]: given };
 }
 
-interface SettingProps {
+interface SettingFieldProps {
   readonly label: string;
   readonly setting: MemberSetting;
   /** The unsaved value. Null resets the setting to its discovered value. */
@@ -105,13 +105,13 @@ interface SettingProps {
   readonly give: (value: SettingValue | null) => void;
 }
 
-function Setting({ label, setting, given, give }: SettingProps): ReactElement {
-  const { word } = useWords();
+function SettingField({ label, setting, given, give }: SettingFieldProps): ReactElement {
+  const { word } = useTranslator();
   const { name, kind, found, isChanged } = setting;
   const value = given === undefined ? setting.value : (given ?? found);
-  const isOther = given === undefined ? isChanged : given !== null && given !== found;
+  const isOverridden = given === undefined ? isChanged : given !== null && given !== found;
   const foundText = found === null || found === "" ? word("ui/correct.nothing") : String(found);
-  const description = isOther ? (
+  const description = isOverridden ? (
     <>
       {word("ui/correct.found", { found: foundText })}{" "}
       <Anchor component="button" type="button" size="xs" onClick={() => give(isChanged ? null : setting.value)}>

@@ -1,8 +1,8 @@
 import { Button, Divider, Group, Stack, Text, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import { request } from "../../../api";
-import { useWords } from "../../../i18n/words";
-import { ask, go } from "../../../state/store";
+import { useTranslator } from "../../../i18n/words";
+import { unwrapReply, navigate } from "../../../state/store";
 
 interface Props {
   readonly clusterId: string;
@@ -11,18 +11,18 @@ interface Props {
 }
 
 /** A form for renaming a cluster or removing it from Evenkeel. Removal requires typing the cluster's name. */
-export function NameAndEnd({ clusterId, name, close }: Props): ReactElement {
-  const { word } = useWords();
+export function RenameOrRemoveForm({ clusterId, name, close }: Props): ReactElement {
+  const { word } = useTranslator();
   const [next, setNext] = useState(name);
   const [typed, setTyped] = useState("");
   const rename = async (): Promise<void> => {
     // The result is undefined on success and null on failure.
-    if ((await ask(request("cluster:rename", { clusterId, name: next.trim() }))) !== null) close();
+    if ((await unwrapReply(request("cluster:rename", { clusterId, name: next.trim() }))) !== null) close();
   };
   const remove = async (): Promise<void> => {
-    if ((await ask(request("cluster:forget", { clusterId }))) === null) return;
+    if ((await unwrapReply(request("cluster:forget", { clusterId }))) === null) return;
     close();
-    go({ kind: "fleet" });
+    navigate({ kind: "fleet" });
   };
   return (
     <Stack>

@@ -1,25 +1,25 @@
 import { describe, expect, it } from "vitest";
 import { parseLocal } from "../../../../main/engine/cassandra/answers";
 import { isRemoved } from "../../../../main/engine/cassandra/away";
-import { cassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
+import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
 import { cleanUp } from "../../../../main/engine/cassandra/recovery/clean-up";
 import { repairKeyspace } from "../../../../main/engine/cassandra/recovery/repair";
 import { replaceNode } from "../../../../main/engine/cassandra/recovery/replace-node";
 import { restartNode } from "../../../../main/engine/cassandra/recovery/restart";
 import { rollingRestart, rollingRestartByRack } from "../../../../main/engine/cassandra/recovery/rolling-restart";
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
-import { servedKeyspaces, snapshotCassandra, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
+import { listClientKeyspaces, buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
 import type { Engine } from "../../../../main/engine/engine";
 import { ParseError } from "../../../../main/probe/probe";
 import { assessAltered, offered } from "../../../support/altered";
 import { replay, type Alter } from "../../../../tools/record/case";
 
-const engine = { id: "cassandra", settings: cassandraSettings, probes: cassandraProbes } as unknown as Engine<
+const engine = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes } as unknown as Engine<
   typeof cassandraSettings,
   CassandraProbes,
   unknown
 >;
-const snapshotOf = (name: string, alter?: Alter): CassandraSnapshot => snapshotCassandra(replay(engine, name, alter));
+const snapshotOf = (name: string, alter?: Alter): CassandraSnapshot => buildCassandraSnapshot(replay(engine, name, alter));
 const codes = (said: readonly { readonly code: string }[]): readonly string[] => said.map(({ code }) => code);
 
 type Row = Readonly<Record<string, unknown>>;
@@ -46,7 +46,7 @@ describe("work on all nodes", () => {
   });
 
   it("names the nodes of the ring that are not among the hosts here", () => {
-    const two = snapshotCassandra(replay(engine, "healthy").slice(0, 2));
+    const two = buildCassandraSnapshot(replay(engine, "healthy").slice(0, 2));
     expect(rollingRestart.plan(two, "ONE").warnings).toMatchObject([{ facts: { members: "198.18.0.133:7000" } }]);
   });
 
@@ -106,7 +106,7 @@ describe("a node that was away for longer than deletions are remembered, while a
 
 describe("the keyspaces that are judged", () => {
   const served = (alter: Alter): readonly string[] =>
-    servedKeyspaces(snapshotOf("healthy", alter)).map(({ name }) => name);
+    listClientKeyspaces(snapshotOf("healthy", alter)).map(({ name }) => name);
 
   it("are those of the schema that most nodes have", () => {
     const firstBehind: Alter = (raw, probe, member) => {
@@ -170,7 +170,7 @@ it("calls no node removed that is known here by a name alone: the others list ad
     ...rest,
     site: { ...site, settings: { ...site.settings, address: `${site.member}:7000` } },
   }));
-  const snapshot = snapshotCassandra(members);
+  const snapshot = buildCassandraSnapshot(members);
   expect(snapshot.nodes.filter((node) => isRemoved(snapshot, node))).toEqual([]);
 });
 
@@ -181,7 +181,7 @@ it("has the history of repairs, which all nodes share, read by three nodes of a 
     const { peers, outbound } = readings;
     if (peers.kind !== "value" || outbound.kind !== "value") throw new Error("they are recorded");
     const addresses = Array.from({ length: count }, (_, at) => `198.18.0.10${at}:7000`);
-    return cassandraProbes(site).repairHistory.isNeeded?.({
+    return createCassandraProbes(site).repairHistory.isNeeded?.({
       ...readings,
       peers: { ...peers, value: addresses.map((address) => ({ ...peers.value[0], address, dataCentre })) },
       outbound: { ...outbound, value: addresses.map((address) => ({ address, connections })) },

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { actsFor } from "../../../../contract/logic/acts";
-import { sentence, type Code, type Sentence } from "../../../../contract/i18n/message";
-import { cassandraHealth } from "../../../../main/engine/cassandra/health";
-import { cassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
+import { listSuggestedActions } from "../../../../contract/logic/acts";
+import { createMessage, type MessageCode, type Message } from "../../../../contract/i18n/message";
+import { cassandraHealthRules } from "../../../../main/engine/cassandra/health";
+import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
 import { parseKeyspaces } from "../../../../main/engine/cassandra/answers";
 import { removeNode } from "../../../../main/engine/cassandra/recovery/remove-node";
 import { restartNode } from "../../../../main/engine/cassandra/recovery/restart";
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
-import { snapshotCassandra, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
+import { buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import type { Liveness } from "../../../../main/engine/shared/process-liveness";
 import { ParseError } from "../../../../main/probe/probe";
@@ -16,7 +16,7 @@ import { replay, type Alter } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof cassandraSettings, CassandraProbes>[];
 
-const parts = { id: "cassandra", settings: cassandraSettings, probes: cassandraProbes };
+const parts = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes };
 
 const engine = parts as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>;
 
@@ -33,7 +33,7 @@ function offered(name: string): readonly string[] {
     return { ...one, readings: { ...one.readings, keyspaces: { ...keyspaces, value } } };
   });
   return restartNode
-    .targets(snapshotCassandra(members))
+    .targets(buildCassandraSnapshot(members))
     .flatMap(({ target, objections }) => (objections.length === 0 ? [target] : []));
 }
 
@@ -51,9 +51,9 @@ it("takes no name of a keyspace that nodetool would read as an option", () => {
 
 it("says that nobody serves where every node is gone, and not where one of them is unseen", () => {
   const nobodyServes = (members: Members): readonly unknown[] =>
-    cassandraHealth
+    cassandraHealthRules
       .filter(({ code }) => code === "cassandra/NobodyServes")
-      .flatMap(({ find }) => find(snapshotCassandra(members)))
+      .flatMap(({ find }) => find(buildCassandraSnapshot(members)))
       .map(({ cannotTell }) => cannotTell?.code);
   const gone = recorded("healthy").map((one): Members[number] => {
     const { local, liveness } = one.readings;
@@ -77,13 +77,13 @@ it("calls no rows refused that nodes on the other side of a split may serve", ()
   const refused = (isSeen: boolean): readonly unknown[] => {
     const members = recorded("rows-refused").map((one): Members[number] => {
       if (isSeen || one.site.member === "cs1") return one;
-      const reason = sentence("ssh/unreachable");
+      const reason = createMessage("ssh/unreachable");
       const failed = { kind: "failed", reason, evidence: one.readings.local.evidence } as const;
       return { ...one, readings: { ...one.readings, local: failed, liveness: failed } };
     });
-    return cassandraHealth
+    return cassandraHealthRules
       .filter(({ code }) => code === "cassandra/RowsRefused")
-      .flatMap(({ find }) => find(snapshotCassandra(members)))
+      .flatMap(({ find }) => find(buildCassandraSnapshot(members)))
       .map(({ cannotTell }) => cannotTell?.code);
   };
   expect(refused(true)).toEqual([undefined]);
@@ -122,22 +122,22 @@ describe("a stopped node that would bring deleted rows back", () => {
   });
 
   it("is started with a warning where nobody can tell how long it was away", () => {
-    const warnings = restartNode.plan(snapshotCassandra(recorded("node-killed")), "cs3").warnings;
+    const warnings = restartNode.plan(buildCassandraSnapshot(recorded("node-killed")), "cs3").warnings;
     expect(warnings.map(({ code }) => code)).toEqual(["cassandra/warning.time-away"]);
   });
 });
 
 describe("a node is removed from the ring", () => {
   /** Why cs3 may not be removed where its own host and port say this; the others do not hear it. */
-  function objections(code: Code, liveness: Liveness | null): readonly string[] | undefined {
+  function objections(code: MessageCode, liveness: Liveness | null): readonly string[] | undefined {
     const members = recorded("node-killed").map((one): Members[number] => {
       if (one.site.member !== "cs3") return one;
       const { local, liveness: seen } = one.readings;
-      const failed = { kind: "failed", reason: sentence(code), evidence: local.evidence } as const;
+      const failed = { kind: "failed", reason: createMessage(code), evidence: local.evidence } as const;
       const told = liveness === null ? failed : ({ kind: "value", value: liveness, evidence: seen.evidence } as const);
       return { ...one, readings: { ...one.readings, local: failed, liveness: told } };
     });
-    const target = removeNode.targets(snapshotCassandra(members)).find((one) => one.target === "cs3");
+    const target = removeNode.targets(buildCassandraSnapshot(members)).find((one) => one.target === "cs3");
     return target?.objections.map((one) => one.code);
   }
   const running = { kind: "running", pid: 7, isStopped: false, ageMs: 900_000 } as const;
@@ -159,14 +159,14 @@ describe("a node is removed from the ring", () => {
 describe("a node that the others ask for no rows, though they are connected to it", () => {
   /** cs3 has stopped its gossip, and cannot be read from here. */
   const unread = (status: string): CassandraSnapshot =>
-    snapshotCassandra(
+    buildCassandraSnapshot(
       replay(engine, "gossip-stopped", (raw) => raw.replaceAll("shutdown,true", status)).filter(
         ({ site }) => site.member !== "cs3",
       ),
     );
 
   it.each(["shutdown,true", "hibernate,true"])("is no live copy, and is not removed: %s", (status) => {
-    const codes = ({ objections }: { readonly objections: readonly Sentence[] }) => objections.map(({ code }) => code);
+    const codes = ({ objections }: { readonly objections: readonly Message[] }) => objections.map(({ code }) => code);
     expect(restartNode.targets(unread(status)).flatMap(codes)).toEqual(Array(2).fill("cassandra/rows-at-risk"));
     expect(removeNode.targets(unread(status)).flatMap(codes)).toEqual(["cassandra/not-proven-down"]);
   });
@@ -180,7 +180,7 @@ it("answers a schema that differs by restarting the node that is alone with it",
     .map((one) => one.split(": "));
   const alone = versions.filter(([, version]) => versions.filter(([, other]) => other === version).length === 1);
   expect(alone).toHaveLength(1);
-  expect(finding && actsFor(finding, seen.findings, seen.recoveries)[0]).toMatchObject({ target: alone[0]?.[0] });
+  expect(finding && listSuggestedActions(finding, seen.findings, seen.recoveries)[0]).toMatchObject({ target: alone[0]?.[0] });
 });
 
 it("restarts all nodes only at a level that every range keeps without any one of them", () => {

@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
 import type { Repair } from "../../../../main/engine/cassandra/answers";
-import { cassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
-import { cassandraJudges } from "../../../../main/engine/cassandra/recovery/judges";
+import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
+import { cassandraEvaluators } from "../../../../main/engine/cassandra/recovery/judges";
 import { repairKeyspace } from "../../../../main/engine/cassandra/recovery/repair";
-import { leftOfRound, subrangesToRepair } from "../../../../main/engine/cassandra/recovery/repair-round";
-import { wholeSince } from "../../../../main/engine/cassandra/repair-history";
-import { lastRepaired } from "../../../../main/engine/cassandra/repaired";
+import { listRemainingSubranges, listSubrangesToRepair } from "../../../../main/engine/cassandra/recovery/repair-round";
+import { findFullCoverageTime } from "../../../../main/engine/cassandra/repair-history";
+import { getLastRepairTime } from "../../../../main/engine/cassandra/repaired";
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
-import { snapshotCassandra, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
-import { isWithin, type TokenSpan } from "../../../../main/engine/cassandra/subranges";
-import { checkBy, type Engine } from "../../../../main/engine/engine";
+import { buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
+import { isSpanWithin, type TokenSpan } from "../../../../main/engine/cassandra/subranges";
+import { createConditionEvaluator, type Engine } from "../../../../main/engine/engine";
 import { replay, type Alter } from "../../../../tools/record/case";
 
-const engine = { id: "cassandra", settings: cassandraSettings, probes: cassandraProbes } as unknown as Engine<
+const engine = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes } as unknown as Engine<
   typeof cassandraSettings,
   CassandraProbes,
   unknown
@@ -20,9 +20,9 @@ const engine = { id: "cassandra", settings: cassandraSettings, probes: cassandra
 
 /** cs1 has repaired its two subranges of six. */
 const interrupted = (alter?: Alter): CassandraSnapshot =>
-  snapshotCassandra(replay(engine, "repair-interrupted", alter));
-const all = subrangesToRepair(interrupted(), "stock");
-const leftIn = (snapshot: CassandraSnapshot): number => leftOfRound(snapshot, "stock", all).length;
+  buildCassandraSnapshot(replay(engine, "repair-interrupted", alter));
+const all = listSubrangesToRepair(interrupted(), "stock");
+const leftIn = (snapshot: CassandraSnapshot): number => listRemainingSubranges(snapshot, "stock", all).length;
 
 /** The recorded repair as if it had been of these subranges instead, one after the other. */
 function after(spans: readonly TokenSpan[], change: Partial<Repair> = {}): CassandraSnapshot {
@@ -33,18 +33,18 @@ function after(spans: readonly TokenSpan[], change: Partial<Repair> = {}): Cassa
     const value = spans.map((span, at) => ({ ...real, ranges: [span], startedAt: real.startedAt + at, ...change }));
     return { ...one, readings: { ...one.readings, repairs: { ...repairs, value } } };
   });
-  return snapshotCassandra(members);
+  return buildCassandraSnapshot(members);
 }
 
 it("cuts a large ring into subranges that leave nothing out and go over no token, in few steps", () => {
   const large = interrupted((raw) => raw.replace(/"load": "[^"]+"/g, '"load": "5.0E11"'));
-  const pieces = subrangesToRepair(large, "stock");
+  const pieces = listSubrangesToRepair(large, "stock");
   expect(pieces).toHaveLength(510);
-  expect(wholeSince([{ startedAt: 1, ranges: pieces }])).toBe(1);
-  expect(pieces.map((one) => all.filter((range) => isWithin(one, range)).map(({ by }) => by.member))).toEqual(
+  expect(findFullCoverageTime([{ startedAt: 1, ranges: pieces }])).toBe(1);
+  expect(pieces.map((one) => all.filter((range) => isSpanWithin(one, range)).map(({ by }) => by.member))).toEqual(
     pieces.map(({ by }) => [by.member]),
   );
-  expect(leftOfRound(large, "stock", pieces)).toHaveLength(340);
+  expect(listRemainingSubranges(large, "stock", pieces)).toHaveLength(340);
   expect(repairKeyspace.plan(large, "stock").steps.length).toBeLessThan(52);
 });
 
@@ -79,14 +79,14 @@ describe("a repair that was stopped", () => {
 
   it("is not the table's last good one until no subrange is left", () => {
     const table = interrupted().tables.find(({ keyspace }) => keyspace === "stock")!;
-    expect(lastRepaired(after(all.slice(1)), table)).toBeNull();
-    expect(lastRepaired(after(all), table)).toEqual(expect.any(Number));
+    expect(getLastRepairTime(after(all.slice(1)), table)).toBeNull();
+    expect(getLastRepairTime(after(all), table)).toEqual(expect.any(Number));
   });
 });
 
 it("tells how far a step has come, and takes no earlier repair for it", () => {
   const told = (planned: CassandraSnapshot, now: CassandraSnapshot): unknown =>
-    checkBy(cassandraJudges)(now, repairKeyspace.plan(planned, "stock").steps[0]!.postconditions[0]!);
+    createConditionEvaluator(cassandraEvaluators)(now, repairKeyspace.plan(planned, "stock").steps[0]!.postconditions[0]!);
   expect(told(after([]), after(all.slice(0, 1)))).toMatchObject({ facts: { done: 1, all: 2 } });
   expect(told(after([]), interrupted())).toBeNull();
   expect(told(after(all), after(all))).toMatchObject({ facts: { done: 0 } });

@@ -15,22 +15,22 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { cleanupsProbe } from "../../../../main/engine/cassandra/cleanups";
-import { hintFilesProbe } from "../../../../main/engine/cassandra/hint-files";
-import { cassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
-import { barredStep, keepAside, storageObjections } from "../../../../main/engine/cassandra/recovery/own-disks";
+import { createCleanupsProbe } from "../../../../main/engine/cassandra/cleanups";
+import { createHintFilesProbe } from "../../../../main/engine/cassandra/hint-files";
+import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
+import { buildBlockStartupStep, buildMoveAsideSteps, listStorageBlockers } from "../../../../main/engine/cassandra/recovery/own-disks";
 import { replaceNode } from "../../../../main/engine/cassandra/recovery/replace-node";
 import { restartNode } from "../../../../main/engine/cassandra/recovery/restart";
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
-import { nodeIn, snapshotCassandra, type Node } from "../../../../main/engine/cassandra/snapshot";
-import { storageProbe, type Storage } from "../../../../main/engine/cassandra/storage";
-import type { Effect, Engine, MemberReadings } from "../../../../main/engine/engine";
-import { NotThere } from "../../../../main/probe/probe";
+import { findNode, buildCassandraSnapshot, type CassandraNode } from "../../../../main/engine/cassandra/snapshot";
+import { createStorageProbe, type NodeStorage } from "../../../../main/engine/cassandra/storage";
+import type { StepEffect, Engine, MemberReadings } from "../../../../main/engine/engine";
+import { ValueUnavailableError } from "../../../../main/probe/probe";
 import { replay } from "../../../../tools/record/case";
 
 type Member = MemberReadings<typeof cassandraSettings, CassandraProbes>;
 
-const parts = { id: "cassandra", settings: cassandraSettings, probes: cassandraProbes };
+const parts = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes };
 /** cs3 is stopped. */
 const recorded: readonly Member[] = replay(
   parts as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>,
@@ -71,8 +71,8 @@ interface Looked {
 }
 
 /** The probe's own script, by a login that is not root. */
-function look({ fakes = "", storageDirectory = home }: Looked = {}): Storage {
-  const { ask, parse } = storageProbe(siteWith({ storageDirectory }));
+function look({ fakes = "", storageDirectory = home }: Looked = {}): NodeStorage {
+  const { ask, parse } = createStorageProbe(siteWith({ storageDirectory }));
   const [program = "", ...words] = ask.kind === "run" ? ask.command.argv : [];
   const text = execFileSync(program, words, {
     encoding: "utf8",
@@ -84,26 +84,26 @@ function look({ fakes = "", storageDirectory = home }: Looked = {}): Storage {
 }
 
 /** The stopped node with what was read of its disks. */
-function stopped(value: Storage): Node {
+function stopped(value: NodeStorage): CassandraNode {
   const members = recorded.map((one): Member => {
     const { evidence } = one.readings.storage;
     return { ...one, readings: { ...one.readings, storage: { kind: "value", value, evidence } } };
   });
-  const node = nodeIn(snapshotCassandra(members), "cs3");
+  const node = findNode(buildCassandraSnapshot(members), "cs3");
   if (node === null) throw new Error("cs3 is not recorded");
   return node;
 }
 
-function run(effect: Effect | undefined): number | null {
+function run(effect: StepEffect | undefined): number | null {
   const [program = "", ...words] = effect?.kind === "run" ? effect.command.argv : [];
   return spawnSync(program, words, { stdio: "ignore" }).status;
 }
 
-const objectionsTo = (storage: Storage): readonly string[] =>
-  storageObjections(stopped(storage), null).map(({ code, facts }) => `${code} ${String(facts["path"])}`);
+const objectionsTo = (storage: NodeStorage): readonly string[] =>
+  listStorageBlockers(stopped(storage), null).map(({ code, facts }) => `${code} ${String(facts["path"])}`);
 
 describe("the directories of a node that is to start empty", () => {
-  const held = (storage: Storage): readonly string[] =>
+  const held = (storage: NodeStorage): readonly string[] =>
     storage.directories.map(({ path, holds }) => `${path.slice(home.length)} ${holds}`);
 
   it("are all named, that of Cassandra's own tables among them", () => {
@@ -159,7 +159,7 @@ describe("the directories of a node that is to start empty", () => {
   });
 
   it("get other names all together or not at all, and their own back", () => {
-    const [step] = keepAside(stopped(look()), ".kept-1");
+    const [step] = buildMoveAsideSteps(stopped(look()), ".kept-1");
     const back = step?.undo.kind === "by" ? step.undo.effect : undefined;
     const before = readdirSync(home);
     expect([run(step?.effect), readdirSync(home)]).toEqual([0, ["commitlog.kept-1", "data.kept-1", "hints"]]);
@@ -175,7 +175,7 @@ it("is not started again where it last wrote before the others forgot deletions"
   const offered = (): readonly string[] | undefined => {
     const node = stopped(look());
     const members = recorded.map((one) => (one.site.member === "cs3" ? { ...one, readings: node.readings } : one));
-    const target = restartNode.targets(snapshotCassandra(members)).find((one) => one.target === "cs3");
+    const target = restartNode.targets(buildCassandraSnapshot(members)).find((one) => one.target === "cs3");
     return target?.objections.map(({ code }) => code);
   };
   expect(offered()).toEqual([]);
@@ -187,7 +187,7 @@ it("is not started again where it last wrote before the others forgot deletions"
 it("is kept from starting, and let start again, by a line of its configuration", () => {
   const file = join(root, "cassandra.yaml");
   const before = readFileSync(file, "utf8");
-  const step = barredStep({ ...stopped(look()), site: siteWith({}) });
+  const step = buildBlockStartupStep({ ...stopped(look()), site: siteWith({}) });
   expect(run(step?.effect)).toBe(0);
   expect(look().isBarred).toBe(true);
   expect(run(step?.undo.kind === "by" ? step.undo.effect : undefined)).toBe(0);
@@ -195,7 +195,7 @@ it("is kept from starting, and let start again, by a line of its configuration",
 });
 
 it("tells by its files for whom it keeps hints, and since when", () => {
-  const { ask, parse } = hintFilesProbe(siteWith({ hintsDirectory: join(home, "hints") }));
+  const { ask, parse } = createHintFilesProbe(siteWith({ hintsDirectory: join(home, "hints") }));
   const look = (): unknown =>
     parse(spawnSync("/bin/sh", ["-c", ask.kind === "read" ? ask.script : ""], { encoding: "utf8" }).stdout);
   expect(look()).toEqual([]);
@@ -204,14 +204,14 @@ it("tells by its files for whom it keeps hints, and since when", () => {
     writeFileSync(join(home, "hints", `${hostId}-${since}-2.hints`), "");
   expect(look()).toEqual([{ hostId, address: "", files: 2, oldest: 1_798_064_300_000 }]);
   rmSync(join(home, "hints"), { recursive: true });
-  expect(look).toThrow(NotThere);
+  expect(look).toThrow(ValueUnavailableError);
 });
 
 describe("the log of clean-ups", () => {
   const log = (at: string, what: string): string =>
     `INFO  [main] 2026-12-23T${at},123 CompactionManager.java:512 - ${what}\n`;
   function cleaned(): unknown {
-    const { ask, parse } = cleanupsProbe(siteWith({ logDirectory: root }));
+    const { ask, parse } = createCleanupsProbe(siteWith({ logDirectory: root }));
     const [program = "", ...words] = ask.kind === "run" ? ask.command.argv : [];
     return parse(spawnSync(program, words, { encoding: "utf8" }).stdout);
   }
@@ -236,7 +236,7 @@ describe("the log of clean-ups", () => {
   });
 
   it("bars a clean-up where it cannot be read: nothing else tells that one is over", () => {
-    expect(cleaned).toThrow(NotThere);
+    expect(cleaned).toThrow(ValueUnavailableError);
   });
 });
 
@@ -255,7 +255,7 @@ sed -n 1p ${root}/states | tr ' ' '\\n'
       ...one,
       site: { ...one.site, settings: { ...one.site.settings, port } },
     }));
-    const effect = replaceNode.plan(snapshotCassandra(members), "cs3").steps.at(-1)?.effect;
+    const effect = replaceNode.plan(buildCassandraSnapshot(members), "cs3").steps.at(-1)?.effect;
     const argv = effect?.kind === "run" ? effect.command.argv : [];
     const [program = "", ...words] = argv.map((word) => word.replaceAll("/run/systemd/system", `${root}/units`));
     const env = { PATH: `${fakes}:${process.env["PATH"] ?? ""}` };

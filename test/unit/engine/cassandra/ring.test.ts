@@ -1,18 +1,18 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  neededNodes,
-  ownedShares,
-  replicasOf,
-  ringOf,
-  spareOf,
+  findCriticalNodes,
+  computeEffectiveOwnership,
+  computeReplicas,
+  buildRing,
+  computeFailureMargin,
   type Replication,
   type RingNode,
 } from "../../../../main/engine/cassandra/ring";
-import { movesFrom, withoutPlace } from "../../../../main/engine/cassandra/moves";
+import { estimateStreaming, simulateNodeRemoval } from "../../../../main/engine/cassandra/moves";
 import type { CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
 import { parseStorage } from "../../../../main/engine/cassandra/storage";
-import { wholeSince } from "../../../../main/engine/cassandra/repair-history";
+import { findFullCoverageTime } from "../../../../main/engine/cassandra/repair-history";
 
 /** Up to seven nodes in up to four racks of two data centres, with up to four tokens each. */
 const rings = fc
@@ -27,7 +27,7 @@ const rings = fc
         },
       )
       .map((places) =>
-        ringOf(
+        buildRing(
           places.map((place, at): RingNode => ({
             ...place,
             hostId: String(at),
@@ -63,7 +63,7 @@ describe("the ring", () => {
         fc.integer({ min: 1, max: 4 }),
         fc.integer(),
         (ring, replication, needs, dead) => {
-          const replicas = replicasOf(ring, replication);
+          const replicas = computeReplicas(ring, replication);
           const isLive = (node: number): boolean => ((dead >> node) & 1) === 0 || dead % 3 === 0;
           for (const domainOf of [
             String,
@@ -83,7 +83,7 @@ describe("the ring", () => {
               );
             let tolerates = -1;
             while (tolerates < domains.length && choices(domains, tolerates + 1).every(serves)) tolerates += 1;
-            expect(spareOf(replicas, needs, isLive, domainOf).tolerates).toBe(tolerates);
+            expect(computeFailureMargin(replicas, needs, isLive, domainOf).tolerates).toBe(tolerates);
           }
         },
       ),
@@ -100,7 +100,7 @@ describe("the ring", () => {
         fc.nat(127),
         fc.subarray([0, 1, 2, 3, 4, 5, 6]),
         (ring, replication, needs, dead, together) => {
-          const replicas = replicasOf(ring, replication);
+          const replicas = computeReplicas(ring, replication);
           const ended = new Set(together);
           const isLive = (node: number): boolean => ((dead >> node) & 1) === 0;
           const isServed = (nodes: readonly number[]): boolean => nodes.filter(isLive).length >= needs;
@@ -109,7 +109,7 @@ describe("the ring", () => {
           const shown = ring.nodes.flatMap((_, node) =>
             replicas.some((nodes) => isLive(node) && nodes.includes(node) && isLostWith(nodes, node)) ? [node] : [],
           );
-          expect([...neededNodes(replicas, needs, isLive, ended)].toSorted((one, other) => one - other)).toEqual(shown);
+          expect([...findCriticalNodes(replicas, needs, isLive, ended)].toSorted((one, other) => one - other)).toEqual(shown);
         },
       ),
       { numRuns: 300 },
@@ -121,12 +121,12 @@ describe("the ring", () => {
       fc.property(rings, fc.integer({ min: 1, max: 5 }), (ring, copies) => {
         const own = ring.nodes.filter(({ dataCentre }) => dataCentre === "dc1");
         const racks = new Set(own.map(({ rack }) => rack)).size;
-        const replicas = replicasOf(ring, { kind: "by-data-centre", copies: new Map([["dc1", copies]]) });
+        const replicas = computeReplicas(ring, { kind: "by-data-centre", copies: new Map([["dc1", copies]]) });
         for (const nodes of replicas) {
           expect(nodes).toHaveLength(Math.min(copies, own.length));
           expect(new Set(nodes.map((node) => ring.nodes[node]?.rack)).size).toBe(Math.min(racks, nodes.length));
         }
-        const sum = ownedShares(ring, replicas).reduce((one, other) => one + other, 0);
+        const sum = computeEffectiveOwnership(ring, replicas).reduce((one, other) => one + other, 0);
         expect(sum).toBeCloseTo(Math.min(copies, own.length), 6);
       }),
     );
@@ -141,20 +141,20 @@ describe("the history of repairs", () => {
 
   it("tells since when every row was repaired, also over the end of the ring", () => {
     const first = { startedAt: 1, ranges: [span(0, 10), span(10, 0)] };
-    expect(wholeSince([first])).toBe(1);
-    expect(wholeSince([first, { startedAt: 5, ranges: [span(0, 5)] }])).toBe(1);
-    expect(wholeSince([first, { startedAt: 5, ranges: [span(0, 5)] }, { startedAt: 7, ranges: [span(5, 0)] }])).toBe(5);
-    expect(wholeSince([{ startedAt: 3, ranges: [span(4, 4)] }])).toBe(3);
+    expect(findFullCoverageTime([first])).toBe(1);
+    expect(findFullCoverageTime([first, { startedAt: 5, ranges: [span(0, 5)] }])).toBe(1);
+    expect(findFullCoverageTime([first, { startedAt: 5, ranges: [span(0, 5)] }, { startedAt: 7, ranges: [span(5, 0)] }])).toBe(5);
+    expect(findFullCoverageTime([{ startedAt: 3, ranges: [span(4, 4)] }])).toBe(3);
   });
 
   it("tells nothing while a part of the ring was never repaired", () => {
     expect(
-      wholeSince([
+      findFullCoverageTime([
         { startedAt: 1, ranges: [span(0, 10)] },
         { startedAt: 2, ranges: [span(12, 0)] },
       ]),
     ).toBeNull();
-    expect(wholeSince([])).toBeNull();
+    expect(findFullCoverageTime([])).toBeNull();
   });
 });
 
@@ -162,7 +162,7 @@ describe("a node that leaves the ring", () => {
   it("has copied what each row's holders before and after show, to those who did not have it", () => {
     fc.assert(
       fc.property(rings, replications, (ring, replication) => {
-        const replicas = replicasOf(ring, replication);
+        const replicas = computeReplicas(ring, replication);
         const places = ring.nodes.map((told) => ({ told, name: told.hostId }));
         const keyspaces = [{ name: "shop", replication, replicas, isOwn: false }];
         const snapshot = {
@@ -175,8 +175,8 @@ describe("a node that leaves the ring", () => {
         } as unknown as CassandraSnapshot;
         const [leaving] = snapshot.places;
         if (leaving === undefined) return;
-        const after = ringOf(ring.nodes.slice(1));
-        const later = replicasOf(after, replication);
+        const after = buildRing(ring.nodes.slice(1));
+        const later = computeReplicas(after, replication);
         const gets = new Set<string>();
         let count = 0;
         ring.ranges.forEach(({ token }, at) => {
@@ -188,7 +188,7 @@ describe("a node that leaves the ring", () => {
           if (fresh.length > 0) count += 1;
           for (const one of fresh) gets.add(one);
         });
-        const { rangeCount, receivers } = movesFrom(snapshot, leaving, withoutPlace(snapshot, leaving));
+        const { rangeCount, receivers } = estimateStreaming(snapshot, leaving, simulateNodeRemoval(snapshot, leaving));
         expect([rangeCount, receivers.map(({ name }) => name).sort()]).toEqual([count, [...gets].sort()]);
       }),
     );

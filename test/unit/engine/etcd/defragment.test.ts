@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
 import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
-import { etcdConsistency, hashesAtOneRevision } from "../../../../main/engine/etcd/consistency";
-import { etcdHealth } from "../../../../main/engine/etcd/health";
-import type { Room } from "../../../../main/engine/etcd/directory";
-import { etcdProbes, type EtcdProbes, type KeyHash } from "../../../../main/engine/etcd/probes";
+import { assessEtcdConsistency, findComparableHashes } from "../../../../main/engine/etcd/consistency";
+import { etcdHealthRules } from "../../../../main/engine/etcd/health";
+import type { DataDirectorySpace } from "../../../../main/engine/etcd/directory";
+import { createEtcdProbes, type EtcdProbes, type KeyHash } from "../../../../main/engine/etcd/probes";
 import { clearNoSpace } from "../../../../main/engine/etcd/recovery/clear-no-space";
 import { defragmentMember } from "../../../../main/engine/etcd/recovery/defragment";
-import { etcdJudges } from "../../../../main/engine/etcd/recovery/judges";
+import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/judges";
 import { etcdSettings } from "../../../../main/engine/etcd/settings";
-import { leaderOf, snapshotMembers, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
+import { findEtcdLeader, buildEtcdSnapshot, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof etcdSettings, EtcdProbes>[];
 type Part = "room" | "hash" | "members";
 
-const parts = { id: "etcd", settings: etcdSettings, probes: etcdProbes };
+const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
 /** Recordings of real members; what is changed in them is said by each test. */
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name);
@@ -28,26 +28,26 @@ function changed<T>(members: Members, part: Part, valueOf: (member: string, now:
     const value = valueOf(one.site.member, reading.kind === "value" ? reading.value : null);
     const read: Reading<unknown> =
       value === null
-        ? { kind: "failed", reason: sentence("probe/not-told"), evidence: reading.evidence }
+        ? { kind: "failed", reason: createMessage("probe/not-told"), evidence: reading.evidence }
         : { kind: "value", value, evidence: reading.evidence };
     return { ...one, readings: { ...one.readings, [part]: read } };
   });
 }
 
 const mebibyte = 1 << 20;
-const having = (insideBytes: number): Room => ({ availableBytes: 2 ** 40, insideBytes, isMountPoint: true });
-const withRoom = (name: string, room: Room | null): EtcdSnapshot =>
-  snapshotMembers(changed(recorded(name), "room", () => room));
+const having = (insideBytes: number): DataDirectorySpace => ({ availableBytes: 2 ** 40, insideBytes, isMountPoint: true });
+const withRoom = (name: string, room: DataDirectorySpace | null): EtcdSnapshot =>
+  buildEtcdSnapshot(changed(recorded(name), "room", () => room));
 
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
 const judged = (snapshot: EtcdSnapshot, claims: readonly Condition[]): readonly (string | null)[] =>
-  claims.map((claim) => etcdJudges[claim.code]?.(snapshot, claim.facts)?.code ?? null);
+  claims.map((claim) => etcdConditionChecks[claim.code]?.(snapshot, claim.facts)?.code ?? null);
 
 describe("the room that defragmenting takes", () => {
   const objections = (snapshot: EtcdSnapshot): readonly string[] =>
     defragmentMember
       .targets(snapshot)
-      .filter(({ target }) => target !== leaderOf(snapshot)?.member)
+      .filter(({ target }) => target !== findEtcdLeader(snapshot)?.member)
       .flatMap(({ objections: own }) => codes(own));
   const roomy = withRoom("healthy-fragmented", having(2 ** 30));
   const full = withRoom("healthy-fragmented", having(40 * mebibyte));
@@ -85,10 +85,10 @@ describe("the room that defragmenting takes", () => {
 
 describe("the NOSPACE alarm of a cluster of one", () => {
   const alone = (name: string): EtcdSnapshot => {
-    const snapshot = snapshotMembers(recorded(name));
-    const leader = leaderOf(snapshot);
+    const snapshot = buildEtcdSnapshot(recorded(name));
+    const leader = findEtcdLeader(snapshot);
     const one = recorded(name).filter(({ site }) => site.member === leader?.member);
-    return snapshotMembers(
+    return buildEtcdSnapshot(
       changed(one, "members", () => (snapshot.listed ?? []).filter(({ id }) => id === leader?.id)),
     );
   };
@@ -101,12 +101,12 @@ describe("the NOSPACE alarm of a cluster of one", () => {
 
 describe("hashes of all keys", () => {
   const hashes = (values: Readonly<Record<string, KeyHash>>): EtcdSnapshot =>
-    snapshotMembers(changed(recorded("healthy"), "hash", (member) => values[member] ?? null));
+    buildEtcdSnapshot(changed(recorded("healthy"), "hash", (member) => values[member] ?? null));
   const at = (revision: number, hash: number): KeyHash => ({ revision, compactRevision: 0, hash });
   const keysDiffer = (snapshot: EtcdSnapshot): number =>
-    etcdHealth.filter(({ code }) => code === "etcd/KeysDiffer").flatMap(({ find }) => find(snapshot)).length;
+    etcdHealthRules.filter(({ code }) => code === "etcd/KeysDiffer").flatMap(({ find }) => find(snapshot)).length;
   const verdict = (snapshot: EtcdSnapshot): string | undefined =>
-    etcdConsistency(snapshot).witnesses.find(({ claim }) => claim === "etcd/claim.keys")?.verdict;
+    assessEtcdConsistency(snapshot).witnesses.find(({ claim }) => claim === "etcd/claim.keys")?.verdict;
 
   it("that differ at one revision are named although a third was taken at another", () => {
     const differing = hashes({ e1: at(10, 1), e2: at(10, 2), e3: at(11, 3) });
@@ -115,6 +115,6 @@ describe("hashes of all keys", () => {
     const equal = hashes({ e1: at(10, 1), e2: at(10, 1), e3: at(11, 3) });
     expect(keysDiffer(equal)).toBe(0);
     expect(verdict(equal)).not.toBe("broken");
-    expect(hashesAtOneRevision(hashes({ e1: at(10, 1), e2: at(11, 2), e3: at(12, 3) }))).toBeNull();
+    expect(findComparableHashes(hashes({ e1: at(10, 1), e2: at(11, 2), e3: at(12, 3) }))).toBeNull();
   });
 });

@@ -1,16 +1,16 @@
 import { expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { etcdHealth } from "../../../../main/engine/etcd/health";
-import { etcdProbes, type EtcdProbes } from "../../../../main/engine/etcd/probes";
+import { etcdHealthRules } from "../../../../main/engine/etcd/health";
+import { createEtcdProbes, type EtcdProbes } from "../../../../main/engine/etcd/probes";
 import { checks } from "../../../../main/engine/etcd/recovery/judges";
-import { moveLeaderTo } from "../../../../main/engine/etcd/recovery/move-leader";
+import { moveLeaderRecovery } from "../../../../main/engine/etcd/recovery/move-leader";
 import { etcdSettings } from "../../../../main/engine/etcd/settings";
-import { leaderOf, snapshotMembers } from "../../../../main/engine/etcd/snapshot";
-import type { Bucket } from "../../../../main/probe/parse/metrics";
+import { findEtcdLeader, buildEtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
+import type { HistogramBucket } from "../../../../main/probe/parse/metrics";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof etcdSettings, EtcdProbes>[];
-const parts = { id: "etcd", settings: etcdSettings, probes: etcdProbes };
+const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
 const recorded: Members = replay(
   parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>,
   "leader-changing",
@@ -18,7 +18,7 @@ const recorded: Members = replay(
 
 /** The recording with further messages between the members, each of which took up to so long. */
 function withMessages(count: number, seconds: number): Members {
-  const slower = (buckets: readonly Bucket[]): readonly Bucket[] =>
+  const slower = (buckets: readonly HistogramBucket[]): readonly HistogramBucket[] =>
     buckets.map((one) => (one.upTo >= seconds ? { ...one, count: one.count + count } : one));
   return recorded.map((one) => {
     const { metrics } = one.readings;
@@ -29,9 +29,9 @@ function withMessages(count: number, seconds: number): Members {
 }
 
 const slow = (members: Members): readonly string[] =>
-  etcdHealth
+  etcdHealthRules
     .find(({ code }) => code === "etcd/PeersSlow")!
-    .find(snapshotMembers(members))
+    .find(buildEtcdSnapshot(members))
     .map(({ facts }) => String(facts["member"]));
 
 it("names members whose messages to the others are slow, and not for one slow message among many", () => {
@@ -48,9 +48,9 @@ it("moves the leadership to nobody who is not linked to a majority", () => {
       readings: { ...one.readings, metrics: { ...metrics, value: { ...metrics.value, links: new Map() } } },
     };
   });
-  const snapshot = snapshotMembers(cut);
-  expect(leaderOf(snapshot)?.member).not.toBe("e2");
+  const snapshot = buildEtcdSnapshot(cut);
+  expect(findEtcdLeader(snapshot)?.member).not.toBe("e2");
   expect(checks.reachesMajority(snapshot, { member: "e2" })?.code).toBe("etcd/reaches-too-few");
-  const offered = moveLeaderTo.targets(snapshot).filter(({ objections }) => objections.length === 0);
+  const offered = moveLeaderRecovery.targets(snapshot).filter(({ objections }) => objections.length === 0);
   expect(offered.map(({ target }) => target)).not.toContain("e2");
 });

@@ -6,45 +6,45 @@ import { afterAll, describe, expect, it } from "vitest";
 import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
 import {
   parseDirectory,
-  parseRights,
-  parseRoom,
+  parseRenamePermission,
+  parseFreeSpace,
   type DataDirectory,
-  type FolderRights,
-  type Room,
+  type RenamePermission,
+  type DataDirectorySpace,
 } from "../../../../main/engine/etcd/directory";
-import { etcdHealth } from "../../../../main/engine/etcd/health";
-import { etcdProbes, type EtcdProbes, type ListedMember } from "../../../../main/engine/etcd/probes";
-import { etcdJudges } from "../../../../main/engine/etcd/recovery/judges";
+import { etcdHealthRules } from "../../../../main/engine/etcd/health";
+import { createEtcdProbes, type EtcdProbes, type ListedMember } from "../../../../main/engine/etcd/probes";
+import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/judges";
 import { replaceMember } from "../../../../main/engine/etcd/recovery/replace";
-import { etcdSettings, type EtcdSite } from "../../../../main/engine/etcd/settings";
-import { leaderOf, snapshotMembers, type EtcdMember, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
+import { etcdSettings, type EtcdMemberConfig } from "../../../../main/engine/etcd/settings";
+import { findEtcdLeader, buildEtcdSnapshot, type EtcdMember, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof etcdSettings, EtcdProbes>[];
 
-const parts = { id: "etcd", settings: etcdSettings, probes: etcdProbes };
+const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
 /** Recordings of real members; what is changed in them is how their directories and disks look. */
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name);
 
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
 
-const roomy: Room = { availableBytes: 2 ** 30, insideBytes: 2 ** 30, isMountPoint: false };
+const roomy: DataDirectorySpace = { availableBytes: 2 ** 30, insideBytes: 2 ** 30, isMountPoint: false };
 
 /** A look at which the data of all members lie so. */
 function looking(
   name: string,
   directory: DataDirectory | null,
-  room: Room | null = roomy,
+  room: DataDirectorySpace | null = roomy,
   { rights = { mayRename: true }, walDirectory = "" }: Beside = {},
 ): EtcdSnapshot {
-  return snapshotMembers(
+  return buildEtcdSnapshot(
     recorded(name).map((one): Members[number] => {
       const read = <T>(value: T | null, { evidence }: Reading<T>): Reading<T> =>
         value === null
-          ? { kind: "failed", reason: sentence("probe/not-told"), evidence }
+          ? { kind: "failed", reason: createMessage("probe/not-told"), evidence }
           : { kind: "value", value, evidence };
       const { readings } = one;
       return {
@@ -62,7 +62,7 @@ function looking(
 }
 
 interface Beside {
-  readonly rights?: FolderRights | null;
+  readonly rights?: RenamePermission | null;
   readonly walDirectory?: string;
 }
 
@@ -83,16 +83,16 @@ function listing(
       },
     };
   });
-  return snapshotMembers(changed);
+  return buildEtcdSnapshot(changed);
 }
 
 /** The dead one as the recording shows it. */
 function memberOf(name: string): EtcdMember | undefined {
-  return snapshotMembers(recorded(name)).members.find(({ standing }) => standing.kind === "stopped");
+  return buildEtcdSnapshot(recorded(name)).members.find(({ standing }) => standing.kind === "stopped");
 }
 
 function removedIn(snapshot: EtcdSnapshot): readonly unknown[] {
-  return etcdHealth
+  return etcdHealthRules
     .filter(({ code }) => code === "etcd/MemberRemoved")
     .flatMap(({ find }) => find(snapshot).map(({ facts }) => facts.member));
 }
@@ -104,7 +104,7 @@ function target(snapshot: EtcdSnapshot): string {
 }
 
 function judged(snapshot: EtcdSnapshot, claims: readonly Condition[]): readonly (string | null)[] {
-  return claims.map((claim) => etcdJudges[claim.code]?.(snapshot, claim.facts)?.code ?? null);
+  return claims.map((claim) => etcdConditionChecks[claim.code]?.(snapshot, claim.facts)?.code ?? null);
 }
 
 const objections = (snapshot: EtcdSnapshot): readonly string[] =>
@@ -261,7 +261,7 @@ describe("the list that a dead member is replaced by", () => {
 
   it("takes out nobody the leader is linked to", () => {
     const snapshot = looking("leader-killed", inPlace);
-    const leader = leaderOf(snapshot);
+    const leader = findEtcdLeader(snapshot);
     if (leader?.metrics.kind !== "value") throw new Error("the leader tells no links");
     const links = new Map([...leader.metrics.value.links, [dead?.id ?? "", { isUp: true, breaks: 1 }]]);
     const metrics = { ...leader.metrics, value: { ...leader.metrics.value, links } };
@@ -284,8 +284,8 @@ describe("what a host shows of a data directory", () => {
 
   it("is nothing where the answer says nothing", () => {
     expect(() => parseDirectory("")).toThrow("the data directory");
-    expect(() => parseRoom("", "/var/lib/etcd")).toThrow("the free space");
-    expect(() => parseRights("account 107 107\n")).toThrow("who may rename");
+    expect(() => parseFreeSpace("", "/var/lib/etcd")).toThrow("the free space");
+    expect(() => parseRenamePermission("account 107 107\n")).toThrow("who may rename");
   });
 });
 
@@ -295,13 +295,13 @@ describe("who may rename a data directory, as a host with such folders tells", (
   mkdirSync(data);
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  function asked(mode: number, account: string): FolderRights {
+  function asked(mode: number, account: string): RenamePermission {
     chmodSync(folder, mode);
     const settings = {
       ...Object.fromEntries(Object.entries(etcdSettings).map(([key, field]) => [key, field.default])),
     };
-    const site = { member: "e1", node: "e1", settings: { ...settings, dataDirectory: data, account } } as EtcdSite;
-    const { ask, parse } = etcdProbes(site).rights;
+    const site = { member: "e1", node: "e1", settings: { ...settings, dataDirectory: data, account } } as EtcdMemberConfig;
+    const { ask, parse } = createEtcdProbes(site).rights;
     if (ask.kind !== "run") throw new Error("it is not asked by a command");
     const [program, ...words] = ask.command.argv;
     return parse(execFileSync(program, words, { encoding: "utf8" }));
@@ -328,7 +328,7 @@ describe("two dead members that are listed at other addresses than are known of 
   const https = (list: readonly ListedMember[]): readonly ListedMember[] =>
     list.map((one) => ({ ...one, peerUrls: one.peerUrls.map((url) => url.replace("http://", "https://")) }));
   const seen = (snapshot: EtcdSnapshot): readonly unknown[] =>
-    etcdHealth.flatMap(({ code, find }) =>
+    etcdHealthRules.flatMap(({ code, find }) =>
       ["etcd/QuorumLost", "etcd/NoLeader", "etcd/MemberUnknownHere"].includes(code)
         ? find(snapshot).map(({ facts, cannotTell }) => [code, facts.gone ?? facts.name, cannotTell?.code ?? null])
         : [],

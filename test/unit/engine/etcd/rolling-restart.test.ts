@@ -1,29 +1,29 @@
 import { expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/engine";
-import { etcdProbes, type EtcdProbes } from "../../../../main/engine/etcd/probes";
-import { etcdJudges } from "../../../../main/engine/etcd/recovery/judges";
+import { createEtcdProbes, type EtcdProbes } from "../../../../main/engine/etcd/probes";
+import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/judges";
 import { rollingRestart } from "../../../../main/engine/etcd/recovery/rolling-restart";
 import { etcdSettings } from "../../../../main/engine/etcd/settings";
-import { leaderOf, snapshotMembers, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
+import { findEtcdLeader, buildEtcdSnapshot, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
 import { replay } from "../../../../tools/record/case";
 
-const parts = { id: "etcd", settings: etcdSettings, probes: etcdProbes };
+const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
 const recorded = (name: string): EtcdSnapshot =>
-  snapshotMembers(replay(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name));
+  buildEtcdSnapshot(replay(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name));
 
 it("a rolling restart stops no member that leads: one elected meanwhile, or the old leader elected again", () => {
   const now = recorded("healthy");
-  const leading = leaderOf(now)?.member;
+  const leading = findEtcdLeader(now)?.member;
   const stops = rollingRestart.plan(now, "all").steps.filter(({ title }) => title.code === "etcd/step.stop");
   const refused = (seen: EtcdSnapshot): readonly unknown[] =>
     stops
       .filter(({ preconditions }) =>
-        preconditions.some(({ code, facts }) => etcdJudges[code]?.(seen, facts)?.code === "etcd/no-other-leader"),
+        preconditions.some(({ code, facts }) => etcdConditionChecks[code]?.(seen, facts)?.code === "etcd/no-other-leader"),
       )
       .map(({ title }) => title.facts["member"]);
   expect(stops).toHaveLength(3);
   expect(refused(now)).toEqual([leading]);
   const later = recorded("healthy-fragmented");
-  expect(leaderOf(later)?.member).not.toBe(leading);
-  expect(refused(later)).toEqual([leaderOf(later)?.member]);
+  expect(findEtcdLeader(later)?.member).not.toBe(leading);
+  expect(refused(later)).toEqual([findEtcdLeader(later)?.member]);
 });

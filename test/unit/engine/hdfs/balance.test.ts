@@ -4,13 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { hdfs } from "../../../../main/engine/hdfs";
-import { mostRounds, rounds } from "../../../../main/engine/hdfs/balancer-process";
-import { movesAmong } from "../../../../main/engine/hdfs/fullness";
+import { mostRounds, balancerLoopScript } from "../../../../main/engine/hdfs/balancer-process";
+import { planBlockMoves } from "../../../../main/engine/hdfs/fullness";
 import type { Alter } from "../../../../tools/record/case";
 import { assessCase } from "../../../../tools/record/judged";
 
 const moves = (...stores: readonly (readonly [usedBytes: number, capacityBytes?: number])[]): readonly string[] =>
-  movesAmong(
+  planBlockMoves(
     stores.map(([usedBytes, capacityBytes = 100], at) => ({ member: `d${at}`, usedBytes, capacityBytes, blocks: 1 })),
     10,
   ).map(({ from, to, bytes }) => `${from.member} ${to.member} ${bytes}`);
@@ -70,6 +70,6 @@ it("does not start a balancer again for ever that dies after each round", { time
   const dies = `printf . >>starts
 echo "Dec 25, 2026, 1:04:39 AM          0                 2 MB            31.41 MB               2 MB                  2  hdfs://lab"
 echo "Metrics source Balancer-BP-1179706568-127.0.0.1-1798158863341 already exists!"; exit 255`;
-  spawnSync("/bin/sh", ["-c", rounds, "sh", "", "log", "/bin/sh", "-c", dies], { cwd, timeout: 100_000 });
+  spawnSync("/bin/sh", ["-c", balancerLoopScript, "sh", "", "log", "/bin/sh", "-c", dies], { cwd, timeout: 100_000 });
   expect(readFileSync(join(cwd, "starts"), "utf8")).toHaveLength(mostRounds);
 });

@@ -4,25 +4,25 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings, Step } from "../../../../main/engine/engine";
-import { hdfsHealth } from "../../../../main/engine/hdfs/health";
-import { hdfsIfGone } from "../../../../main/engine/hdfs/if-gone";
+import { hdfsHealthRules } from "../../../../main/engine/hdfs/health";
+import { assessHdfsFailureImpact } from "../../../../main/engine/hdfs/if-gone";
 import type { NameNodeView } from "../../../../main/engine/hdfs/name-node";
-import { hdfsProbes, parseImage, type HdfsProbes } from "../../../../main/engine/hdfs/probes";
+import { createHdfsProbes, parseImagePresence, type HdfsProbes } from "../../../../main/engine/hdfs/probes";
 import { bootstrapStandby } from "../../../../main/engine/hdfs/recovery/bootstrap";
 import { makeActive } from "../../../../main/engine/hdfs/recovery/by-hand";
-import { hdfsJudges } from "../../../../main/engine/hdfs/recovery/conditions";
-import { emptyDataNode, returnDataNode } from "../../../../main/engine/hdfs/recovery/decommission";
+import { hdfsEvaluators } from "../../../../main/engine/hdfs/recovery/conditions";
+import { decommissionDataNode, recommissionDataNode } from "../../../../main/engine/hdfs/recovery/decommission";
 import { failover } from "../../../../main/engine/hdfs/recovery/failover";
 import { restartDaemon } from "../../../../main/engine/hdfs/recovery/restart";
 import { hdfsSettings } from "../../../../main/engine/hdfs/settings";
-import { journalsInSync, snapshotHdfs, type HdfsSnapshot } from "../../../../main/engine/hdfs/snapshot";
-import { hdfsTolerance } from "../../../../main/engine/hdfs/tolerance";
-import { NotThere } from "../../../../main/probe/probe";
+import { listInSyncJournalNodes, buildHdfsSnapshot, type HdfsSnapshot } from "../../../../main/engine/hdfs/snapshot";
+import { assessHdfsTolerance } from "../../../../main/engine/hdfs/tolerance";
+import { ValueUnavailableError } from "../../../../main/probe/probe";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof hdfsSettings, HdfsProbes>[];
 
-const parts = { id: "hdfs", settings: hdfsSettings, probes: hdfsProbes };
+const parts = { id: "hdfs", settings: hdfsSettings, probes: createHdfsProbes };
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof hdfsSettings, HdfsProbes, unknown>, name);
 const without = (...names: readonly string[]): Members =>
@@ -30,7 +30,7 @@ const without = (...names: readonly string[]): Members =>
 
 /** The healthy recording, with something changed in what both NameNodes tell. */
 function told(change: (view: NameNodeView) => Partial<NameNodeView>): HdfsSnapshot {
-  return snapshotHdfs(
+  return buildHdfsSnapshot(
     recorded("healthy").map((one): Members[number] => {
       const { nameNode } = one.readings;
       if (nameNode?.kind !== "value") return one;
@@ -41,7 +41,7 @@ function told(change: (view: NameNodeView) => Partial<NameNodeView>): HdfsSnapsh
 }
 
 function found(snapshot: HdfsSnapshot): readonly string[] {
-  return hdfsHealth.flatMap((rule) =>
+  return hdfsHealthRules.flatMap((rule) =>
     rule.find(snapshot).map((one) => [rule.code, one.cannotTell?.code].filter((code) => code !== undefined).join(" ")),
   );
 }
@@ -62,7 +62,7 @@ describe("a DataNode that is silent and not yet dead", () => {
   });
 
   it("is not shown to be back", () => {
-    const heard = hdfsJudges["hdfs/holds.heard"];
+    const heard = hdfsEvaluators["hdfs/holds.heard"];
     expect(heard?.(silent(1_000), { member: "h3:datanode" })).toBeNull();
     expect(heard?.(silent(15_000), { member: "h3:datanode" })?.code).toBe("hdfs/not-heard");
   });
@@ -79,12 +79,12 @@ it("tells of a DataNode that runs for long and that no NameNode has taken", () =
     const old = { ...liveness, value: { ...liveness.value, ageMs: 600_000 } };
     return { ...one, readings: { ...one.readings, dataNode: waiting, liveness: old } };
   });
-  expect(found(snapshotHdfs(members))).toEqual(["hdfs/StillStarting"]);
+  expect(found(buildHdfsSnapshot(members))).toEqual(["hdfs/StillStarting"]);
 });
 
 it("hands no role over between NameNodes whose hosts may not reach each other, as a DataNode beside one shows", () => {
   const heardAgo = (silentMs: number): HdfsSnapshot =>
-    snapshotHdfs(
+    buildHdfsSnapshot(
       recorded("healthy").map((one): Members[number] => {
         const { dataNode } = one.readings;
         if (dataNode?.kind !== "value" || one.site.member !== "h2:datanode") return one;
@@ -103,13 +103,13 @@ it("hands no role over between NameNodes whose hosts may not reach each other, a
 
 describe("daemons that are not in the inventory", () => {
   it("are named, since they may have been down when the hosts were searched", () => {
-    expect(found(snapshotHdfs(recorded("healthy")))).toEqual([]);
+    expect(found(buildHdfsSnapshot(recorded("healthy")))).toEqual([]);
     for (const name of ["h2:namenode", "h2:zkfc", "h2:journalnode"])
-      expect(found(snapshotHdfs(without(name))), name).toEqual(["hdfs/DaemonNotFound hdfs/not-found"]);
+      expect(found(buildHdfsSnapshot(without(name))), name).toEqual(["hdfs/DaemonNotFound hdfs/not-found"]);
   });
 
   it("keep HDFS from being called without an active NameNode where one of them is", () => {
-    expect(found(snapshotHdfs(without("h1:namenode")))).toEqual([
+    expect(found(buildHdfsSnapshot(without("h1:namenode")))).toEqual([
       "hdfs/NoActiveNameNode hdfs/not-all-seen",
       "hdfs/DaemonNotFound hdfs/not-found",
     ]);
@@ -118,13 +118,13 @@ describe("daemons that are not in the inventory", () => {
 
 describe("JournalNodes", () => {
   it("are in sync right after a failover, when some still tell the epoch before", () => {
-    expect(journalsInSync(snapshotHdfs(recorded("leader-killed")))).toHaveLength(3);
+    expect(listInSyncJournalNodes(buildHdfsSnapshot(recorded("leader-killed")))).toHaveLength(3);
   });
 
   it("that are gone are told of, and that too few are left", () => {
     const gone = (...names: readonly string[]): readonly string[] =>
       found(
-        snapshotHdfs(
+        buildHdfsSnapshot(
           recorded("healthy").map((one): Members[number] => {
             const { journal, liveness } = one.readings;
             if (!names.includes(one.site.member) || journal === undefined || liveness.kind !== "value") return one;
@@ -166,25 +166,25 @@ describe("a DataNode that is emptied", () => {
 
   it("can be taken back, by every way that it may stand in the list", () => {
     const snapshot = emptied("Decommissioned");
-    expect(returnDataNode.targets(snapshot)).toEqual([{ target: "h3:datanode", objections: [] }]);
-    expect(listAfter(returnDataNode, snapshot, "h30\nh3\nh3:9866\nother\n")).toBe("h30\nother\n");
+    expect(recommissionDataNode.targets(snapshot)).toEqual([{ target: "h3:datanode", objections: [] }]);
+    expect(listAfter(recommissionDataNode, snapshot, "h30\nh3\nh3:9866\nother\n")).toBe("h30\nother\n");
     const handwritten = "# h3 was slow\nh3:9866 # bad disk\n\th3 \r\nh1 h3  h2 # h3\n\n";
-    expect(listAfter(returnDataNode, snapshot, handwritten)).toBe("# h3 was slow\nh1  h2 # h3\n\n");
+    expect(listAfter(recommissionDataNode, snapshot, handwritten)).toBe("# h3 was slow\nh1  h2 # h3\n\n");
   });
 });
 
 it("writes a DataNode to be emptied on a line of its own, also behind a last line without an end", () => {
   const snapshot = told(() => ({}));
-  expect(listAfter(emptyDataNode, snapshot, "")).toBe("h3:9866\n");
-  expect(listAfter(emptyDataNode, snapshot, "other")).toBe("other\nh3:9866\n");
-  expect(listAfter(emptyDataNode, snapshot, "other\n")).toBe("other\nh3:9866\n");
+  expect(listAfter(decommissionDataNode, snapshot, "")).toBe("h3:9866\n");
+  expect(listAfter(decommissionDataNode, snapshot, "other")).toBe("other\nh3:9866\n");
+  expect(listAfter(decommissionDataNode, snapshot, "other\n")).toBe("other\nh3:9866\n");
 });
 
 describe("the list of DataNodes to be emptied", () => {
   const listing = (lines: string): HdfsSnapshot =>
-    snapshotHdfs(
+    buildHdfsSnapshot(
       recorded("healthy").map((one): Members[number] => {
-        const { excluded } = hdfsProbes(one.site);
+        const { excluded } = createHdfsProbes(one.site);
         if (excluded === undefined) return one;
         const value = excluded.parse(lines);
         return {
@@ -194,7 +194,7 @@ describe("the list of DataNodes to be emptied", () => {
       }),
     );
   const says = (condition: string, lines: string, others = ""): string | undefined =>
-    hdfsJudges[`hdfs/holds.${condition}`]?.(listing(lines), { member: "h1:namenode", name: "h3:9866", others })?.code;
+    hdfsEvaluators[`hdfs/holds.${condition}`]?.(listing(lines), { member: "h1:namenode", name: "h3:9866", others })?.code;
 
   it("is read as Hadoop reads it, with several names on a line and comments", () => {
     expect(says("not-excluded", "line h1 h3:9866 # bad disk\n")).toBe("hdfs/in-list");
@@ -206,7 +206,7 @@ describe("the list of DataNodes to be emptied", () => {
     expect(says("others-kept", "line h1 h3 h2\n", "h1, h2")).toBeUndefined();
     expect(says("others-kept", "", "h1, h2")).toBe("hdfs/others-changed");
     expect(says("others-kept", "line h1\n")).toBe("hdfs/others-changed");
-    const { steps } = returnDataNode.plan(listing("line h1 h3\n"), "h3:datanode");
+    const { steps } = recommissionDataNode.plan(listing("line h1 h3\n"), "h3:datanode");
     const othersKept = {
       code: "hdfs/holds.others-kept",
       facts: { member: "h1:namenode", name: "h3:9866", others: "h1" },
@@ -216,14 +216,14 @@ describe("the list of DataNodes to be emptied", () => {
 
   it("is left as it was where there is no room for a new one", () => {
     const noRoom = ["/bin/sh", "-c", 'ulimit -f 0; "$@" 2>/dev/null || true', "sh"];
-    for (const action of [emptyDataNode, returnDataNode])
+    for (const action of [decommissionDataNode, recommissionDataNode])
       expect(listAfter(action, listing(""), "h1\nh3\n", noRoom)).toBe("h1\nh3\n");
   });
 });
 
 describe("a DataNode is emptied only where every NameNode is told", () => {
   const objections = (members: Members): readonly string[] =>
-    emptyDataNode.objections(snapshotHdfs(members)).map(({ code }) => code);
+    decommissionDataNode.objections(buildHdfsSnapshot(members)).map(({ code }) => code);
 
   it("so not where one is not in the inventory", () => {
     expect(objections(without("h2:namenode"))).toEqual(["hdfs/DaemonNotFound"]);
@@ -246,7 +246,7 @@ it("says that the end of a DataNode may lose blocks where each has one replica",
       ...one,
       site: { ...one.site, settings: { ...one.site.settings, replication } },
     }));
-    return hdfsIfGone(snapshotHdfs(members), new Set()).flatMap(({ member, level }) =>
+    return assessHdfsFailureImpact(buildHdfsSnapshot(members), new Set()).flatMap(({ member, level }) =>
       member === "h3:datanode" ? [level] : [],
     );
   };
@@ -255,7 +255,7 @@ it("says that the end of a DataNode may lose blocks where each has one replica",
 
 /** What the first step of the plan makes of the list of DataNodes to be emptied. */
 function listAfter(
-  action: typeof emptyDataNode,
+  action: typeof decommissionDataNode,
   snapshot: HdfsSnapshot,
   before: string,
   within: readonly string[] = [],
@@ -291,7 +291,7 @@ it("raises no alarm for a DataNode that is switched off during its maintenance",
 describe("failover controllers", () => {
   /** The healthy recording, where the host of each of these is connected to no ZooKeeper. */
   const cutOff = (gone: readonly string[], nameNodeAgeMs = 3_600_000): HdfsSnapshot =>
-    snapshotHdfs(
+    buildHdfsSnapshot(
       recorded("healthy").map((one): Members[number] => {
         const { controller, liveness, nameNode } = one.readings;
         if (nameNode !== undefined && liveness.kind === "value" && liveness.value.kind === "running") {
@@ -312,7 +312,7 @@ describe("failover controllers", () => {
     expect(found(cutOff([]))).toEqual([]);
     const both = cutOff(["h1:zkfc", "h2:zkfc"]);
     expect(found(both)).toEqual(["hdfs/NoZooKeeper"]);
-    expect(hdfsTolerance(both)[0]).toMatchObject({ has: 1, tolerates: 0 });
+    expect(assessHdfsTolerance(both)[0]).toMatchObject({ has: 1, tolerates: 0 });
     expect(failover.objections(both).map(({ code }) => code)).toEqual(["hdfs/no-session"]);
   });
 
@@ -323,7 +323,7 @@ describe("failover controllers", () => {
 
 describe("NameNodes without failover controllers", () => {
   const byHand = (states: Readonly<Record<string, string>>): HdfsSnapshot =>
-    snapshotHdfs(
+    buildHdfsSnapshot(
       recorded("healthy").map((one): Members[number] => {
         const { nameNode, fencing, readiness } = one.readings;
         if (nameNode?.kind !== "value" || fencing?.kind !== "value" || readiness?.kind !== "value") return one;
@@ -359,7 +359,7 @@ describe("NameNodes without failover controllers", () => {
 
 describe("a NameNode that is stopped and has no image of the file system", () => {
   const lost = (hasImage: boolean): HdfsSnapshot =>
-    snapshotHdfs(
+    buildHdfsSnapshot(
       recorded("leader-killed").map((one): Members[number] => {
         const { nameNode, liveness } = one.readings;
         if (nameNode === undefined || nameNode.kind === "value") return one;
@@ -387,8 +387,8 @@ describe("a NameNode that is stopped and has no image of the file system", () =>
   });
 
   it("is looked at by its directories, and one that this login may not look into proves nothing", () => {
-    expect(parseImage("empty\nimage\n")).toBe(true);
-    expect(parseImage("empty\nempty\n")).toBe(false);
-    expect(() => parseImage("empty\nclosed\n")).toThrow(NotThere);
+    expect(parseImagePresence("empty\nimage\n")).toBe(true);
+    expect(parseImagePresence("empty\nempty\n")).toBe(false);
+    expect(() => parseImagePresence("empty\nclosed\n")).toThrow(ValueUnavailableError);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
-import { sentence, type Sentence } from "../../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { hdfs } from "../../../../main/engine/hdfs";
 import type { Reading } from "../../../../main/probe/probe";
 import { replay, type Alter } from "../../../../tools/record/case";
@@ -74,7 +74,7 @@ it("shows a lock in ZooKeeper that names another NameNode than the active one", 
 });
 
 it("calls ZooKeeper lost only on proof: not where the link is slow, nor where sshd forbids the way", () => {
-  const failing = (reason: Sentence, probes = /^serves/): readonly unknown[] =>
+  const failing = (reason: Message, probes = /^serves/): readonly unknown[] =>
     hdfs.open((opened) => {
       const members = replay(opened, "healthy-uneven").map((one) => {
         const readings = Object.entries<Reading<unknown>>(one.readings).map(([name, reading]) => [
@@ -85,10 +85,10 @@ it("calls ZooKeeper lost only on proof: not where the link is slow, nor where ss
       });
       return told(assessMembers(opened, "changed", members));
     });
-  const refused = (problem: string): Sentence =>
-    sentence("ssh/dial-refused", { node: "h1", target: "h2:2181", problem });
-  expect(failing(sentence("ssh/deadline", { node: "h1", deadlineMs: 2_000 }))).toEqual([1]);
-  expect(failing(sentence("ssh/deadline", { node: "h1", deadlineMs: 2_000 }), /^serves|^zooKeepers/)).toEqual([1]);
+  const refused = (problem: string): Message =>
+    createMessage("ssh/dial-refused", { node: "h1", target: "h2:2181", problem });
+  expect(failing(createMessage("ssh/deadline", { node: "h1", deadlineMs: 2_000 }))).toEqual([1]);
+  expect(failing(createMessage("ssh/deadline", { node: "h1", deadlineMs: 2_000 }), /^serves|^zooKeepers/)).toEqual([1]);
   expect(failing(refused("open failed"))).toEqual([1]);
   expect(failing(refused("Connection refused"))).toEqual(["hdfs/ZooKeeperQuorumLost", "hdfs/NoZooKeeper", 0]);
 });

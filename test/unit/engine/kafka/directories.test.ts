@@ -4,18 +4,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { lostWithFailed } from "../../../../main/engine/kafka/directories";
-import { onDiskProbe, parseOnDisk } from "../../../../main/engine/kafka/on-disk";
-import { kafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
-import { renewDirectories } from "../../../../main/engine/kafka/recovery/renew-directories";
-import { kafkaSettings, type KafkaSite } from "../../../../main/engine/kafka/settings";
-import { serverIn, snapshotKafka, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
-import { numberOf } from "../../../../main/engine/shared/figure-of";
+import { listLostReplicas } from "../../../../main/engine/kafka/directories";
+import { createDiskInspectionProbe, parseDirectoriesOnDisk } from "../../../../main/engine/kafka/on-disk";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { restoreLogDirectories } from "../../../../main/engine/kafka/recovery/renew-directories";
+import { kafkaSettings, type KafkaMemberConfig } from "../../../../main/engine/kafka/settings";
+import { findServer, buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
+import { getMetricNumber } from "../../../../main/engine/shared/figure-of";
 import { assessAltered } from "../../../support/altered";
 import { replay, type Alter } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
-const parts = { id: "kafka", settings: kafkaSettings, probes: kafkaProbes };
+const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
 const failed = "/var/lib/kafka/b";
 
 /** What a broker tells of a directory that it has given up. */
@@ -38,8 +38,8 @@ function seen(onDisk: string): KafkaSnapshot {
     "healthy",
     givenUp,
   );
-  const value = parseOnDisk(`${works}\n${onDisk}`);
-  return snapshotKafka(
+  const value = parseDirectoriesOnDisk(`${works}\n${onDisk}`);
+  return buildKafkaSnapshot(
     members.map(({ readings, ...one }) => ({
       ...one,
       readings: { ...readings, onDisk: { kind: "value", value, evidence: readings.onDisk.evidence } },
@@ -47,23 +47,23 @@ function seen(onDisk: string): KafkaSnapshot {
   );
 }
 
-const settingsWith = (logDirectories: string): KafkaSite["settings"] => ({
+const settingsWith = (logDirectories: string): KafkaMemberConfig["settings"] => ({
   ...(Object.fromEntries(
     Object.entries(kafkaSettings).map(([name, field]) => [name, field.default]),
-  ) as KafkaSite["settings"]),
+  ) as KafkaMemberConfig["settings"]),
   logDirectories,
 });
 
-const planned = (onDisk: string) => renewDirectories.plan(seen(onDisk), "k3");
+const planned = (onDisk: string) => restoreLogDirectories.plan(seen(onDisk), "k3");
 
 describe("a log directory that a broker has given up", () => {
   it("held what is the broker's to have and lies in none of its others", () => {
     const snapshot = seen(works);
-    const k3 = serverIn(snapshot, "k3");
+    const k3 = findServer(snapshot, "k3");
     const kept =
       k3?.directories.kind === "value" ? k3.directories.value.flatMap(({ sizes }) => [...sizes.values()]) : [];
     const held = snapshot.partitions.filter(({ replicas }) => replicas.includes(3)).length;
-    const lost = k3 === null ? null : lostWithFailed(snapshot, k3);
+    const lost = k3 === null ? null : listLostReplicas(snapshot, k3);
     expect(lost).toHaveLength(held - kept.reduce((sum, own) => sum + own.size, 0));
     expect(lost?.length).toBeGreaterThan(0);
   });
@@ -104,10 +104,10 @@ describe("a log directory that a broker has given up", () => {
       writeFileSync(join(root, "half/meta.properties"), "");
       writeFileSync(join(root, "with space/.lock"), "");
       mkdirSync(join(root, "new disk/lost+found"));
-      const { ask } = onDiskProbe({ member: "k3", node: "k3", settings: settingsWith(paths.join(",")) });
+      const { ask } = createDiskInspectionProbe({ member: "k3", node: "k3", settings: settingsWith(paths.join(",")) });
       if (ask.kind !== "run") throw new Error("not run as Kafka's account");
       const [command, ...words] = ask.command.argv;
-      const told = parseOnDisk(execFileSync(command, words, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }));
+      const told = parseDirectoriesOnDisk(execFileSync(command, words, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }));
       expect(told.map(({ path, holds }) => [path, holds])).toEqual([
         [paths[0], "formatted"],
         [paths[1], "nothing"],
@@ -126,7 +126,7 @@ it("counts as many replicas by log directory and by rack as by broker, and as ma
   const { balances } = assessAltered("kafka", "healthy", (raw) => raw);
   const sumOf = (measure: string): number =>
     (balances.find((one) => one.measure === `kafka/balance.${measure}`)?.shares ?? []).reduce(
-      (sum, { amount }) => sum + (numberOf(amount) ?? NaN),
+      (sum, { amount }) => sum + (getMetricNumber(amount) ?? NaN),
       0,
     );
   expect(sumOf("leaders")).toBeGreaterThan(0);

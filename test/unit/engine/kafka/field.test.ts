@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { kafka } from "../../../../main/engine/kafka";
-import { parseCommitted } from "../../../../main/engine/kafka/group-answers";
+import { parseCommittedOffsets } from "../../../../main/engine/kafka/group-answers";
 import { WireError } from "../../../../main/probe/wire-error";
 import { decodeResponse, encodeRequest } from "../../../../main/probe/wire/kafka/codec";
-import { askOfEvery } from "../../../../main/probe/wire/kafka/lists";
-import { askWithFallback } from "../../../../main/probe/wire/kafka/wire";
+import { queryAllItems } from "../../../../main/probe/wire/kafka/lists";
+import { sendWithMetadataFallback } from "../../../../main/probe/wire/kafka/wire";
 import { offered } from "../../../support/altered";
 import {
   editCase,
@@ -121,18 +121,18 @@ describe("brokers before 3.0", () => {
         encodeRequest("OffsetFetch", 7, 1, body).includes("billing") ? { ...empty, topics } : empty,
       );
     };
-    const answer = await askOfEvery({ ask } as never, "OffsetFetch", { group: "all" }, 1 << 20);
-    expect(parseCommitted(JSON.stringify(answer)).get("billing")).toEqual(new Map([["orders-0", 7]]));
+    const answer = await queryAllItems({ ask } as never, "OffsetFetch", { group: "all" }, 1 << 20);
+    expect(parseCommittedOffsets(JSON.stringify(answer)).get("billing")).toEqual(new Map([["orders-0", 7]]));
   });
 
   it("are asked for metadata if they lack DescribeCluster", async () => {
     const unknown = new WireError("request-unknown", { service: "Kafka", node: "k1" });
     const ask = (request: string) =>
       request === "Metadata" ? Promise.resolve({ clusterId: "c" }) : Promise.reject(unknown);
-    expect(await askWithFallback({ ask } as never, "DescribeCluster", { endpointType: 1 }, 1)).toEqual({
+    expect(await sendWithMetadataFallback({ ask } as never, "DescribeCluster", { endpointType: 1 }, 1)).toEqual({
       clusterId: "c",
     });
-    await expect(askWithFallback({ ask } as never, "DescribeCluster", { endpointType: 2 }, 1)).rejects.toBe(unknown);
+    await expect(sendWithMetadataFallback({ ask } as never, "DescribeCluster", { endpointType: 2 }, 1)).rejects.toBe(unknown);
   });
 });
 

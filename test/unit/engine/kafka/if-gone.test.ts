@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/engine";
-import { kafkaIfGone, lostWithEach, type Lost } from "../../../../main/engine/kafka/if-gone";
-import { kafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { assessKafkaFailureImpact, computeLossPerBroker, type AffectedPartitions } from "../../../../main/engine/kafka/if-gone";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";
-import { snapshotKafka, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
+import { buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
 import { replay } from "../../../../tools/record/case";
 
 interface Partition {
@@ -37,7 +37,7 @@ function stateOf({ inSync, least }: Partition, running: readonly number[]): Stat
 }
 
 /** Stops each broker in turn, with the `ended` ones, and looks at every partition anew that it has a part in. */
-function tried(partitions: readonly Partition[], ended: ReadonlySet<number>): ReadonlyMap<number, Lost<Partition>> {
+function tried(partitions: readonly Partition[], ended: ReadonlySet<number>): ReadonlyMap<number, AffectedPartitions<Partition>> {
   return new Map(
     brokers.map((id) => {
       const left = brokers.filter((one) => one !== id && !ended.has(one));
@@ -61,15 +61,15 @@ it("recorded: kafka / E: what stops with a broker is what stopping each one in t
   fc.assert(
     fc.property(fc.array(partition, { maxLength: 40 }), fc.subarray(brokers), (partitions, together) => {
       const ended = new Set(together);
-      expect(lostWithEach(partitions, new Set(brokers), ended)).toEqual(tried(partitions, ended));
+      expect(computeLossPerBroker(partitions, new Set(brokers), ended)).toEqual(tried(partitions, ended));
     }),
     { numRuns: 500 },
   );
 });
 
 describe("where it was not read how many replicas must be in sync", () => {
-  const parts = { id: "kafka", settings: kafkaSettings, probes: kafkaProbes };
-  const healthy = snapshotKafka(
+  const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
+  const healthy = buildKafkaSnapshot(
     replay(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy"),
   );
   const unread = (snapshot: KafkaSnapshot, inSync?: readonly number[]): KafkaSnapshot => ({
@@ -77,7 +77,7 @@ describe("where it was not read how many replicas must be in sync", () => {
     partitions: snapshot.partitions.map((one) => ({ ...one, least: null, inSync: inSync ?? one.inSync })),
   });
   const told = (snapshot: KafkaSnapshot): readonly string[] =>
-    kafkaIfGone(snapshot, new Set()).map(({ member, level }) => `${member} ${level}`);
+    assessKafkaFailureImpact(snapshot, new Set()).map(({ member, level }) => `${member} ${level}`);
 
   it("no broker is said to be spared, and one that is certainly needed is named", () => {
     expect(told(unread(healthy))).toEqual(["q1 ok", "q2 ok", "q3 ok"]);

@@ -1,21 +1,21 @@
 import { describe, expect, it } from "vitest";
-import { checkBy, type Condition, type Effect, type Engine, type MemberReadings } from "../../../../main/engine/engine";
+import { createConditionEvaluator, type Condition, type StepEffect, type Engine, type MemberReadings } from "../../../../main/engine/engine";
 import type { LogDirectory, Partition, Throttle } from "../../../../main/engine/kafka/answers";
-import { kafkaHealth } from "../../../../main/engine/kafka/health";
-import { kafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
-import { kafkaJudges } from "../../../../main/engine/kafka/recovery/judges";
-import { emptyBroker, relieveBroker, spreadPartitions } from "../../../../main/engine/kafka/recovery/move-partitions";
+import { kafkaHealthRules } from "../../../../main/engine/kafka/health";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/judges";
+import { drainBroker, offloadBroker, rebalancePartitions } from "../../../../main/engine/kafka/recovery/move-partitions";
 import { removeThrottle } from "../../../../main/engine/kafka/recovery/remove-throttle";
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";
-import { snapshotKafka, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
+import { buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 
-const parts = { id: "kafka", settings: kafkaSettings, probes: kafkaProbes };
+const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
 const healthy: Members = replay(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy");
-const judge = checkBy(kafkaJudges);
+const judge = createConditionEvaluator(kafkaEvaluators);
 
 const told = <T>({ evidence }: Reading<T>, value: T): Reading<T> => ({ kind: "value", value, evidence });
 
@@ -37,7 +37,7 @@ class Cluster {
   ) {}
 
   seen(): KafkaSnapshot {
-    return snapshotKafka(
+    return buildKafkaSnapshot(
       healthy.map((one): Members[number] => {
         const { layout, configs, directories } = one.readings;
         if (layout.kind !== "value" || configs.kind !== "value" || directories.kind !== "value") return one;
@@ -71,7 +71,7 @@ class Cluster {
     return all.map((one, at) => (at === 0 ? { ...one, sizes, usedBytes } : { ...one, sizes: new Map(), usedBytes: 0 }));
   }
 
-  send(effect: Effect): void {
+  send(effect: StepEffect): void {
     if (effect.kind === "calls") effect.calls.forEach((call) => this.send(call));
     if (effect.kind !== "kafka") return;
     const { request, body } = effect;
@@ -109,7 +109,7 @@ class Cluster {
 
 /** Two copies of each partition, led by the first; on these brokers alone where they are named. */
 function clusterOn(brokers: readonly number[] = [1, 2, 3], bytesOf?: (partition: Partition) => number): Cluster {
-  const { partitions } = snapshotKafka(healthy);
+  const { partitions } = buildKafkaSnapshot(healthy);
   return new Cluster(
     partitions.map(({ topic, index }, at) => {
       const replicas = [0, 1].map((next) => brokers[(at + next) % brokers.length] ?? 0);
@@ -126,9 +126,9 @@ const instead = (cluster: Cluster, claims: readonly Condition[]): readonly strin
 const heavy = ({ topic, index }: Partition): number => (topic === "orders" && index % 3 === 0 ? 9_000_000 : 1_000);
 
 const moves = [
-  { action: emptyBroker, target: "k1", begin: () => clusterOn() },
-  { action: spreadPartitions, target: "all", begin: () => clusterOn([2, 3]) },
-  { action: relieveBroker, target: "k1", begin: () => clusterOn([1, 2, 3], heavy) },
+  { action: drainBroker, target: "k1", begin: () => clusterOn() },
+  { action: rebalancePartitions, target: "all", begin: () => clusterOn([2, 3]) },
+  { action: offloadBroker, target: "k1", begin: () => clusterOn([1, 2, 3], heavy) },
 ];
 
 describe.each(moves)("$action.action", ({ action, target, begin }) => {
@@ -167,10 +167,10 @@ describe("moving partitions", () => {
   it("is refused where every broker has a copy, where something moves, and while copies are throttled", () => {
     const reasons = (cluster: Cluster): readonly string[] => {
       const seen = cluster.seen();
-      const own = emptyBroker.targets(seen).find(({ target }) => target === "k1");
-      return [...emptyBroker.objections(seen), ...(own?.objections ?? [])].map(({ code }) => code);
+      const own = drainBroker.targets(seen).find(({ target }) => target === "k1");
+      return [...drainBroker.objections(seen), ...(own?.objections ?? [])].map(({ code }) => code);
     };
-    expect(reasons(new Cluster(snapshotKafka(healthy).partitions))).toEqual(["kafka/on-all-others"]);
+    expect(reasons(new Cluster(buildKafkaSnapshot(healthy).partitions))).toEqual(["kafka/on-all-others"]);
     const throttled = clusterOn();
     throttled.throttles = [
       { resourceType: 4, resourceName: "2", name: "leader.replication.throttled.rate", value: "9" },
@@ -181,7 +181,7 @@ describe("moving partitions", () => {
 
 it("nothing is copied back to a broker that is out of service by now", () => {
   const cluster = clusterOn();
-  const { steps } = emptyBroker.plan(cluster.seen(), "k1");
+  const { steps } = drainBroker.plan(cluster.seen(), "k1");
   for (const { effect } of steps) cluster.send(effect);
   const now = cluster.seen();
   const layout = now.layout === null ? null : { ...now.layout, brokers: now.layout.brokers.slice(1) };
@@ -199,7 +199,7 @@ describe("emptying a dead broker", () => {
       () => 1_000,
     );
   const objectionsTo = (cluster: Cluster): readonly string[] =>
-    (emptyBroker.targets(cluster.seen()).find(({ target }) => target === `k${dead}`)?.objections ?? []).map(
+    (drainBroker.targets(cluster.seen()).find(({ target }) => target === `k${dead}`)?.objections ?? []).map(
       ({ code }) => code,
     );
   const othersLead = (one: Partition): Partition => {
@@ -215,7 +215,7 @@ describe("emptying a dead broker", () => {
 
   it("is looked at anew before each part: leaders, room, and copies that others lack", () => {
     const cluster = withDead(othersLead);
-    const { steps } = emptyBroker.plan(cluster.seen(), `k${dead}`);
+    const { steps } = drainBroker.plan(cluster.seen(), `k${dead}`);
     const part = steps.find(({ title }) => title.code === "kafka/step.move");
     const refused = (now: Cluster): readonly string[] =>
       instead(now, [...(part?.preconditions ?? []), ...(part?.awaited ?? [])]);
@@ -237,7 +237,7 @@ describe("a throttle that was left behind", () => {
   ];
 
   it("is named, and each broker is told to forget its own", () => {
-    const found = kafkaHealth.flatMap((rule) => rule.find(cluster.seen()).map(({ facts }) => [rule.code, facts]));
+    const found = kafkaHealthRules.flatMap((rule) => rule.find(cluster.seen()).map(({ facts }) => [rule.code, facts]));
     expect(found).toEqual([["kafka/ThrottleLeft", { count: 1, topics: "orders", bytesPerSecond: 5_000_000 }]]);
     const { steps, goal } = removeThrottle.plan(cluster.seen(), "all");
     expect(steps.map(({ node }) => node).toSorted()).toEqual(["k1", "k2"]);

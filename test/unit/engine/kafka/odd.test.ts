@@ -1,20 +1,20 @@
 import { describe, expect, it } from "vitest";
-import { actsFor } from "../../../../contract/logic/acts";
+import { listSuggestedActions } from "../../../../contract/logic/acts";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { kafkaHealth } from "../../../../main/engine/kafka/health";
-import { kafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
-import { electUnclean } from "../../../../main/engine/kafka/recovery/elect-unclean";
-import { kafkaJudges } from "../../../../main/engine/kafka/recovery/judges";
+import { kafkaHealthRules } from "../../../../main/engine/kafka/health";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { electUncleanLeaders } from "../../../../main/engine/kafka/recovery/elect-unclean";
+import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/judges";
 import { restartServer } from "../../../../main/engine/kafka/recovery/restart";
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";
-import { snapshotKafka } from "../../../../main/engine/kafka/snapshot";
+import { buildKafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
 import { assessAltered, codesOf } from "../../../support/altered";
 import { replay, type Alter } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 
-const parts = { id: "kafka", settings: kafkaSettings, probes: kafkaProbes };
+const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, name);
 
@@ -24,8 +24,8 @@ function withValue<T>(reading: Reading<T>, change: (value: T) => T): Reading<T> 
 
 /** What is found, with the reason where it cannot be told. */
 function found(members: Members): readonly (readonly [string, string | undefined, unknown])[] {
-  const snapshot = snapshotKafka(members);
-  return kafkaHealth.flatMap((rule) =>
+  const snapshot = buildKafkaSnapshot(members);
+  return kafkaHealthRules.flatMap((rule) =>
     rule.find(snapshot).map(({ cannotTell }) => [rule.code, cannotTell?.code, cannotTell?.facts["members"]] as const),
   );
 }
@@ -35,7 +35,7 @@ describe("without a controller that is seen to lead", () => {
 
   it("nobody is called without a leader while one that is not in the inventory may lead", () => {
     const all = recorded("healthy");
-    const leader = snapshotKafka(all).quorum?.leader;
+    const leader = buildKafkaSnapshot(all).quorum?.leader;
     const withoutLeader = all.filter(({ site }) => site.settings.nodeId !== leader);
     expect(found(withoutLeader)).toEqual([["kafka/NoQuorum", "kafka/controllers-unread", String(leader)], untold]);
     const onlyBrokers = withoutLeader.filter(({ site }) => site.settings.isBroker);
@@ -65,7 +65,7 @@ describe("brokers that are cut off from the controllers", () => {
 
   it("are not believed when they say that all is well", () => {
     expect(found(recorded("healthy"))).toEqual([]);
-    expect(snapshotKafka(cutOff([1])).layout?.from.member).toBe("k2");
+    expect(buildKafkaSnapshot(cutOff([1])).layout?.from.member).toBe("k2");
     expect(found(cutOff([1, 2, 3]))).toEqual([["kafka/PartitionsNotTold", "kafka/partitions-of-the-past", undefined]]);
   });
 
@@ -81,8 +81,8 @@ describe("brokers that are cut off from the controllers", () => {
   });
 
   it("are not shown to be in service, and none of them is restarted", () => {
-    const snapshot = snapshotKafka(cutOff([1, 2, 3]));
-    expect(kafkaJudges["kafka/holds.serves"]?.(snapshot, { member: "k1" })?.code).toBe("kafka/partitions-untold");
+    const snapshot = buildKafkaSnapshot(cutOff([1, 2, 3]));
+    expect(kafkaEvaluators["kafka/holds.serves"]?.(snapshot, { member: "k1" })?.code).toBe("kafka/partitions-untold");
     const offered = restartServer.targets(snapshot).filter(({ objections }) => objections.length === 0);
     expect(offered.map(({ target }) => target)).toEqual(["q1", "q2", "q3"]);
   });
@@ -137,7 +137,7 @@ it.each([
 
 describe("a partition whose last replica in sync was killed", () => {
   const killed = (change: (readings: Members[number]["readings"]) => Members[number]["readings"] = (same) => same) =>
-    snapshotKafka(
+    buildKafkaSnapshot(
       recorded("last-copy-killed").map((one) =>
         one.site.member === "k1" ? { ...one, readings: change(one.readings) } : one,
       ),
@@ -145,7 +145,7 @@ describe("a partition whose last replica in sync was killed", () => {
 
   it("is answered by the start of that broker, and by nothing that loses messages", () => {
     const { findings, recoveries } = assessAltered("kafka", "last-copy-killed", (raw) => raw);
-    const acts = actsFor(
+    const acts = listSuggestedActions(
       findings.find(({ code }) => code === "kafka/PartitionsOffline")!,
       findings,
       recoveries,
@@ -156,15 +156,15 @@ describe("a partition whose last replica in sync was killed", () => {
   });
 
   it("tells what an unclean election loses, and never that it is nothing", () => {
-    expect(electUnclean.plan(killed(), "notes").warnings[0]?.facts).toMatchObject({ messages: 7 });
+    expect(electUncleanLeaders.plan(killed(), "notes").warnings[0]?.facts).toMatchObject({ messages: 7 });
     const unread = killed((all) => ({ ...all, checkpoint: withValue(all.checkpoint, () => new Map()) }));
-    expect(electUnclean.plan(unread, "notes").warnings[0]?.code).toBe("kafka/warning.loses-unknown");
+    expect(electUncleanLeaders.plan(unread, "notes").warnings[0]?.code).toBe("kafka/warning.loses-unknown");
   });
 
   it("gets no unclean election while that broker is starting", () => {
     const running = { kind: "running", pid: 7, isStopped: false, ageMs: 900 } as const;
     const starting = killed((all) => ({ ...all, liveness: withValue(all.liveness, () => running) }));
-    expect(electUnclean.targets(starting)).toMatchObject([{ objections: [{ code: "kafka/may-come-back" }] }]);
+    expect(electUncleanLeaders.targets(starting)).toMatchObject([{ objections: [{ code: "kafka/may-come-back" }] }]);
   });
 });
 

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Move, Place, Placed } from "../../../../main/engine/kafka/board";
-import { racksOf as judgeRacks } from "../../../../main/engine/kafka/racks";
-import { demoted, emptied, evened, isUneven, relieved } from "../../../../main/engine/kafka/spread";
+import type { PartitionMove, PlacementBroker, PartitionPlacement } from "../../../../main/engine/kafka/board";
+import { computeRackDistribution as judgeRacks } from "../../../../main/engine/kafka/racks";
+import { planBrokerDemotion, planBrokerDrain, planRebalance, isUneven, planBrokerOffload } from "../../../../main/engine/kafka/spread";
 
 const lots = 1e15;
 
@@ -13,7 +13,7 @@ const clusters = fc
     const ids = Array.from({ length: brokers }, (_, at) => at + 1);
     const rooms = fc.integer({ min: 0, max: isTight ? 300 : 0 });
     const places = fc.tuple(...ids.map(() => rooms)).map((room) =>
-      ids.map((id, at): Place => ({
+      ids.map((id, at): PlacementBroker => ({
         id,
         rack: racks === 0 ? null : `rack-${id % racks}`,
         roomBytes: isTight ? (room[at] ?? 0) : lots,
@@ -28,15 +28,15 @@ const clusters = fc
     });
     return fc.record({
       places,
-      partitions: partitions.map((all) => all.map((one, index): Placed => ({ ...one, index }))),
+      partitions: partitions.map((all) => all.map((one, index): PartitionPlacement => ({ ...one, index }))),
     });
   });
 
-const racksOf = (places: readonly Place[], replicas: readonly number[]): number =>
+const racksOf = (places: readonly PlacementBroker[], replicas: readonly number[]): number =>
   new Set(replicas.map((id) => places.find((place) => place.id === id)?.rack)).size;
 
 /** What no plan may break, whatever it is for. */
-function expectRulesKept(moves: readonly Move[], places: readonly Place[]): void {
+function expectRulesKept(moves: readonly PartitionMove[], places: readonly PlacementBroker[]): void {
   const taken = new Map<number, number>();
   for (const { replicas, to, bytes } of moves) {
     expect(new Set(to).size).toBe(replicas.length);
@@ -46,7 +46,7 @@ function expectRulesKept(moves: readonly Move[], places: readonly Place[]): void
   for (const { id, roomBytes } of places) expect(taken.get(id) ?? 0).toBeLessThanOrEqual(roomBytes);
 }
 
-function after(partitions: readonly Placed[], moves: readonly Move[]): readonly Placed[] {
+function after(partitions: readonly PartitionPlacement[], moves: readonly PartitionMove[]): readonly PartitionPlacement[] {
   const moved = new Map(moves.map(({ index, to }) => [index, to]));
   return partitions.map((one) => ({ ...one, replicas: moved.get(one.index) ?? one.replicas }));
 }
@@ -55,13 +55,13 @@ describe("emptying a broker", () => {
   it("leaves nothing on it but what no other may take, and touches nothing else", () => {
     fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
-        const { moves, stuck } = emptied(partitions, places, 1);
+        const { moves, stuck } = planBrokerDrain(partitions, places, 1);
         expectRulesKept(moves, places);
         expect(moves.every(({ replicas, to }) => replicas.includes(1) && !to.includes(1))).toBe(true);
         const left = after(partitions, moves).filter(({ replicas }) => replicas.includes(1));
         expect(new Set(left.map(({ index }) => index))).toEqual(new Set(stuck.map(({ index }) => index)));
         if (places.some(({ roomBytes }) => roomBytes < lots)) return;
-        const mayGo = ({ replicas }: Placed): boolean =>
+        const mayGo = ({ replicas }: PartitionPlacement): boolean =>
           places.some(({ id }) => {
             const then = replicas.map((one) => (one === 1 ? id : one));
             return !replicas.includes(id) && racksOf(places, then) >= racksOf(places, replicas);
@@ -72,9 +72,9 @@ describe("emptying a broker", () => {
   });
 
   it("gives what a dead broker held to the others, which are all that are left", () => {
-    const places = [1, 2, 3].map((id): Place => ({ id, rack: null, roomBytes: lots }));
-    const partitions = [0, 1, 2, 3, 4, 5].map((index): Placed => ({ topic: "a", index, replicas: [4, 1], bytes: 7 }));
-    const { moves } = emptied(partitions, places, 4);
+    const places = [1, 2, 3].map((id): PlacementBroker => ({ id, rack: null, roomBytes: lots }));
+    const partitions = [0, 1, 2, 3, 4, 5].map((index): PartitionPlacement => ({ topic: "a", index, replicas: [4, 1], bytes: 7 }));
+    const { moves } = planBrokerDrain(partitions, places, 4);
     expect(moves.map(({ to }) => to.toSorted())).toEqual(Array.from({ length: 6 }, (_, at) => [1, 2 + (at % 2)]));
     expect([1, 2, 3].map((id) => moves.filter(({ to }) => to[0] === id).length)).toEqual([2, 2, 2]);
   });
@@ -83,8 +83,8 @@ describe("emptying a broker", () => {
 describe("emptying a dead broker whose rack nobody tells", () => {
   const dead = 9;
   const takenBy = (racks: readonly string[], replicas: readonly number[]): readonly (readonly number[])[] => {
-    const places = racks.map((rack, at): Place => ({ id: at + 1, rack, roomBytes: lots }));
-    const { moves, stuck } = emptied([{ topic: "a", index: 0, replicas, bytes: 7 }], places, dead);
+    const places = racks.map((rack, at): PlacementBroker => ({ id: at + 1, rack, roomBytes: lots }));
+    const { moves, stuck } = planBrokerDrain([{ topic: "a", index: 0, replicas, bytes: 7 }], places, dead);
     expect(stuck).toEqual([]);
     return moves.map(({ to }) => to.toSorted());
   };
@@ -103,35 +103,35 @@ describe("spreading partitions evenly", () => {
   it("breaks no rule, puts racks right, never makes it worse, and has nothing to add when it is done", () => {
     fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
-        const { moves } = evened(partitions, places);
+        const { moves } = planRebalance(partitions, places);
         expectRulesKept(moves, places);
         const then = after(partitions, moves);
-        const apart = (all: readonly Placed[]): number => {
+        const apart = (all: readonly PartitionPlacement[]): number => {
           const counts = places.map(({ id }) => all.filter(({ replicas }) => replicas.includes(id)).length);
           return Math.max(...counts) - Math.min(...counts);
         };
         const racks = new Set(places.map(({ rack }) => rack)).size;
-        const sharesRack = ({ replicas }: Placed): boolean =>
+        const sharesRack = ({ replicas }: PartitionPlacement): boolean =>
           racksOf(places, replicas) < Math.min(racks, replicas.length);
         if (places.every(({ roomBytes }) => roomBytes === lots)) expect(then.filter(sharesRack)).toEqual([]);
         // Racks come first.
         if (!partitions.some(sharesRack)) expect(apart(then)).toBeLessThanOrEqual(apart(partitions));
         const isFree = places.every(({ rack, roomBytes }) => rack === null && roomBytes === lots);
-        if (isFree) expect(evened(then, places).moves).toEqual([]);
+        if (isFree) expect(planRebalance(then, places).moves).toEqual([]);
       }),
     );
   });
 
   it("brings a new broker in by moving its share and nothing more, of every topic alike", () => {
-    const places = [1, 2, 3, 4, 5, 6].map((id): Place => ({ id, rack: null, roomBytes: lots }));
-    const partitions = Array.from({ length: 100 }, (_, index): Placed => ({
+    const places = [1, 2, 3, 4, 5, 6].map((id): PlacementBroker => ({ id, rack: null, roomBytes: lots }));
+    const partitions = Array.from({ length: 100 }, (_, index): PartitionPlacement => ({
       topic: index % 2 === 0 ? "orders" : "payments",
       index,
       replicas: [0, 1, 2].map((at) => ((index + at) % 5) + 1),
       bytes: 10,
     }));
     expect(isUneven(partitions, places)).toBe(true);
-    const { moves } = evened(partitions, places);
+    const { moves } = planRebalance(partitions, places);
     const then = after(partitions, moves);
     const on = (id: number, topic: string): number =>
       then.filter((one) => one.topic === topic && one.replicas.includes(id)).length;
@@ -142,14 +142,14 @@ describe("spreading partitions evenly", () => {
   });
 
   it("moves no data where only the leaders are uneven", () => {
-    const places = [1, 2, 3].map((id): Place => ({ id, rack: `rack-${id}`, roomBytes: 0 }));
-    const partitions = Array.from({ length: 9 }, (_, index): Placed => ({
+    const places = [1, 2, 3].map((id): PlacementBroker => ({ id, rack: `rack-${id}`, roomBytes: 0 }));
+    const partitions = Array.from({ length: 9 }, (_, index): PartitionPlacement => ({
       topic: "orders",
       index,
       replicas: [1, 2, 3],
       bytes: 10,
     }));
-    const { moves } = evened(partitions, places);
+    const { moves } = planRebalance(partitions, places);
     expect(moves.every(({ to }) => to.toSorted().join() === "1,2,3")).toBe(true);
     const then = after(partitions, moves);
     expect([1, 2, 3].map((id) => then.filter(({ replicas }) => replicas[0] === id).length)).toEqual([3, 3, 3]);
@@ -160,26 +160,26 @@ describe("taking data off a broker", () => {
   it("breaks no rule, takes from that one alone, and never makes another one the heaviest", () => {
     fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
-        const { moves } = relieved(partitions, places, 1);
+        const { moves } = planBrokerOffload(partitions, places, 1);
         expectRulesKept(moves, places);
         expect(moves.every(({ replicas, to }) => replicas.includes(1) && !to.includes(1))).toBe(true);
-        const dataOn = (all: readonly Placed[], id: number): number =>
+        const dataOn = (all: readonly PartitionPlacement[], id: number): number =>
           all.reduce((sum, { replicas, bytes }) => sum + (replicas.includes(id) ? bytes : 0), 0);
-        const most = (all: readonly Placed[]): number => Math.max(...places.map(({ id }) => dataOn(all, id)));
+        const most = (all: readonly PartitionPlacement[]): number => Math.max(...places.map(({ id }) => dataOn(all, id)));
         if (moves.length > 0) expect(most(after(partitions, moves))).toBeLessThanOrEqual(most(partitions));
       }),
     );
   });
 
   it("moves the few large partitions that make it heavy, and not the many small ones", () => {
-    const places = [1, 2, 3, 4].map((id): Place => ({ id, rack: null, roomBytes: lots }));
-    const partitions = Array.from({ length: 40 }, (_, index): Placed => ({
+    const places = [1, 2, 3, 4].map((id): PlacementBroker => ({ id, rack: null, roomBytes: lots }));
+    const partitions = Array.from({ length: 40 }, (_, index): PartitionPlacement => ({
       topic: "events",
       index,
       replicas: [(index % 4) + 1],
       bytes: index % 4 === 0 && index < 12 ? 1_000 : 10,
     }));
-    const { moves } = relieved(partitions, places, 1);
+    const { moves } = planBrokerOffload(partitions, places, 1);
     expect(moves.map(({ bytes }) => bytes)).toEqual([1_000, 1_000]);
     expect(new Set(moves.flatMap(({ to }) => to)).size).toBe(2);
   });
@@ -188,7 +188,7 @@ describe("taking data off a broker", () => {
 it("a demoted broker is the preferred leader of nothing that has another replica, and nothing is copied", () => {
   fc.assert(
     fc.property(clusters, ({ partitions }) => {
-      const moves = demoted(
+      const moves = planBrokerDemotion(
         partitions.map((one) => ({ ...one, leader: one.replicas[0] ?? -1, inSync: one.replicas })),
         1,
       );

@@ -1,19 +1,19 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { groupRules } from "../../../../main/engine/kafka/health/groups";
-import { kafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { consumerGroupRules } from "../../../../main/engine/kafka/health/groups";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { abortTransaction } from "../../../../main/engine/kafka/recovery/abort-transaction";
-import { kafkaJudges } from "../../../../main/engine/kafka/recovery/judges";
+import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/judges";
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";
-import { snapshotKafka } from "../../../../main/engine/kafka/snapshot";
+import { buildKafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
 import type { Probe } from "../../../../main/probe/probe";
-import { readingOf } from "../../../../main/probe/run-probes";
+import { parseProbeResponse } from "../../../../main/probe/run-probes";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 
 const healthy: Members = replay(
-  { id: "kafka", settings: kafkaSettings, probes: kafkaProbes } as unknown as Engine<
+  { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes } as unknown as Engine<
     typeof kafkaSettings,
     KafkaProbes,
     unknown
@@ -39,7 +39,7 @@ interface Told {
 type OfEach = Readonly<Record<string, Told>>;
 
 /** What each broker tells, and told at the look before. */
-function seen(now: OfEach, before: OfEach = now): ReturnType<typeof snapshotKafka> {
+function seen(now: OfEach, before: OfEach = now): ReturnType<typeof buildKafkaSnapshot> {
   const told = ({ site, readings }: Members[number], of: OfEach) => {
     const own = of[site.member] ?? {};
     const answers = {
@@ -47,23 +47,23 @@ function seen(now: OfEach, before: OfEach = now): ReturnType<typeof snapshotKafk
       transactions: own.transactions === undefined ? '{"transactionStates":[]}' : (own.transactions ?? "?"),
       idleProducers: own.idleProducers ?? '{"errorCode":0,"transactionStates":[]}',
     };
-    const probes = kafkaProbes(site);
+    const probes = createKafkaProbes(site);
     const parsed = Object.entries(answers).map(([name, raw]) => [
       name,
-      readingOf(probes[name] as Probe<unknown>, raw, (outcome) => ({
+      parseProbeResponse(probes[name] as Probe<unknown>, raw, (outcome) => ({
         ...{ id: `${site.member} ${name}`, node: site.node, ask: name, outcome },
         ...{ takenAt: writtenAt + 600_000, tookMs: 1, rawBytes: raw.length },
       })),
     ]);
     return { ...readings, ...(Object.fromEntries(parsed) as typeof readings) };
   };
-  return snapshotKafka(healthy.map((one) => ({ ...one, readings: told(one, now), previous: told(one, before) })));
+  return buildKafkaSnapshot(healthy.map((one) => ({ ...one, readings: told(one, now), previous: told(one, before) })));
 }
 
 const standings = (snapshot: ReturnType<typeof seen>) =>
   snapshot.transactions.map(({ partition, standing }) => [partition, standing.kind]);
 const found = (snapshot: ReturnType<typeof seen>) =>
-  groupRules.flatMap((rule) =>
+  consumerGroupRules.flatMap((rule) =>
     rule
       .find(snapshot)
       .filter(({ cannotTell }) => cannotTell === undefined)
@@ -115,7 +115,7 @@ describe("a transaction that has not ended in its partition", () => {
       ["k1", { markers: [{ ...marker, topics: [{ name: "payments", partitionIndexes: [1] }] }] }],
     ]);
     const missing = (now: ReturnType<typeof seen>) =>
-      goal.map(({ code, facts }) => kafkaJudges[code]?.(now, facts)?.code ?? "shown");
+      goal.map(({ code, facts }) => kafkaEvaluators[code]?.(now, facts)?.code ?? "shown");
     expect(missing(snapshot)).toEqual(["kafka/transaction-still-open"]);
     expect(missing(seen({}))).toEqual(["shown"]);
   });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import { kafka } from "../../../../main/engine/kafka";
 import type { KafkaProbes } from "../../../../main/engine/kafka/probes";
-import { kafkaJudges } from "../../../../main/engine/kafka/recovery/judges";
+import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/judges";
 import { rollingRestart } from "../../../../main/engine/kafka/recovery/rolling-restart";
 import type { kafkaSettings } from "../../../../main/engine/kafka/settings";
-import { snapshotKafka, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
+import { buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
 import { assessAltered, codesOf, offered } from "../../../support/altered";
 import { replay, type Alter } from "../../../../tools/record/case";
 import { assessMembers } from "../../../../tools/record/judged";
@@ -33,12 +33,12 @@ describe("a server that has just died, before Kafka has noticed", () => {
     const seen = assessed(members);
     expect(offered(seen).filter((one) => /restart-server k|rolling/.test(one))).toEqual(["kafka/restart-server k1"]);
     expect(seen.ifGone.find(({ member }) => member === "k2")?.level).toBe("critical");
-    expect(kafkaJudges["kafka/holds.rack-spared"]?.(snapshotKafka(members), { members: "k2" })).not.toBeNull();
+    expect(kafkaEvaluators["kafka/holds.rack-spared"]?.(buildKafkaSnapshot(members), { members: "k2" })).not.toBeNull();
   });
 
   it("counts for no majority: no other controller may be stopped", () => {
     const gone = replay(engine, "quorum-lost").find(({ site }) => site.member === "q1")?.readings;
-    const leader = snapshotKafka(replay(engine, "healthy")).quorum?.leader;
+    const leader = buildKafkaSnapshot(replay(engine, "healthy")).quorum?.leader;
     const dead = leader === 101 ? "q2" : "q1";
     const members = replay(engine, "healthy").map((one) =>
       one.site.member === dead ? { ...one, readings: gone ?? one.readings } : one,
@@ -50,10 +50,10 @@ describe("a server that has just died, before Kafka has noticed", () => {
 });
 
 it("a controller that answers is back only when it has caught up with the leader", () => {
-  const healthy = snapshotKafka(replay(engine, "healthy"));
+  const healthy = buildKafkaSnapshot(replay(engine, "healthy"));
   const serves = (behindMs: number) => {
     const quorum = healthy.quorum === null ? null : { ...healthy.quorum, read: new Map([[101, behindMs]]) };
-    return kafkaJudges["kafka/holds.serves"]?.({ ...healthy, quorum }, { member: "q1" })?.code;
+    return kafkaEvaluators["kafka/holds.serves"]?.({ ...healthy, quorum }, { member: "q1" })?.code;
   };
   expect([serves(500), serves(8_000)]).toEqual([undefined, "kafka/does-not-serve"]);
 });
@@ -64,8 +64,8 @@ it("what a dead controller wrote down last is no word against the others", () =>
 });
 
 it("no rolling restart begins while a server cannot be read, which would never be seen to be back", () => {
-  expect(rollingRestart.objections(snapshotKafka(replay(engine, "refused")))).toEqual([
-    sentence("kafka/not-read", { member: "k3" }),
+  expect(rollingRestart.objections(buildKafkaSnapshot(replay(engine, "refused")))).toEqual([
+    createMessage("kafka/not-read", { member: "k3" }),
   ]);
 });
 
@@ -80,8 +80,8 @@ describe("a broker that is not in the inventory", () => {
   });
 
   it("is said to be left out of a rolling restart", () => {
-    const { warnings } = rollingRestart.plan(snapshotKafka(without("healthy", "k3")), "all");
-    expect(warnings).toContainEqual(sentence("kafka/warning.unwatched", { members: "k3 (3)" }));
+    const { warnings } = rollingRestart.plan(buildKafkaSnapshot(without("healthy", "k3")), "all");
+    expect(warnings).toContainEqual(createMessage("kafka/warning.unwatched", { members: "k3 (3)" }));
   });
 });
 
@@ -172,7 +172,7 @@ describe("a transaction that stays open", () => {
   });
 
   it("does not hang by the word of a broker that is out of service", () => {
-    const { transactions, servers } = snapshotKafka(replay(engine, "transaction-hanging"));
+    const { transactions, servers } = buildKafkaSnapshot(replay(engine, "transaction-hanging"));
     const teller = transactions.find(({ standing }) => standing.kind === "hanging")?.leader;
     const id = servers.find(({ member }) => member === teller)?.nodeId;
     const fenced: Alter = (raw, probe) =>

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { linuxProbes, parseHostFacts, parseKernelState } from "../../../../main/engine/linux/probes";
+import { linuxProbes, parseHostDetails, parseKernelState } from "../../../../main/engine/linux/probes";
 import { readResponse } from "../../../../tools/record/case";
 
 const { ask } = linuxProbes.kernel;
@@ -51,8 +51,8 @@ raid 976630464 blocks super 1.2
 
 it("tells how many connections the firewall tracks, where it tracks any", () => {
   const recorded = readResponse("linux", "inodes-used", "e1", "facts");
-  expect(parseHostFacts(recorded).tracked).toBeNull();
-  expect(parseHostFacts(`${recorded.trimEnd()}\ntracked 250000 262144\n`).tracked).toEqual({
+  expect(parseHostDetails(recorded).tracked).toBeNull();
+  expect(parseHostDetails(`${recorded.trimEnd()}\ntracked 250000 262144\n`).tracked).toEqual({
     count: 250_000,
     most: 262_144,
   });

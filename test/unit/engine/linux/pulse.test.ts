@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { linuxProbes, parseKills, parsePulse } from "../../../../main/engine/linux/probes";
+import { linuxProbes, parseOomKills, parseHostMetrics } from "../../../../main/engine/linux/probes";
 
 function answerOf(
   ask: (typeof linuxProbes)["pulse"]["ask"],
@@ -13,8 +13,8 @@ function answerOf(
 
 describe.skipIf(process.platform !== "linux").each(["dash", "bash"])("the pulse read by %s", (shell) => {
   it("counts the processors alike with and without /sys", () => {
-    const withSys = parsePulse(answerOf(linuxProbes.pulse.ask, shell));
-    const without = parsePulse(
+    const withSys = parseHostMetrics(answerOf(linuxProbes.pulse.ask, shell));
+    const without = parseHostMetrics(
       answerOf(linuxProbes.pulse.ask, shell, (script) => script.replace("/sys/devices", "/sys-is-not-mounted")),
     );
     expect(withSys.cpuCount).toBeGreaterThan(0);
@@ -23,8 +23,8 @@ describe.skipIf(process.platform !== "linux").each(["dash", "bash"])("the pulse 
   });
 
   it("names the boot that the kills are counted from", () => {
-    const pulse = parsePulse(answerOf(linuxProbes.pulse.ask, shell));
-    const kills = parseKills(answerOf(linuxProbes.kills.ask, shell));
+    const pulse = parseHostMetrics(answerOf(linuxProbes.pulse.ask, shell));
+    const kills = parseOomKills(answerOf(linuxProbes.kills.ask, shell));
     expect(kills.bootId).toBe(pulse.bootId);
     expect(kills.oomKills).not.toBeNull();
   });
@@ -32,7 +32,7 @@ describe.skipIf(process.platform !== "linux").each(["dash", "bash"])("the pulse 
 
 describe("the processors online", () => {
   const pulse = (online: string): number =>
-    parsePulse(
+    parseHostMetrics(
       `online ${online}\nstat cpu  4705 0 2255 312654 198 0 16 0 0 0\nloadavg 0.23 0.17 0.10 1/189 42\nuptime 2460.55 4839.32\nboot b\nmem MemTotal: 24625480 kB\nmem MemAvailable: 23046676 kB\n`,
     ).cpuCount;
 

@@ -1,25 +1,25 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import type { MemberStatus } from "../../../../main/engine/patroni/answers";
-import { patroniHealth } from "../../../../main/engine/patroni/health";
-import { patroniProbes } from "../../../../main/engine/patroni/probes";
-import { failover } from "../../../../main/engine/patroni/recovery/failover";
+import { patroniHealthRules } from "../../../../main/engine/patroni/health";
+import { createPatroniProbes } from "../../../../main/engine/patroni/probes";
+import { failoverAction } from "../../../../main/engine/patroni/recovery/failover";
 import { fenceOldLeader } from "../../../../main/engine/patroni/recovery/fence";
-import { holds, patroniJudges } from "../../../../main/engine/patroni/recovery/judges";
+import { holds, patroniConditionChecks } from "../../../../main/engine/patroni/recovery/judges";
 import { restartPatroni } from "../../../../main/engine/patroni/recovery/restart-patroni";
 import { restartMember } from "../../../../main/engine/patroni/recovery/restart-server";
-import { switchover } from "../../../../main/engine/patroni/recovery/switchover";
-import { synchronousOff, synchronousOn } from "../../../../main/engine/patroni/recovery/synchronous";
+import { switchoverAction } from "../../../../main/engine/patroni/recovery/switchover";
+import { disableSynchronousMode, enableSynchronousMode } from "../../../../main/engine/patroni/recovery/synchronous";
 import { patroniSettings } from "../../../../main/engine/patroni/settings";
-import { lagBytes, snapshotMembers, soleLeader, type PatroniSnapshot } from "../../../../main/engine/patroni/snapshot";
+import { getLagBytes, buildPatroniSnapshot, findSoleLeader, type PatroniSnapshot } from "../../../../main/engine/patroni/snapshot";
 import { replay, type Alter } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof patroniProbes>>[];
+type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
 
-const parts = { id: "patroni", settings: patroniSettings, probes: patroniProbes };
+const parts = { id: "patroni", settings: patroniSettings, probes: createPatroniProbes };
 /** A recording; what is changed in it below is what no lab shows on demand. */
 const recorded = (name: string, alter?: Alter): Members =>
-  replay(parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof patroniProbes>, unknown>, name, alter);
+  replay(parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof createPatroniProbes>, unknown>, name, alter);
 
 /** Members whose own word is changed, by place. */
 function saying(members: Members, change: (status: MemberStatus, index: number) => Partial<MemberStatus>): Members {
@@ -62,7 +62,7 @@ function synchronous(members: Members, names: readonly string[]): Members {
 const replicasOf = (snapshot: PatroniSnapshot): readonly string[] =>
   snapshot.members.filter(({ standing }) => standing.kind === "replica").map(({ member }) => member);
 const reasonsOf = (snapshot: PatroniSnapshot, member: string): readonly string[] =>
-  failover
+  failoverAction
     .targets(snapshot)
     .find(({ target }) => target === member)
     ?.objections.map(({ code }) => code) ?? ["not a target"];
@@ -70,7 +70,7 @@ const codes = (sentences: readonly { readonly code: string }[]): readonly string
 
 describe("a failover", () => {
   const without = recorded("no-leader");
-  const [first = "", second = ""] = replicasOf(snapshotMembers(without));
+  const [first = "", second = ""] = replicasOf(buildPatroniSnapshot(without));
 
   it("goes to the replica that has more, also when it was started anew and has received nothing since", () => {
     const restarted = saying(without, (status, index) =>
@@ -78,52 +78,52 @@ describe("a failover", () => {
         ? { receivedBytes: 0, replayedBytes: (status.replayedBytes ?? 0) + 4096 }
         : {},
     );
-    const snapshot = snapshotMembers(restarted);
+    const snapshot = buildPatroniSnapshot(restarted);
     expect(reasonsOf(snapshot, first)).toEqual([]);
     expect(reasonsOf(snapshot, second)).toEqual(["patroni/another-has-more"]);
   });
 
   it("goes to a synchronous replica where there is one, and warns where there is none", () => {
-    const withOne = snapshotMembers(synchronous(without, [second]));
+    const withOne = buildPatroniSnapshot(synchronous(without, [second]));
     expect(reasonsOf(withOne, first)).toEqual(["patroni/another-is-synchronous"]);
     expect(reasonsOf(withOne, second)).toEqual([]);
-    const withNone = snapshotMembers(synchronous(without, []));
+    const withNone = buildPatroniSnapshot(synchronous(without, []));
     expect(reasonsOf(withNone, first)).toEqual([]);
-    expect(codes(failover.plan(withNone, first).warnings)).toContain("patroni/warning.commits-lost");
+    expect(codes(failoverAction.plan(withNone, first).warnings)).toContain("patroni/warning.commits-lost");
   });
 
   it("is not offered to a replica whose replay is paused before version 13: it would stay one", () => {
     const paused = (serverVersion: number): PatroniSnapshot =>
-      snapshotMembers(saying(without, () => ({ serverVersion, isReplayPaused: true })));
+      buildPatroniSnapshot(saying(without, () => ({ serverVersion, isReplayPaused: true })));
     expect(reasonsOf(paused(120_022), first)).toContain("patroni/replay-paused-holds");
     expect(reasonsOf(paused(130_000), first)).toEqual([]);
   });
 
   it("is done only when every other member is seen to take no writes", () => {
-    const goal = failover.plan(snapshotMembers(without), first).goal;
+    const goal = failoverAction.plan(buildPatroniSnapshot(without), first).goal;
     const others = without.map(({ site }) => site.member).filter((member) => member !== first);
     expect(goal).toEqual([holds.leads(first), ...others.map((member) => holds.takesNoWrites(member))]);
   });
 });
 
 describe("while Patroni is paused", () => {
-  const paused = snapshotMembers(recorded("paused"));
+  const paused = buildPatroniSnapshot(recorded("paused"));
   const [replica = ""] = replicasOf(paused);
 
   it("a switchover says that nobody steps in", () => {
-    expect(codes(switchover.plan(paused, replica).warnings)).toContain("patroni/warning.paused-meanwhile");
+    expect(codes(switchoverAction.plan(paused, replica).warnings)).toContain("patroni/warning.paused-meanwhile");
   });
 
   it("stopping Patroni is not said to stop its server", () => {
     expect(restartPatroni.plan(paused, replica).warnings).toEqual([]);
-    const healthy = snapshotMembers(recorded("healthy"));
+    const healthy = buildPatroniSnapshot(recorded("healthy"));
     expect(codes(restartPatroni.plan(healthy, replicasOf(healthy)[0] ?? "").warnings)).toEqual([
       "patroni/warning.server-stops-too",
     ]);
   });
 
   it("restarting the leader's server is not said to promote another", () => {
-    const leader = soleLeader(paused)?.member ?? "";
+    const leader = findSoleLeader(paused)?.member ?? "";
     expect(codes(restartMember.plan(paused, leader).warnings)).toEqual([
       "patroni/warning.writes-stop",
       "patroni/warning.paused-meanwhile",
@@ -131,24 +131,24 @@ describe("while Patroni is paused", () => {
   });
 
   it("it is not paused for all before every member has taken it in", () => {
-    const late = snapshotMembers(saying(recorded("paused"), (_, index) => (index === 1 ? { isPaused: false } : {})));
-    expect(patroniJudges["patroni/holds.paused"]?.(paused, {})).toBeNull();
-    expect(patroniJudges["patroni/holds.paused"]?.(late, {})?.code).toBe("patroni/is-not-paused");
-    expect(patroniJudges["patroni/holds.not-paused"]?.(late, {})?.code).toBe("patroni/is-paused");
+    const late = buildPatroniSnapshot(saying(recorded("paused"), (_, index) => (index === 1 ? { isPaused: false } : {})));
+    expect(patroniConditionChecks["patroni/holds.paused"]?.(paused, {})).toBeNull();
+    expect(patroniConditionChecks["patroni/holds.paused"]?.(late, {})?.code).toBe("patroni/is-not-paused");
+    expect(patroniConditionChecks["patroni/holds.not-paused"]?.(late, {})?.code).toBe("patroni/is-paused");
   });
 });
 
 describe("a replica that receives nothing", () => {
   it("is said to hold up what stops the leader's server", () => {
-    const lagging = snapshotMembers(recorded("replica-lagging"));
-    const behind = lagging.members.find((one) => (lagBytes(lagging, one) ?? 0) > 1_048_576)?.member ?? "";
+    const lagging = buildPatroniSnapshot(recorded("replica-lagging"));
+    const behind = lagging.members.find((one) => (getLagBytes(lagging, one) ?? 0) > 1_048_576)?.member ?? "";
     const other = replicasOf(lagging).find((one) => one !== behind) ?? "";
     const waits = { code: "patroni/warning.stop-waits", facts: { members: behind } };
-    expect(switchover.plan(lagging, other).warnings).toContainEqual(waits);
-    expect(restartMember.plan(lagging, soleLeader(lagging)?.member ?? "").warnings).toContainEqual(waits);
+    expect(switchoverAction.plan(lagging, other).warnings).toContainEqual(waits);
+    expect(restartMember.plan(lagging, findSoleLeader(lagging)?.member ?? "").warnings).toContainEqual(waits);
     expect(codes(restartMember.plan(lagging, other).warnings)).toEqual([]);
-    const healthy = snapshotMembers(recorded("healthy"));
-    expect(codes(switchover.plan(healthy, replicasOf(healthy)[0] ?? "").warnings)).toEqual([
+    const healthy = buildPatroniSnapshot(recorded("healthy"));
+    expect(codes(switchoverAction.plan(healthy, replicasOf(healthy)[0] ?? "").warnings)).toEqual([
       "patroni/warning.writes-stop",
       "patroni/warning.link-may-break",
     ]);
@@ -157,13 +157,13 @@ describe("a replica that receives nothing", () => {
 
 describe("a restart of a server", () => {
   it("is asked of Patroni for a replica as a replica, so that one promoted meanwhile is left alone", () => {
-    const healthy = snapshotMembers(recorded("healthy"));
+    const healthy = buildPatroniSnapshot(recorded("healthy"));
     const bodyOf = (member: string): unknown => {
       const effect = restartMember.plan(healthy, member).steps[0]?.effect;
       return effect?.kind === "http" ? effect.body : null;
     };
     expect(bodyOf(replicasOf(healthy)[0] ?? "")).toBe('{"role":"replica"}');
-    expect(bodyOf(soleLeader(healthy)?.member ?? "")).toBe("{}");
+    expect(bodyOf(findSoleLeader(healthy)?.member ?? "")).toBe("{}");
   });
 });
 
@@ -172,7 +172,7 @@ describe("a Patroni that does not answer", () => {
   const silent = hung.find(({ readings }) => readings.status.kind !== "value")?.site.member ?? "";
   /** Two looks between which its processes ran for so long. */
   const lookedAtTwice = (microseconds: number): PatroniSnapshot =>
-    snapshotMembers(
+    buildPatroniSnapshot(
       hung.map((one): Members[number] => {
         const { evidence } = one.readings.liveness;
         const ran = (ranMicroseconds: number, takenAt: number) =>
@@ -190,12 +190,12 @@ describe("a Patroni that does not answer", () => {
     snapshot.members.find(({ member }) => member === silent)?.standing.kind;
 
   it("is hung only when nothing of it ran between two looks, and its server is then known to be unguarded", () => {
-    expect([snapshotMembers(hung), lookedAtTwice(40), lookedAtTwice(0)].map(standingIn)).toEqual([
+    expect([buildPatroniSnapshot(hung), lookedAtTwice(40), lookedAtTwice(0)].map(standingIn)).toEqual([
       "silent",
       "silent",
       "hung",
     ]);
-    const found = patroniHealth.filter(({ find }) => find(lookedAtTwice(0)).length > 0).map(({ code }) => code);
+    const found = patroniHealthRules.filter(({ find }) => find(lookedAtTwice(0)).length > 0).map(({ code }) => code);
     expect(found).toEqual(["patroni/PrimaryUnguarded", "patroni/PatroniHung"]);
   });
 
@@ -209,12 +209,12 @@ describe("a Patroni that does not answer", () => {
 describe("a PostgreSQL that did not answer its own Patroni", () => {
   it("is not called down while its host shows it, and nothing is offered on it", () => {
     const healthy = recorded("healthy");
-    const [replica = ""] = replicasOf(snapshotMembers(healthy));
-    const now = snapshotMembers(
+    const [replica = ""] = replicasOf(buildPatroniSnapshot(healthy));
+    const now = buildPatroniSnapshot(
       saying(healthy, (_, index) => (healthy[index]?.site.member === replica ? { state: "unknown" } : {})),
     );
     expect(now.members.find(({ member }) => member === replica)?.standing.kind).toBe("silent");
-    expect(patroniHealth.filter(({ find }) => find(now).length > 0).map(({ code }) => code)).toEqual([
+    expect(patroniHealthRules.filter(({ find }) => find(now).length > 0).map(({ code }) => code)).toEqual([
       "patroni/MemberNotRead",
     ]);
     const objections = restartPatroni.targets(now).find(({ target }) => target === replica)?.objections ?? [];
@@ -225,56 +225,56 @@ describe("a PostgreSQL that did not answer its own Patroni", () => {
 describe("a planned switchover", () => {
   it("goes only to a replica that streams from the leader itself, for whom its server waits when it stops", () => {
     const healthy = recorded("healthy");
-    const [replica = ""] = replicasOf(snapshotMembers(healthy));
-    const cut = snapshotMembers(
+    const [replica = ""] = replicasOf(buildPatroniSnapshot(healthy));
+    const cut = buildPatroniSnapshot(
       saying(healthy, ({ replication }) => ({ replication: replication.filter(({ name }) => name !== replica) })),
     );
-    const objections = switchover.targets(cut).find(({ target }) => target === replica)?.objections ?? [];
+    const objections = switchoverAction.targets(cut).find(({ target }) => target === replica)?.objections ?? [];
     expect(codes(objections)).toEqual(["patroni/does-not-stream"]);
-    const [step] = switchover.plan(cut, replica).steps;
+    const [step] = switchoverAction.plan(cut, replica).steps;
     expect(step?.preconditions).toContainEqual(holds.streamsFromLeader(replica));
-    expect(patroniJudges["patroni/holds.streams-from-leader"]?.(cut, { member: replica })?.code).toBe(
+    expect(patroniConditionChecks["patroni/holds.streams-from-leader"]?.(cut, { member: replica })?.code).toBe(
       "patroni/does-not-stream",
     );
   });
 
   it("names no loss in synchronous mode, where all that is acknowledged is on the candidate", () => {
     const healthy = recorded("healthy");
-    const [replica = ""] = replicasOf(snapshotMembers(healthy));
-    const snapshot = snapshotMembers(synchronous(healthy, [replica]));
-    expect(codes(switchover.plan(snapshot, replica).warnings)).not.toContain("patroni/warning.link-may-break");
+    const [replica = ""] = replicasOf(buildPatroniSnapshot(healthy));
+    const snapshot = buildPatroniSnapshot(synchronous(healthy, [replica]));
+    expect(codes(switchoverAction.plan(snapshot, replica).warnings)).not.toContain("patroni/warning.link-may-break");
   });
 
   it("says which one it takes the place of", () => {
-    const snapshot = snapshotMembers(recorded("settings-odd"));
-    expect(codes(switchover.plan(snapshot, replicasOf(snapshot)[0] ?? "").warnings)).toContain(
+    const snapshot = buildPatroniSnapshot(recorded("settings-odd"));
+    expect(codes(switchoverAction.plan(snapshot, replicasOf(snapshot)[0] ?? "").warnings)).toContain(
       "patroni/warning.scheduled-is-dropped",
     );
   });
 });
 
 describe("synchronous mode", () => {
-  const stepWith = (mode: string, action: typeof synchronousOn) => {
+  const stepWith = (mode: string, action: typeof enableSynchronousMode) => {
     const set: Alter = (raw, probe) => (probe === "settings" ? raw.replace('"ttl": 20', `"ttl": 20${mode}`) : raw);
-    const [step] = action.plan(snapshotMembers(recorded("healthy", set)), "lab").steps;
+    const [step] = action.plan(buildPatroniSnapshot(recorded("healthy", set)), "lab").steps;
     const bodyOf = (effect: unknown): unknown => (effect as { readonly body?: string } | undefined)?.body;
     const undo = step?.undo.kind === "by" ? step.undo : undefined;
     return { sent: bodyOf(step?.effect), undone: bodyOf(undo?.effect), times: [step?.deadlineMs, undo?.deadlineMs] };
   };
 
   it.each([
-    [', "synchronous_mode": "quorum"', synchronousOff, null, "quorum"],
-    [', "synchronous_mode": "on"', synchronousOff, null, "on"],
-    [', "synchronous_mode": true', synchronousOff, null, true],
-    [', "synchronous_mode": false', synchronousOn, true, false],
-    ["", synchronousOn, true, null],
+    [', "synchronous_mode": "quorum"', disableSynchronousMode, null, "quorum"],
+    [', "synchronous_mode": "on"', disableSynchronousMode, null, "on"],
+    [', "synchronous_mode": true', disableSynchronousMode, null, true],
+    [', "synchronous_mode": false', enableSynchronousMode, true, false],
+    ["", enableSynchronousMode, true, null],
   ])("is put back as it was set%s", (mode, action, sent, undone) => {
     const body = (value: unknown): string => JSON.stringify({ synchronous_mode: value });
     expect(stepWith(mode, action)).toMatchObject({ sent: body(sent), undone: body(undone) });
   });
 
   it("is given the time of two of the leader's loops, which may take thirty seconds each, both ways", () => {
-    for (const action of [synchronousOn, synchronousOff])
+    for (const action of [enableSynchronousMode, disableSynchronousMode])
       for (const time of stepWith("", action).times) expect(time).toBeGreaterThan(60_000);
   });
 });
@@ -282,8 +282,8 @@ describe("synchronous mode", () => {
 describe("the only synchronous replica", () => {
   it("is not restarted without saying what waits or may be lost", () => {
     const healthy = recorded("healthy");
-    const [replica = ""] = replicasOf(snapshotMembers(healthy));
-    const snapshot = snapshotMembers(synchronous(healthy, [replica]));
+    const [replica = ""] = replicasOf(buildPatroniSnapshot(healthy));
+    const snapshot = buildPatroniSnapshot(synchronous(healthy, [replica]));
     expect(codes(restartMember.plan(snapshot, replica).warnings)).toEqual([
       "patroni/warning.not-synchronous-meanwhile",
     ]);
@@ -291,6 +291,6 @@ describe("the only synchronous replica", () => {
 });
 
 it("leaves it to a person to fence a server that works and tells no timeline", () => {
-  const { risk, warnings } = fenceOldLeader.plan(snapshotMembers(recorded("split-view")), "t2");
+  const { risk, warnings } = fenceOldLeader.plan(buildPatroniSnapshot(recorded("split-view")), "t2");
   expect([risk, warnings.at(-1)?.code]).toEqual(["R3", "patroni/warning.timeline-unread"]);
 });

@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
-import { sentence } from "../../../../contract/i18n/message";
-import { patroniHealth } from "../../../../main/engine/patroni/health";
-import { snapshotMembers } from "../../../../main/engine/patroni/snapshot";
-import { failover } from "../../../../main/engine/patroni/recovery/failover";
-import { pause } from "../../../../main/engine/patroni/recovery/pause";
+import { createMessage } from "../../../../contract/i18n/message";
+import { patroniHealthRules } from "../../../../main/engine/patroni/health";
+import { buildPatroniSnapshot } from "../../../../main/engine/patroni/snapshot";
+import { failoverAction } from "../../../../main/engine/patroni/recovery/failover";
+import { pauseAction } from "../../../../main/engine/patroni/recovery/pause";
 import { reinitializeReplica } from "../../../../main/engine/patroni/recovery/reinitialize";
-import { switchover } from "../../../../main/engine/patroni/recovery/switchover";
-import { patroniProbes } from "../../../../main/engine/patroni/probes";
+import { switchoverAction } from "../../../../main/engine/patroni/recovery/switchover";
+import { createPatroniProbes } from "../../../../main/engine/patroni/probes";
 import { patroniSettings } from "../../../../main/engine/patroni/settings";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import { replay } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof patroniProbes>>[];
+type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
 
-const parts = { id: "patroni", settings: patroniSettings, probes: patroniProbes };
+const parts = { id: "patroni", settings: patroniSettings, probes: createPatroniProbes };
 /** The recording of the healthy cluster; what is changed in it is what no lab shows on demand. */
 const healthy = replay(
-  parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof patroniProbes>, unknown>,
+  parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof createPatroniProbes>, unknown>,
   "healthy",
 );
 
@@ -28,7 +28,7 @@ function withStore(members: Members, host: (index: number) => string): Members {
       ...one.readings,
       store: {
         kind: "failed",
-        reason: sentence("ssh/dial-refused", {}),
+        reason: createMessage("ssh/dial-refused", {}),
         evidence: one.readings.store.evidence,
       },
     },
@@ -36,8 +36,8 @@ function withStore(members: Members, host: (index: number) => string): Members {
 }
 
 function codesOf(members: Members): readonly string[] {
-  const snapshot = snapshotMembers(members);
-  return patroniHealth.filter(({ find }) => find(snapshot).length > 0).map(({ code }) => code);
+  const snapshot = buildPatroniSnapshot(members);
+  return patroniHealthRules.filter(({ find }) => find(snapshot).length > 0).map(({ code }) => code);
 }
 
 describe("the store of the leader key", () => {
@@ -53,7 +53,7 @@ describe("the store of the leader key", () => {
   ])(
     "is not blamed for hosts that were just cut off from this computer (the third's is slow: %s)",
     (isSlow, expected) => {
-      const timeOut = ({ evidence }) => ({ kind: "failed", reason: sentence("ssh/deadline", {}), evidence }) as const;
+      const timeOut = ({ evidence }) => ({ kind: "failed", reason: createMessage("ssh/deadline", {}), evidence }) as const;
       const members = healthy.map((one, index) => {
         const failed = Object.entries(one.readings).filter(([probe]) => index > 0 || (isSlow && probe === "store"));
         const readings = Object.fromEntries(failed.map(([probe, reading]) => [probe, timeOut(reading)]));
@@ -69,8 +69,8 @@ describe("the store of the leader key", () => {
   });
 
   it("keeps every request away that it would have to take, when each member's own is silent", () => {
-    const lost = snapshotMembers(withStore(healthy, () => "127.0.0.1"));
-    for (const { objections } of [switchover, pause, failover, reinitializeReplica])
+    const lost = buildPatroniSnapshot(withStore(healthy, () => "127.0.0.1"));
+    for (const { objections } of [switchoverAction, pauseAction, failoverAction, reinitializeReplica])
       expect(objections(lost).map(({ code }) => code)).toContain("patroni/store-has-no-majority");
   });
 });
@@ -79,7 +79,7 @@ describe("a planned switchover", () => {
   it("is not offered while a member is unseen that may take writes without the key", () => {
     const unread = healthy.map((one, index): Members[number] => {
       const lost = (evidence: (typeof one.readings.status)["evidence"]) =>
-        ({ kind: "failed", reason: sentence("ssh/unreachable", {}), evidence }) as const;
+        ({ kind: "failed", reason: createMessage("ssh/unreachable", {}), evidence }) as const;
       if (index !== 2) return one;
       const { status, cluster, server, postmaster } = one.readings;
       return {
@@ -93,7 +93,7 @@ describe("a planned switchover", () => {
         },
       };
     });
-    expect(switchover.objections(snapshotMembers(healthy))).toEqual([]);
-    expect(switchover.objections(snapshotMembers(unread)).map(({ code }) => code)).toEqual(["patroni/not-all-told"]);
+    expect(switchoverAction.objections(buildPatroniSnapshot(healthy))).toEqual([]);
+    expect(switchoverAction.objections(buildPatroniSnapshot(unread)).map(({ code }) => code)).toEqual(["patroni/not-all-told"]);
   });
 });

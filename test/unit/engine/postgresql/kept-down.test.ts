@@ -4,21 +4,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Engine, MemberReadings, RecoveryAction } from "../../../../main/engine/engine";
-import { livenessScript, parseLiveness, type Liveness } from "../../../../main/engine/postgresql/on-disk";
-import { postgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
-import { rejoin } from "../../../../main/engine/postgresql/recovery/rejoin";
-import { restart } from "../../../../main/engine/postgresql/recovery/restart";
-import { rebuild, rewind } from "../../../../main/engine/postgresql/recovery/rewind";
-import { switchover } from "../../../../main/engine/postgresql/recovery/switchover";
-import { lockLost } from "../../../../main/engine/postgresql/recovery/start-lock";
-import { postgresqlHealth } from "../../../../main/engine/postgresql/health";
+import { buildLivenessScript, parseLiveness, type Liveness } from "../../../../main/engine/postgresql/on-disk";
+import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
+import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoin";
+import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
+import { rebuildAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
+import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
+import { lockFailedPrimary } from "../../../../main/engine/postgresql/recovery/start-lock";
+import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { snapshotServers, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { replay } from "../../../../tools/record/case";
 
 type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
 
-const parts = { id: "postgresql", settings: postgresqlSettings, probes: postgresqlProbes };
+const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 /** p2 is the old primary and stopped. */
 const recorded: readonly Member[] = replay(
   parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>,
@@ -27,7 +27,7 @@ const recorded: readonly Member[] = replay(
 
 /** As recorded, but one is kept from being started. */
 function keptDown(member: string, locks: Liveness["locks"]): ServersSnapshot {
-  return snapshotServers(
+  return buildServersSnapshot(
     recorded.map((one): Member => {
       const { liveness } = one.readings;
       if (one.site.member !== member || liveness.kind !== "value") return one;
@@ -51,7 +51,7 @@ describe("a server that somebody keeps from being started", () => {
   const remove = `rm ${dataDirectory}/recovery.conf`;
 
   it("is not brought back before that is taken back, and the command that does is told", () => {
-    for (const action of [rejoin, rewind, rebuild]) {
+    for (const action of [rejoinAsStandby, rewindAction, rebuildAction]) {
       expect(objections(action, "p2", [])).toEqual([]);
       expect(objections(action, "p2", ["masked"])).toEqual([kept("p2", unmask)]);
       expect(objections(action, "p2", ["recovery.conf"])).toEqual([kept("p2", remove)]);
@@ -59,9 +59,9 @@ describe("a server that somebody keeps from being started", () => {
   });
 
   it("is not stopped for a restart, which it would not come back from", () => {
-    expect(objections(restart, "p3", [])).toEqual([]);
-    expect(objections(restart, "p3", ["masked"])).toEqual([kept("p3", unmask)]);
-    expect(objections(restart, "p3", ["own"])).toEqual([kept("p3", remove)]);
+    expect(objections(restartServerAction, "p3", [])).toEqual([]);
+    expect(objections(restartServerAction, "p3", ["masked"])).toEqual([kept("p3", unmask)]);
+    expect(objections(restartServerAction, "p3", ["own"])).toEqual([kept("p3", remove)]);
   });
 
   it.each([["masked", unmask] as const, ...(["own", "recovery.conf"] as const).map((lock) => [lock, remove] as const)])(
@@ -71,7 +71,7 @@ describe("a server that somebody keeps from being started", () => {
       const primary = servers.find(({ standing }) => standing.kind === "primary")?.member ?? "";
       const target = servers.find(({ standing }) => standing.kind === "standby")?.member ?? "";
       const against = (locks: Liveness["locks"]): unknown =>
-        switchover.targets(keptDown(primary, locks)).find((one) => one.target === target)?.objections;
+        switchoverAction.targets(keptDown(primary, locks)).find((one) => one.target === target)?.objections;
       expect(against([])).not.toContainEqual(kept(primary, back));
       expect(against([lock])).toContainEqual(kept(primary, back));
     },
@@ -79,7 +79,7 @@ describe("a server that somebody keeps from being started", () => {
 
   it("is named while it runs, for it would not start again", () => {
     const found = (member: string, locks: Liveness["locks"]): unknown =>
-      postgresqlHealth
+      postgresqlHealthRules
         .filter(({ code }) => code === "postgresql/ServerWillNotStart")
         .flatMap((rule) => rule.find(keptDown(member, locks)).map(({ facts }) => facts));
     expect([found("p3", []), found("p2", ["own"])]).toEqual([[], []]);
@@ -97,7 +97,7 @@ describe("what keeps a server down", () => {
   });
   /** The script itself, by the shell of this host. */
   const look = (): Liveness => {
-    const script = livenessScript(directory, join(directory, "postgresql.service"));
+    const script = buildLivenessScript(directory, join(directory, "postgresql.service"));
     return parseLiveness(execFileSync("/bin/sh", ["-c", script], { encoding: "utf8" }));
   };
   const locks = (): Liveness["locks"] => look().locks;
@@ -137,9 +137,9 @@ describe("what keeps a server down", () => {
   });
 
   it("is the lock of a failover, which touches nothing where a server was started meanwhile", async () => {
-    const old = snapshotServers(recorded).servers.find(({ member }) => member === "p2")!;
+    const old = buildServersSnapshot(recorded).servers.find(({ member }) => member === "p2")!;
     const settings = { ...old.site.settings, dataDirectory: directory };
-    const { effect, undo } = lockLost({ ...old, site: { ...old.site, settings } });
+    const { effect, undo } = lockFailedPrimary({ ...old, site: { ...old.site, settings } });
     const run = (one: typeof effect): number | null => {
       const [program = "", ...words] = one.kind === "run" ? one.command.argv : [];
       return spawnSync(program, words, { stdio: "ignore" }).status;

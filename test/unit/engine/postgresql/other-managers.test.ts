@@ -3,31 +3,31 @@ import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { managersProbe } from "../../../../main/engine/postgresql/other-managers";
-import { postgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
-import { failover } from "../../../../main/engine/postgresql/recovery/failover";
-import { restart } from "../../../../main/engine/postgresql/recovery/restart";
-import { switchover } from "../../../../main/engine/postgresql/recovery/switchover";
+import { haManagersProbe } from "../../../../main/engine/postgresql/other-managers";
+import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
+import { failoverAction } from "../../../../main/engine/postgresql/recovery/failover";
+import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
+import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { snapshotServers, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { replay } from "../../../../tools/record/case";
 
-const parts = { id: "postgresql", settings: postgresqlSettings, probes: postgresqlProbes };
+const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 /** On pg-3; null where its host hides the processes of others. */
 const managedBy = (name: string, managers: readonly string[] | null): ServersSnapshot => {
   const members: readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] = replay(
     parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>,
     name,
   );
-  return snapshotServers(
+  return buildServersSnapshot(
     members.map((one): (typeof members)[number] => {
       const { evidence } = one.readings.liveness;
       const value = one.site.member === "pg-3" ? managers : [];
       const read: typeof one.readings.managers =
         value === null
-          ? { kind: "not-there", reason: sentence("probe/processes-hidden"), evidence }
+          ? { kind: "not-there", reason: createMessage("probe/processes-hidden"), evidence }
           : { kind: "value", value, evidence };
       return { ...one, readings: { ...one.readings, managers: read } };
     }),
@@ -37,10 +37,10 @@ const managedBy = (name: string, managers: readonly string[] | null): ServersSna
 it("a tool that may promote a server by itself is named before the primary goes, and is a person's risk", () => {
   const said = (managers: readonly string[]): unknown =>
     [
-      failover.plan(managedBy("primary-killed", managers), "pg-2"),
-      switchover.plan(managedBy("healthy", managers), "pg-2"),
-      restart.plan(managedBy("healthy", managers), "pg-1"),
-      restart.plan(managedBy("healthy", managers), "pg-2"),
+      failoverAction.plan(managedBy("primary-killed", managers), "pg-2"),
+      switchoverAction.plan(managedBy("healthy", managers), "pg-2"),
+      restartServerAction.plan(managedBy("healthy", managers), "pg-1"),
+      restartServerAction.plan(managedBy("healthy", managers), "pg-2"),
     ].map(({ warnings, risk }) => [
       warnings.find(({ code }) => code === "postgresql/warning.other-managers")?.facts["managers"],
       risk,
@@ -56,10 +56,10 @@ it("a tool that may promote a server by itself is named before the primary goes,
 it("a host that hides its processes is named where the primary goes, for one of them may be such a tool", () => {
   const said = (managers: readonly string[] | null): unknown =>
     [
-      failover.plan(managedBy("primary-killed", managers), "pg-2"),
-      switchover.plan(managedBy("healthy", managers), "pg-2"),
-      restart.plan(managedBy("healthy", managers), "pg-1"),
-      restart.plan(managedBy("healthy", managers), "pg-2"),
+      failoverAction.plan(managedBy("primary-killed", managers), "pg-2"),
+      switchoverAction.plan(managedBy("healthy", managers), "pg-2"),
+      restartServerAction.plan(managedBy("healthy", managers), "pg-1"),
+      restartServerAction.plan(managedBy("healthy", managers), "pg-2"),
     ].map(({ warnings }) => warnings.find(({ code }) => code === "postgresql/warning.managers-not-seen")?.facts);
   const named = { nodes: "pg-3" };
   expect(said(null)).toEqual([named, named, named, undefined]);
@@ -68,7 +68,7 @@ it("a host that hides its processes is named where the primary goes, for one of 
 
 it.runIf(process.platform === "linux")("it is found by its process", async () => {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-managers-"));
-  const { ask, parse } = managersProbe;
+  const { ask, parse } = haManagersProbe;
   const found = (): unknown =>
     parse(execFileSync("/bin/sh", ["-c", ask.kind === "read" ? ask.script : ""], { encoding: "utf8" }));
   const program = join(directory, "repmgrd");

@@ -1,27 +1,27 @@
 import { describe, expect, it } from "vitest";
 import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
-import { postgresqlConsistency } from "../../../../main/engine/postgresql/consistency";
-import { postgresqlHealth } from "../../../../main/engine/postgresql/health";
-import { synchronousNeed } from "../../../../main/engine/postgresql/commits";
-import { postgresqlProbes, type PostgresqlProbes, type ServerState } from "../../../../main/engine/postgresql/probes";
-import { failover, failoverOnAttestation } from "../../../../main/engine/postgresql/recovery/failover";
-import { postgresqlJudges } from "../../../../main/engine/postgresql/recovery/judges";
-import { rejoin } from "../../../../main/engine/postgresql/recovery/rejoin";
-import { repoint } from "../../../../main/engine/postgresql/recovery/repoint";
-import { restart } from "../../../../main/engine/postgresql/recovery/restart";
-import { rebuild, rewind } from "../../../../main/engine/postgresql/recovery/rewind";
+import { checkPostgresqlConsistency } from "../../../../main/engine/postgresql/consistency";
+import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
+import { parseSynchronousCount } from "../../../../main/engine/postgresql/commits";
+import { createPostgresqlProbes, type PostgresqlProbes, type ServerState } from "../../../../main/engine/postgresql/probes";
+import { failoverAction, attestedFailoverAction } from "../../../../main/engine/postgresql/recovery/failover";
+import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/judges";
+import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoin";
+import { repointStandby } from "../../../../main/engine/postgresql/recovery/repoint";
+import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
+import { rebuildAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
 import { commitPrepared } from "../../../../main/engine/postgresql/recovery/settle-prepared";
-import { switchover } from "../../../../main/engine/postgresql/recovery/switchover";
+import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { snapshotServers, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
-import { say } from "../../../../contract/i18n/format-message";
-import { sentence } from "../../../../contract/i18n/message";
+import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import { formatMessage } from "../../../../contract/i18n/format-message";
+import { createMessage } from "../../../../contract/i18n/message";
 import { catalogues } from "../../../../main/core/catalogue";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[];
 
-const parts = { id: "postgresql", settings: postgresqlSettings, probes: postgresqlProbes };
+const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 /** Recordings of real servers; what is changed in them is what no lab shows on demand. */
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
@@ -32,7 +32,7 @@ const codes = (sentences: readonly { readonly code: string }[]): readonly string
 function without(members: Members, name: string): Members {
   return members.map((one): Members[number] => {
     if (one.site.member !== name) return one;
-    const reason = sentence("ssh/unreachable", { node: name });
+    const reason = createMessage("ssh/unreachable", { node: name });
     const { state, liveness } = one.readings;
     return {
       ...one,
@@ -79,11 +79,11 @@ function saying(members: Members, name: string, change: Partial<ServerState>): M
 }
 
 function judged(snapshot: ServersSnapshot, claim: Condition): string | null {
-  return postgresqlJudges[claim.code]?.(snapshot, claim.facts)?.code ?? null;
+  return postgresqlConditionChecks[claim.code]?.(snapshot, claim.facts)?.code ?? null;
 }
 
 /** What the promotion of a plan asks of fresh readings right before it. */
-function beforePromotion(recovery: typeof failover, snapshot: ServersSnapshot, target: string): readonly Condition[] {
+function beforePromotion(recovery: typeof failoverAction, snapshot: ServersSnapshot, target: string): readonly Condition[] {
   const step = recovery.plan(snapshot, target).steps.find(({ title }) => title.code === "postgresql/step.promote");
   return step?.preconditions ?? [];
 }
@@ -93,12 +93,12 @@ const isNotLock = ({ code }: Condition): boolean => code !== "postgresql/holds.l
 
 describe("a failover after the primary was killed", () => {
   const killed = recorded("primary-killed");
-  const seen = snapshotServers(killed);
-  const unseen = snapshotServers(without(killed, "pg-3"));
+  const seen = buildServersSnapshot(killed);
+  const unseen = buildServersSnapshot(without(killed, "pg-3"));
 
   it("is refused while another server is not seen, which may have been promoted already", () => {
-    expect(codes(failover.objections(seen))).toEqual([]);
-    expect(failover.objections(unseen)).toMatchObject([
+    expect(codes(failoverAction.objections(seen))).toEqual([]);
+    expect(failoverAction.objections(unseen)).toMatchObject([
       { code: "postgresql/may-be-primary", facts: { members: "pg-3" } },
     ]);
   });
@@ -106,7 +106,7 @@ describe("a failover after the primary was killed", () => {
   it("is refused while a standby receives from the one whose host shows no process", () => {
     const { host, port } = killed.find(({ site }) => site.member === "pg-1")!.site.settings;
     const receiver = { status: "streaming", senderHost: host, senderPort: port };
-    expect(failover.objections(snapshotServers(saying(killed, "pg-3", { receiver })))).toEqual([
+    expect(failoverAction.objections(buildServersSnapshot(saying(killed, "pg-3", { receiver })))).toEqual([
       { code: "postgresql/standby-still-receives", facts: { member: "pg-3", primary: "pg-1" } },
     ]);
   });
@@ -115,7 +115,7 @@ describe("a failover after the primary was killed", () => {
     const { port } = killed.find(({ site }) => site.member === "pg-2")!.site.settings;
     const [virtual, elsewhere] = ["10.9.9.9", "10.9.9.8"].map((host) => `host=${host} port=${port} user=replicator`);
     const following = (primaryConnection = "", receiver: ServerState["receiver"] = null): ServersSnapshot =>
-      snapshotServers(
+      buildServersSnapshot(
         ["pg-2", "pg-3"]
           .reduce((members, name) => saying(members, name, { primaryConnection, receiver }), killed)
           .map((one): Members[number] => {
@@ -124,28 +124,28 @@ describe("a failover after the primary was killed", () => {
             return { ...one, readings: { ...one.readings, addresses: { kind: "value", value, evidence } } };
           }),
       );
-    expect(codes(failover.objections(following(virtual)))).toEqual([]);
-    expect(failover.plan(following(virtual), "pg-2").steps[0]).toMatchObject({ node: "pg-1" });
+    expect(codes(failoverAction.objections(following(virtual)))).toEqual([]);
+    expect(failoverAction.plan(following(virtual), "pg-2").steps[0]).toMatchObject({ node: "pg-1" });
     // Another server may have that address, or feed them by it.
     const fed = { status: "streaming", senderHost: "10.9.9.9", senderPort: port };
     for (const snapshot of [following(elsewhere), following(virtual, fed)])
-      expect(codes(failover.objections(snapshot))).toEqual(["postgresql/lost-primary-unknown"]);
+      expect(codes(failoverAction.objections(snapshot))).toEqual(["postgresql/lost-primary-unknown"]);
   });
 
   it("is stopped before the promotion when another server is no longer seen, or was promoted meanwhile", () => {
-    const claims = beforePromotion(failover, seen, "pg-2").filter(isNotLock);
+    const claims = beforePromotion(failoverAction, seen, "pg-2").filter(isNotLock);
     const shown = (snapshot: ServersSnapshot): readonly (string | null)[] =>
       claims.map((claim) => judged(snapshot, claim)).filter((one) => one !== null);
     expect(shown(seen)).toEqual([]);
     expect(shown(unseen)).toEqual(["postgresql/may-be-primary"]);
-    const promoted = snapshotServers(saying(killed, "pg-3", { isInRecovery: false }));
+    const promoted = buildServersSnapshot(saying(killed, "pg-3", { isInRecovery: false }));
     expect(shown(promoted)).toContain("postgresql/a-primary-is-there");
   });
 
   it("is stopped before the promotion when the old primary was started meanwhile, and only begins to", () => {
-    const claims = beforePromotion(failover, seen, "pg-2").filter(isNotLock);
+    const claims = beforePromotion(failoverAction, seen, "pg-2").filter(isNotLock);
     const refusals = (members: Members): readonly (string | null)[] =>
-      claims.map((claim) => judged(snapshotServers(members), claim)).filter((one) => one !== null);
+      claims.map((claim) => judged(buildServersSnapshot(members), claim)).filter((one) => one !== null);
     const back = refusals(withReadingsOf(killed, "pg-1", recorded("healthy"), "pg-1"));
     expect(new Set(back)).toEqual(new Set(["postgresql/a-primary-is-there", "postgresql/not-proven-stopped"]));
     expect(refusals(withReadingsOf(killed, "pg-1", recorded("refused"), "pg-3"))).toEqual([
@@ -155,11 +155,11 @@ describe("a failover after the primary was killed", () => {
   });
 
   it("is stopped between its steps once two primaries are seen: each step after the promotion wants the new one alone", () => {
-    const { steps } = failover.plan(seen, "pg-2");
+    const { steps } = failoverAction.plan(seen, "pg-2");
     const after = steps.slice(steps.findIndex(({ title }) => title.code === "postgresql/step.promote") + 1);
     expect(after.length).toBeGreaterThan(1);
     const promoted = saying(killed, "pg-2", { isInRecovery: false });
-    const two = snapshotServers(withReadingsOf(promoted, "pg-1", recorded("healthy"), "pg-1"));
+    const two = buildServersSnapshot(withReadingsOf(promoted, "pg-1", recorded("healthy"), "pg-1"));
     for (const { title, preconditions } of after)
       expect([title.code, preconditions.map((claim) => judged(two, claim))]).toEqual([
         title.code,
@@ -168,35 +168,35 @@ describe("a failover after the primary was killed", () => {
   });
 
   it("locks the old primary before it promotes another, and says it where that cannot be", () => {
-    const { steps, goal } = failover.plan(seen, "pg-2");
+    const { steps, goal } = failoverAction.plan(seen, "pg-2");
     const titles = codes(steps.map(({ title }) => title));
     expect(titles.slice(0, 2)).toEqual(["postgresql/step.lock", "postgresql/step.promote"]);
     expect(goal).toContainEqual({ code: "postgresql/holds.locked", facts: { member: "pg-1" } });
-    const { warnings, steps: blind } = failoverOnAttestation.plan(snapshotServers(without(killed, "pg-1")), "pg-2");
+    const { warnings, steps: blind } = attestedFailoverAction.plan(buildServersSnapshot(without(killed, "pg-1")), "pg-2");
     expect(codes(warnings)).toContain("postgresql/warning.starts-when-switched-on");
     expect(blind[0]?.title.code).toBe("postgresql/step.promote");
   });
 
   it("does nothing on the host of a stopped primary on a person's word, as where its disk takes no lock, and says that it may start again", () => {
-    expect(codes(failoverOnAttestation.objections(seen))).toEqual([]);
-    const { steps, warnings, goal } = failoverOnAttestation.plan(seen, "pg-2");
+    expect(codes(attestedFailoverAction.objections(seen))).toEqual([]);
+    const { steps, warnings, goal } = attestedFailoverAction.plan(seen, "pg-2");
     expect(steps.filter(({ node }) => node === "pg-1")).toEqual([]);
     expect(codes(warnings)).toContain("postgresql/warning.left-alone");
     expect(goal.some(({ code, facts }) => /stopped|kept-down/.test(code) && facts["member"] === "pg-1")).toBe(true);
-    const back = snapshotServers(withReadingsOf(killed, "pg-1", recorded("healthy"), "pg-1"));
-    const claims = beforePromotion(failoverOnAttestation, seen, "pg-2");
+    const back = buildServersSnapshot(withReadingsOf(killed, "pg-1", recorded("healthy"), "pg-1"));
+    const claims = beforePromotion(attestedFailoverAction, seen, "pg-2");
     expect(claims.map((claim) => judged(back, claim))).toContain("postgresql/not-proven-stopped");
     const hung = withReadingsOf(killed, "pg-1", standingStill(recorded("server-hung")), "pg-3");
-    expect(codes(failoverOnAttestation.objections(snapshotServers(hung)))).toEqual(["postgresql/host-answers"]);
+    expect(codes(attestedFailoverAction.objections(buildServersSnapshot(hung)))).toEqual(["postgresql/host-answers"]);
   });
 
   it("is for a person's word where a server is not seen, and says what may be lost", () => {
-    expect(codes(failoverOnAttestation.objections(unseen))).toEqual([]);
-    const { warnings } = failoverOnAttestation.plan(unseen, "pg-2");
+    expect(codes(attestedFailoverAction.objections(unseen))).toEqual([]);
+    const { warnings } = attestedFailoverAction.plan(unseen, "pg-2");
     expect(codes(warnings)).toContain("postgresql/warning.attested-others");
-    const claims = beforePromotion(failoverOnAttestation, unseen, "pg-2").filter(isNotLock);
+    const claims = beforePromotion(attestedFailoverAction, unseen, "pg-2").filter(isNotLock);
     expect(claims.map((claim) => judged(unseen, claim)).filter((one) => one !== null)).toEqual([]);
-    const promoted = snapshotServers(saying(killed, "pg-3", { isInRecovery: false }));
+    const promoted = buildServersSnapshot(saying(killed, "pg-3", { isInRecovery: false }));
     expect(claims.map((claim) => judged(promoted, claim))).toContain("postgresql/a-primary-is-there");
   });
 
@@ -205,14 +205,14 @@ describe("a failover after the primary was killed", () => {
       ["server-hung", "hung"],
       ["refused", "refusing"],
     ] as const) {
-      const running = snapshotServers(withReadingsOf(killed, "pg-3", standingStill(recorded(recording)), "pg-3"));
+      const running = buildServersSnapshot(withReadingsOf(killed, "pg-3", standingStill(recorded(recording)), "pg-3"));
       expect(running.servers.map(({ standing }) => standing.kind)).toEqual(["stopped", "standby", kind]);
-      expect(failoverOnAttestation.objections(running)).toMatchObject([
+      expect(attestedFailoverAction.objections(running)).toMatchObject([
         { code: "postgresql/may-be-primary", facts: { members: "pg-3" } },
         { code: "postgresql/stop-it-first", facts: { members: "pg-3" } },
       ]);
       // It was out of sight when the person gave their word, and is seen right before the promotion.
-      const claims = beforePromotion(failoverOnAttestation, unseen, "pg-2").filter(isNotLock);
+      const claims = beforePromotion(attestedFailoverAction, unseen, "pg-2").filter(isNotLock);
       expect(claims.map((claim) => judged(running, claim)).filter((one) => one !== null)).toEqual([
         "postgresql/may-be-primary",
       ]);
@@ -221,18 +221,18 @@ describe("a failover after the primary was killed", () => {
 
   it("ends a primary that hangs before a person's word stands for another server that is not seen", () => {
     const hung = withReadingsOf(killed, "pg-1", standingStill(recorded("server-hung")), "pg-3");
-    const seenAll = snapshotServers(hung);
-    expect(codes(failover.objections(seenAll))).toEqual([]);
-    const blind = snapshotServers(without(hung, "pg-3"));
-    expect(codes(failover.objections(blind))).toEqual(["postgresql/may-be-primary"]);
-    expect(codes(failoverOnAttestation.objections(blind))).toEqual([]);
-    const { steps } = failoverOnAttestation.plan(blind, "pg-2");
+    const seenAll = buildServersSnapshot(hung);
+    expect(codes(failoverAction.objections(seenAll))).toEqual([]);
+    const blind = buildServersSnapshot(without(hung, "pg-3"));
+    expect(codes(failoverAction.objections(blind))).toEqual(["postgresql/may-be-primary"]);
+    expect(codes(attestedFailoverAction.objections(blind))).toEqual([]);
+    const { steps } = attestedFailoverAction.plan(blind, "pg-2");
     expect(codes(steps.map(({ title }) => title)).slice(0, 3)).toEqual([
       "postgresql/step.lock",
       "postgresql/step.kill",
       "postgresql/step.promote",
     ]);
-    const claims = beforePromotion(failoverOnAttestation, blind, "pg-2").filter(isNotLock);
+    const claims = beforePromotion(attestedFailoverAction, blind, "pg-2").filter(isNotLock);
     const refusals = (snapshot: ServersSnapshot): readonly (string | null)[] =>
       claims.map((claim) => judged(snapshot, claim)).filter((one) => one !== null);
     expect(refusals(blind)).toContain("postgresql/not-proven-stopped");
@@ -241,10 +241,10 @@ describe("a failover after the primary was killed", () => {
 
   it("is a person's to decide where the primary is only silent: it is stopped first, and what speaks against it is told", () => {
     const once = recorded("server-hung").map(({ site, reachability, readings }) => ({ site, reachability, readings }));
-    const silent = snapshotServers(withReadingsOf(killed, "pg-1", once, "pg-3"));
-    expect(codes(failover.objections(silent))).toEqual(["postgresql/primary-may-work", "postgresql/silent.once"]);
-    expect(codes(failoverOnAttestation.objections(silent))).toEqual([]);
-    const { steps, warnings } = failoverOnAttestation.plan(silent, "pg-2");
+    const silent = buildServersSnapshot(withReadingsOf(killed, "pg-1", once, "pg-3"));
+    expect(codes(failoverAction.objections(silent))).toEqual(["postgresql/primary-may-work", "postgresql/silent.once"]);
+    expect(codes(attestedFailoverAction.objections(silent))).toEqual([]);
+    const { steps, warnings } = attestedFailoverAction.plan(silent, "pg-2");
     expect(codes(steps.map(({ title }) => title)).slice(0, 3)).toEqual([
       "postgresql/step.lock",
       "postgresql/step.endSilent",
@@ -254,20 +254,20 @@ describe("a failover after the primary was killed", () => {
   });
 
   it("is for no person's word while it is hidden whether a standby still receives", () => {
-    const hidden = snapshotServers(saying(without(killed, "pg-1"), "pg-2", { activity: null }));
-    expect(codes(failoverOnAttestation.objections(hidden))).toEqual(["postgresql/sessions-not-seen"]);
+    const hidden = buildServersSnapshot(saying(without(killed, "pg-1"), "pg-2", { activity: null }));
+    expect(codes(attestedFailoverAction.objections(hidden))).toEqual(["postgresql/sessions-not-seen"]);
   });
 
   it("goes by what a standby replayed where it is said to have received less, as since its start", () => {
     const state = killed.find(({ site }) => site.member === "pg-2")?.readings.state;
     const replayBytes = state?.kind === "value" ? (state.value.replayBytes ?? 0) : 0;
-    const started = snapshotServers(
+    const started = buildServersSnapshot(
       saying(saying(killed, "pg-2", { receiveBytes: 1 << 24, replayBytes }), "pg-3", {
         receiveBytes: replayBytes - 8,
         replayBytes: replayBytes - 8,
       }),
     );
-    expect(failover.targets(started).map(({ target, objections }) => [target, codes(objections)])).toEqual([
+    expect(failoverAction.targets(started).map(({ target, objections }) => [target, codes(objections)])).toEqual([
       ["pg-2", []],
       ["pg-3", ["postgresql/another-has-more"]],
     ]);
@@ -276,9 +276,9 @@ describe("a failover after the primary was killed", () => {
 
 describe("a planned switchover", () => {
   const healthy = recorded("healthy");
-  const { steps } = switchover.plan(snapshotServers(healthy), "pg-2");
+  const { steps } = switchoverAction.plan(buildServersSnapshot(healthy), "pg-2");
   const refusals = (claims: readonly Condition[], members: Members): readonly string[] =>
-    claims.map((claim) => judged(snapshotServers(members), claim)).filter((one) => one !== null);
+    claims.map((claim) => judged(buildServersSnapshot(members), claim)).filter((one) => one !== null);
   /** The old primary is stopped; what is seen of the others differs. */
   const killed = recorded("primary-killed");
   const promoted = saying(killed, "pg-3", { isInRecovery: false });
@@ -296,7 +296,7 @@ describe("a planned switchover", () => {
       "postgresql/step.stop",
     ]);
     const against = (members: Members): readonly string[] =>
-      codes(switchover.targets(snapshotServers(members)).find(({ target }) => target === "pg-2")?.objections ?? []);
+      codes(switchoverAction.targets(buildServersSnapshot(members)).find(({ target }) => target === "pg-2")?.objections ?? []);
     const far = saying(healthy, "pg-3", { receiveBytes: 1 << 20, replayBytes: 1 << 20 });
     expect([against(healthy), against(saying(healthy, "pg-3", { replayBytes: 1 << 20 }))]).toEqual([[], []]);
     expect(against(far)).toEqual(["postgresql/stop-would-wait", "postgresql/too-far-behind"]);
@@ -307,7 +307,7 @@ describe("a planned switchover", () => {
       healthy.map((one): Members[number] => {
         const { replay: seen } = one.readings;
         if (one.site.member !== "pg-2" || seen.kind !== "value") return one;
-        const reason = sentence("ssh/deadline", { node: "pg-2", deadlineMs: 5_000 });
+        const reason = createMessage("ssh/deadline", { node: "pg-2", deadlineMs: 5_000 });
         const replayed: Members[number]["readings"]["replay"] =
           isPaused === null
             ? { kind: "failed", reason, evidence: seen.evidence }
@@ -376,7 +376,7 @@ describe("a planned switchover", () => {
   });
 
   it("is the same for a primary that is restarted", () => {
-    const start = restart.plan(snapshotServers(healthy), "pg-1").steps.at(-1)?.preconditions ?? [];
+    const start = restartServerAction.plan(buildServersSnapshot(healthy), "pg-1").steps.at(-1)?.preconditions ?? [];
     const hung = withReadingsOf(killed, "pg-3", standingStill(recorded("server-hung")), "pg-3");
     expect([killed, promoted, hung, elsewhere(2)].map((members) => refusals(start, members))).toEqual([
       [],
@@ -388,10 +388,10 @@ describe("a planned switchover", () => {
 
   it("is not stopped for a restart while another server does not tell what it is: it could not be started again", () => {
     const against = (members: Members): readonly string[] =>
-      codes(restart.targets(snapshotServers(members)).find(({ target }) => target === "pg-1")?.objections ?? []);
+      codes(restartServerAction.targets(buildServersSnapshot(members)).find(({ target }) => target === "pg-1")?.objections ?? []);
     const hung = withReadingsOf(healthy, "pg-3", standingStill(recorded("server-hung")), "pg-3");
     expect([against(healthy), against(hung)]).toEqual([[], ["postgresql/may-be-primary"]]);
-    const stop = restart.plan(snapshotServers(healthy), "pg-1").steps[1]?.preconditions ?? [];
+    const stop = restartServerAction.plan(buildServersSnapshot(healthy), "pg-1").steps[1]?.preconditions ?? [];
     expect([refusals(stop, healthy), refusals(stop, hung)]).toEqual([[], ["postgresql/may-be-primary"]]);
   });
 });
@@ -399,7 +399,7 @@ describe("a planned switchover", () => {
 describe("a standby whose replay is paused", () => {
   const killed = recorded("primary-killed");
   const paused = (versionNumber: number): ServersSnapshot =>
-    snapshotServers(
+    buildServersSnapshot(
       saying(killed, "pg-2", { versionNumber }).map((one): Members[number] => {
         const { replay: read } = one.readings;
         if (one.site.member !== "pg-2" || read.kind !== "value") return one;
@@ -407,11 +407,11 @@ describe("a standby whose replay is paused", () => {
       }),
     );
   const against = (snapshot: ServersSnapshot): readonly string[] =>
-    codes(failover.targets(snapshot).find(({ target }) => target === "pg-2")?.objections ?? []);
+    codes(failoverAction.targets(snapshot).find(({ target }) => target === "pg-2")?.objections ?? []);
 
   it("is promoted with a warning, and before version 13 not at all: it would stay a standby", () => {
     expect(against(paused(130_000))).toEqual([]);
-    expect(codes(failover.plan(paused(130_000), "pg-2").warnings)).toContain("postgresql/warning.replay-paused");
+    expect(codes(failoverAction.plan(paused(130_000), "pg-2").warnings)).toContain("postgresql/warning.replay-paused");
     expect(against(paused(120_022))).toEqual(["postgresql/replay-paused-holds"]);
   });
 });
@@ -419,7 +419,7 @@ describe("a standby whose replay is paused", () => {
 describe("a prepared transaction that is settled by hand", () => {
   const old = recorded("prepared-transaction-old");
   const changed = (change: object): ServersSnapshot =>
-    snapshotServers(
+    buildServersSnapshot(
       old.map((one): Members[number] => {
         const { prepared } = one.readings;
         if (prepared.kind !== "value") return one;
@@ -429,15 +429,15 @@ describe("a prepared transaction that is settled by hand", () => {
     );
 
   it("is the one that was seen: another under the same name since then is not settled, and not taken for it", () => {
-    const plan = commitPrepared.plan(snapshotServers(old), "order-4711");
+    const plan = commitPrepared.plan(buildServersSnapshot(old), "order-4711");
     const claims = [...plan.assumptions, ...(plan.steps[0]?.preconditions ?? [])];
     const refused = (snapshot: ServersSnapshot): readonly (string | null)[] => [
       ...new Set(claims.map((claim) => judged(snapshot, claim)).filter((one) => one !== null)),
     ];
     const goal = (snapshot: ServersSnapshot): readonly (string | null)[] =>
       plan.goal.map((claim) => judged(snapshot, claim));
-    expect(refused(snapshotServers(old))).toEqual([]);
-    expect(goal(snapshotServers(old))).toEqual([null, "postgresql/still-prepared"]);
+    expect(refused(buildServersSnapshot(old))).toEqual([]);
+    expect(goal(buildServersSnapshot(old))).toEqual([null, "postgresql/still-prepared"]);
     for (const another of [{ transactionId: "999" }, { preparedAt: 1 }]) {
       expect(refused(changed(another))).toEqual(["postgresql/not-prepared"]);
       expect(goal(changed(another))).toEqual([null, null]);
@@ -446,20 +446,20 @@ describe("a prepared transaction that is settled by hand", () => {
 
   it("is the one of its name where an earlier version wrote down the name alone", () => {
     const claims = (["postgresql/holds.prepared", "postgresql/holds.not-prepared"] as const).map((code) =>
-      sentence(code, { member: "pg-1", gid: "order-4711", database: "postgres" }),
+      createMessage(code, { member: "pg-1", gid: "order-4711", database: "postgres" }),
     );
     const told = (snapshot: ServersSnapshot): readonly (string | null)[] =>
       claims.map((claim) => judged(snapshot, claim));
-    expect(told(snapshotServers(old))).toEqual([null, "postgresql/still-prepared"]);
+    expect(told(buildServersSnapshot(old))).toEqual([null, "postgresql/still-prepared"]);
     expect(told(changed({ gid: "order-4712" }))).toEqual(["postgresql/not-prepared", null]);
     // What is not known of it is not said of it.
     for (const language of ["en", "zh-CN"] as const)
-      expect(claims.map((claim) => say(catalogues[language], language, claim)).join()).not.toContain("{{");
+      expect(claims.map((claim) => formatMessage(catalogues[language], language, claim)).join()).not.toContain("{{");
   });
 
   it("is said with its number and time where the claim has them", () => {
-    const { assumptions, goal } = commitPrepared.plan(snapshotServers(old), "order-4711");
-    const said = [...assumptions, ...goal].map((claim) => say(catalogues.en, "en", claim)).join("\n");
+    const { assumptions, goal } = commitPrepared.plan(buildServersSnapshot(old), "order-4711");
+    const said = [...assumptions, ...goal].map((claim) => formatMessage(catalogues.en, "en", claim)).join("\n");
     expect(said).toMatch(
       /order-4711 in postgres that was prepared on pg-1 at \d{4}-.* UTC \(transaction \d+\) is still prepared/,
     );
@@ -469,7 +469,7 @@ describe("a prepared transaction that is settled by hand", () => {
   it("is left to its manager while it is young", () => {
     const offered = (snapshot: ServersSnapshot): readonly unknown[] =>
       commitPrepared.targets(snapshot).map(({ objections }) => codes(objections));
-    expect(offered(snapshotServers(old))).toEqual([[]]);
+    expect(offered(buildServersSnapshot(old))).toEqual([[]]);
     expect(offered(changed({ ageMs: 5_000 }))).toEqual([["postgresql/prepared-young"]]);
   });
 });
@@ -477,7 +477,7 @@ describe("a prepared transaction that is settled by hand", () => {
 describe("a slot nobody reads that grows", () => {
   const filling = recorded("slot-fills-disk");
   const withSlot = (change: object, members: Members = filling): ServersSnapshot =>
-    snapshotServers(
+    buildServersSnapshot(
       members.map((one): Members[number] => {
         const { slots } = one.readings;
         if (slots.kind !== "value") return one;
@@ -485,7 +485,7 @@ describe("a slot nobody reads that grows", () => {
         return { ...one, readings: { ...one.readings, slots: { ...slots, value } } };
       }),
     );
-  const reason = sentence("postgresql/wal-directory-closed");
+  const reason = createMessage("postgresql/wal-directory-closed");
   const closed = filling.map((one): Members[number] => {
     const { walDisk } = one.readings;
     return {
@@ -494,9 +494,9 @@ describe("a slot nobody reads that grows", () => {
     };
   });
   const sightings = (snapshot: ServersSnapshot): readonly unknown[] =>
-    postgresqlHealth.find(({ code }) => code === "postgresql/WalFillsDisk")?.find(snapshot) ?? [];
+    postgresqlHealthRules.find(({ code }) => code === "postgresql/WalFillsDisk")?.find(snapshot) ?? [];
   const timeLeft = (snapshot: ServersSnapshot): unknown =>
-    postgresqlConsistency(snapshot)
+    checkPostgresqlConsistency(snapshot)
       .tables.find(({ name }) => name === "postgresql/table.slots")
       ?.rows.find(({ subject }) => subject === "pg-1 / abandoned")
       ?.cells.at(-1);
@@ -524,19 +524,19 @@ describe("a slot nobody reads that grows", () => {
 
 describe("a lost slot of the name that a standby uses", () => {
   const gone = recorded("cascade-upstream-gone");
-  const stepsFor = (recovery: typeof repoint, members: Members): readonly string[] =>
-    codes(recovery.plan(snapshotServers(members), "p2").steps.map(({ title }) => title));
-  const against = (recovery: typeof repoint, members: Members, name: string): readonly string[] =>
-    codes(recovery.targets(snapshotServers(members)).find(({ target }) => target === name)?.objections ?? []);
+  const stepsFor = (recovery: typeof repointStandby, members: Members): readonly string[] =>
+    codes(recovery.plan(buildServersSnapshot(members), "p2").steps.map(({ title }) => title));
+  const against = (recovery: typeof repointStandby, members: Members, name: string): readonly string[] =>
+    codes(recovery.targets(buildServersSnapshot(members)).find(({ target }) => target === name)?.objections ?? []);
 
   it("is left over where the standby receives from another server, and is made anew with a warning", () => {
-    for (const recovery of [repoint, rewind]) {
+    for (const recovery of [repointStandby, rewindAction]) {
       expect(against(recovery, gone, "p2")).toEqual([]);
-      expect(codes(recovery.plan(snapshotServers(gone), "p2").warnings)).toContain(
+      expect(codes(recovery.plan(buildServersSnapshot(gone), "p2").warnings)).toContain(
         "postgresql/warning.lost-slot-left-over",
       );
     }
-    const { steps } = repoint.plan(snapshotServers(gone), "p2");
+    const { steps } = repointStandby.plan(buildServersSnapshot(gone), "p2");
     expect(codes(steps.map(({ title }) => title))).toEqual([
       "postgresql/step.dropSlot",
       "postgresql/step.createSlot",
@@ -548,28 +548,28 @@ describe("a lost slot of the name that a standby uses", () => {
 
   it("is left over where the standby is set to use none, and none is made that nobody would read", () => {
     const slotless = saying(gone, "p2", { primarySlotName: "", primaryConnection: "host=198.18.1.31 user=replicator" });
-    expect(against(rewind, slotless, "p2")).toEqual([]);
+    expect(against(rewindAction, slotless, "p2")).toEqual([]);
     // Named for it, a slot would be made by a rewind, which writes its settings.
-    expect(stepsFor(rewind, slotless).slice(1, 3)).toEqual(["postgresql/step.dropSlot", "postgresql/step.createSlot"]);
-    expect(stepsFor(repoint, slotless)).toEqual(["postgresql/step.pointAt"]);
+    expect(stepsFor(rewindAction, slotless).slice(1, 3)).toEqual(["postgresql/step.dropSlot", "postgresql/step.createSlot"]);
+    expect(stepsFor(repointStandby, slotless)).toEqual(["postgresql/step.pointAt"]);
   });
 
   it("is refused where the standby receives by it, or may: with it the WAL went", () => {
     const there = { primaryConnection: "host=198.18.1.31 port=5432 user=replicator" };
     const elsewhere = { primaryConnection: "host=of.another.name port=5432 user=replicator" };
     for (const change of [there, elsewhere])
-      for (const recovery of [repoint, rewind])
+      for (const recovery of [repointStandby, rewindAction])
         expect(against(recovery, saying(gone, "p2", change), "p2")).toEqual(["postgresql/slot-is-lost-for"]);
     // Files of a stopped one name the slot and not whose it is.
-    for (const recovery of [rejoin, rewind])
+    for (const recovery of [rejoinAsStandby, rewindAction])
       expect(against(recovery, recorded("standby-slot-lost"), "pg-3")).toEqual(["postgresql/slot-is-lost-for"]);
-    expect(against(rebuild, recorded("standby-slot-lost"), "pg-3")).toEqual([]);
+    expect(against(rebuildAction, recorded("standby-slot-lost"), "pg-3")).toEqual([]);
   });
 
   it("is told of a standby's own slots in other words than of a primary's", () => {
     const told = (name: string): string =>
-      (postgresqlHealth.find(({ code }) => code === "postgresql/SlotLost")?.find(snapshotServers(recorded(name))) ?? [])
-        .map(({ facts }) => say(catalogues.en, "en", sentence("postgresql/SlotLost.remedy", facts)))
+      (postgresqlHealthRules.find(({ code }) => code === "postgresql/SlotLost")?.find(buildServersSnapshot(recorded(name))) ?? [])
+        .map(({ facts }) => formatMessage(catalogues.en, "en", createMessage("postgresql/SlotLost.remedy", facts)))
         .join("\n");
     expect(told("cascade-upstream-gone")).toMatch(/which creates the slot anew; if there is none, drop the slot\.$/);
     expect(told("slot-of-standby-lost")).toMatch(
@@ -581,7 +581,7 @@ describe("a lost slot of the name that a standby uses", () => {
 it("leaves a standby without a slot as it is when another is promoted: a slot for it nobody would read", () => {
   const killed = recorded("primary-killed");
   const titles = (members: Members): readonly string[] =>
-    failover.plan(snapshotServers(members), "pg-2").steps.map(({ title }) => title.code);
+    failoverAction.plan(buildServersSnapshot(members), "pg-2").steps.map(({ title }) => title.code);
   expect(titles(killed)).toContain("postgresql/step.createSlot");
   const slotless = titles(saying(killed, "pg-3", { primarySlotName: "" }));
   expect(slotless).not.toContain("postgresql/step.createSlot");
@@ -590,5 +590,5 @@ it("leaves a standby without a slot as it is when another is promoted: a slot fo
 
 it("reads how many standbys commits wait for as PostgreSQL does", () => {
   const needs = ["FIRST 2 (a, b, c)", "any 3 (*)", " 2(a,b)", "a, b", "*", '"FIRST 3 (x)"', "2, b"];
-  expect(needs.map(synchronousNeed)).toEqual([2, 3, 2, 1, 1, 1, 1]);
+  expect(needs.map(parseSynchronousCount)).toEqual([2, 3, 2, 1, 1, 1, 1]);
 });

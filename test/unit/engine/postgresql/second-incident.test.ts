@@ -1,22 +1,22 @@
 // Recordings of real servers, changed to show what happens when a second fault meets the remains of a first.
 import { describe, expect, it } from "vitest";
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { postgresqlHealth } from "../../../../main/engine/postgresql/health";
-import { postgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
-import { failover, failoverOnAttestation } from "../../../../main/engine/postgresql/recovery/failover";
+import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
+import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
+import { failoverAction, attestedFailoverAction } from "../../../../main/engine/postgresql/recovery/failover";
 import { fencePrimary } from "../../../../main/engine/postgresql/recovery/fence-primary";
-import { postgresqlJudges } from "../../../../main/engine/postgresql/recovery/judges";
-import { lostPrimary } from "../../../../main/engine/postgresql/recovery/lost-primary";
-import { rebuild, rewind } from "../../../../main/engine/postgresql/recovery/rewind";
-import { switchover } from "../../../../main/engine/postgresql/recovery/switchover";
+import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/judges";
+import { findFailedPrimary } from "../../../../main/engine/postgresql/recovery/lost-primary";
+import { rebuildAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
+import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { snapshotServers } from "../../../../main/engine/postgresql/snapshot";
+import { buildServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[];
 
-const engine = { id: "postgresql", settings: postgresqlSettings, probes: postgresqlProbes };
+const engine = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 const load = (name: string): Members =>
   replay(engine as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
 const [healthy, killed] = [load("healthy"), load("primary-killed")] as const;
@@ -43,18 +43,18 @@ function readState(members: Members, name: string) {
 }
 const listCodes = (sentences: readonly { code: string }[]) =>
   sentences.map(({ code }) => code.replace("postgresql/", ""));
-const plan = (recovery: typeof failover, members: Members, target: string) =>
-  recovery.plan(snapshotServers(members), target);
+const plan = (recovery: typeof failoverAction, members: Members, target: string) =>
+  recovery.plan(buildServersSnapshot(members), target);
 const listSteps = (planned: ReturnType<typeof plan>) =>
   planned.steps.map(({ title }) => `${title.code.replace("postgresql/step.", "")} ${title.facts["member"]}`);
-const listTargets = (recovery: typeof failover, members: Members) =>
+const listTargets = (recovery: typeof failoverAction, members: Members) =>
   recovery
-    .targets(snapshotServers(members))
+    .targets(buildServersSnapshot(members))
     .map(({ target, objections }) => [target, ...listCodes(objections)].join(" "));
 const detect = (code: string, members: Members) =>
-  postgresqlHealth
+  postgresqlHealthRules
     .find((rule) => rule.code === code)!
-    .find(snapshotServers(members))
+    .find(buildServersSnapshot(members))
     .map(({ facts }) => facts);
 
 describe("a failover after pg-3 missed the one from pg-1 to pg-2", () => {
@@ -68,27 +68,27 @@ describe("a failover after pg-3 missed the one from pg-1 to pg-2", () => {
   );
 
   it("takes the server with the latest timeline for the last primary", () => {
-    expect(lostPrimary(snapshotServers(members))?.member).toBe("pg-2");
+    expect(findFailedPrimary(buildServersSnapshot(members))?.member).toBe("pg-2");
   });
 
   it("is R3, names the loss, locks both former primaries and uses a new timeline number", () => {
-    const planned = plan(failover, members, "pg-3");
+    const planned = plan(failoverAction, members, "pg-3");
     expect(planned.risk).toBe("R3");
     expect(planned.warnings).toContainEqual(
-      sentence("postgresql/warning.missed-timeline", { member: "pg-3", primary: "pg-2", timeline: 2 }),
+      createMessage("postgresql/warning.missed-timeline", { member: "pg-3", primary: "pg-2", timeline: 2 }),
     );
     expect(listSteps(planned).slice(0, 3)).toEqual(["lock pg-2", "lock pg-1", "promote pg-3"]);
     expect(JSON.stringify(planned.steps[2]?.effect)).toContain("00000002.history");
   });
 
   it("does not take a server for the last primary if a standby holds a later timeline", () => {
-    expect(lostPrimary(snapshotServers(change(members, "pg-3", { walTimeline: 3 })))).toBeNull();
+    expect(findFailedPrimary(buildServersSnapshot(change(members, "pg-3", { walTimeline: 3 })))).toBeNull();
   });
 
   it("prefers a standby on a later timeline to one with more bytes of an earlier one", () => {
     const diverged = change(killed, "pg-2", { walTimeline: 1, state: { receiveBytes: 1 << 30 } });
     const mixed = change(change(diverged, "pg-3", { walTimeline: 2 }), "pg-1", { walTimeline: 2 });
-    expect(listTargets(failover, mixed)).toEqual(["pg-3", "pg-2 another-on-later-timeline"]);
+    expect(listTargets(failoverAction, mixed)).toEqual(["pg-3", "pg-2 another-on-later-timeline"]);
   });
 });
 
@@ -98,8 +98,8 @@ it("takes an unreachable server that the standbys follow for the last primary, n
     one.site.member === "p3" ? { ...one, readings: find(killed, "pg-1").readings } : one,
   );
   const members = ["p2", "p3"].reduce((all, name) => change(all, name, { walTimeline: 1 }), stopped);
-  expect(lostPrimary(snapshotServers(members))?.member).toBe("p1");
-  expect(lostPrimary(snapshotServers(change(members, "p3", { walTimeline: 2 })))?.member).toBe("p3");
+  expect(findFailedPrimary(buildServersSnapshot(members))?.member).toBe("p1");
+  expect(findFailedPrimary(buildServersSnapshot(change(members, "p3", { walTimeline: 2 })))?.member).toBe("p3");
 });
 
 describe("standby names and synchronous commits", () => {
@@ -112,7 +112,7 @@ describe("standby names and synchronous commits", () => {
     change(members, name, { state: { synchronousStandbyNames } });
 
   it("keeps a follower's name and gives the old primary the unused one", () => {
-    const planned = plan(switchover, requiring(renamed, "pg-2", "ANY 2 (site_a, site_b, site_c)"), "pg-2");
+    const planned = plan(switchoverAction, requiring(renamed, "pg-2", "ANY 2 (site_a, site_b, site_c)"), "pg-2");
     const sentTo = (member: string) =>
       JSON.stringify(planned.steps.filter(({ title }) => title.facts["member"] === member));
     expect(sentTo("pg-3")).toContain("application_name=site_c");
@@ -121,25 +121,25 @@ describe("standby names and synchronous commits", () => {
   });
 
   it("refuses a switchover after which commits would hang", () => {
-    expect(listTargets(switchover, requiring(renamed, "pg-2", "x, y"))).toEqual(["pg-2 commits-would-hang", "pg-3"]);
+    expect(listTargets(switchoverAction, requiring(renamed, "pg-2", "x, y"))).toEqual(["pg-2 commits-would-hang", "pg-3"]);
   });
 
   it("warns if only the old primary is synchronous", () => {
-    const { warnings } = plan(switchover, requiring(renamed, "pg-1", "*"), "pg-2");
+    const { warnings } = plan(switchoverAction, requiring(renamed, "pg-1", "*"), "pg-2");
     expect(listCodes(warnings)).toContain("warning.becomes-asynchronous");
   });
 
   it("switches synchronous replication off, at R3, only if a failover leaves too few standbys", () => {
-    expect(listSteps(plan(failover, requiring(killed, "pg-2", "ANY 1 (*)"), "pg-2"))).not.toContain(
+    expect(listSteps(plan(failoverAction, requiring(killed, "pg-2", "ANY 1 (*)"), "pg-2"))).not.toContain(
       "disableSynchronous pg-2",
     );
-    const planned = plan(failover, requiring(killed, "pg-2", "ANY 2 (*)"), "pg-2");
+    const planned = plan(failoverAction, requiring(killed, "pg-2", "ANY 2 (*)"), "pg-2");
     expect([planned.risk, listSteps(planned)[2]]).toEqual(["R3", "disableSynchronous pg-2"]);
   });
 
   it("does not verify a primary whose commits wait", () => {
     const check = (members: Members) =>
-      postgresqlJudges["postgresql/holds.commits-complete"]!(snapshotServers(members), { member: "pg-1" })?.code;
+      postgresqlConditionChecks["postgresql/holds.commits-complete"]!(buildServersSnapshot(members), { member: "pg-1" })?.code;
     expect([check(healthy), check(load("synchronous-standby-missing"))]).toEqual([
       undefined,
       "postgresql/commits-wait",
@@ -152,21 +152,21 @@ describe("the choice of a successor", () => {
 
   it("ranks a paused or delayed standby last and makes its promotion R3", () => {
     for (const members of [paused, change(killed, "pg-2", { replay: { delayMs: 3_600_000 } })]) {
-      expect(listTargets(failover, members)).toEqual(["pg-3", "pg-2"]);
-      expect(["pg-3", "pg-2"].map((target) => plan(failover, members, target).risk)).toEqual([undefined, "R3"]);
+      expect(listTargets(failoverAction, members)).toEqual(["pg-3", "pg-2"]);
+      expect(["pg-3", "pg-2"].map((target) => plan(failoverAction, members, target).risk)).toEqual([undefined, "R3"]);
     }
   });
 
   it("does not wait for a paused standby to stream from the new primary", () => {
-    const { goal, warnings } = plan(failover, paused, "pg-3");
+    const { goal, warnings } = plan(failoverAction, paused, "pg-3");
     expect(listCodes(goal)).not.toContain("holds.streams");
     expect(listCodes(warnings)).toContain("warning.paused-follower");
   });
 
   it("refuses a standby that paused for a lower limit, and passes over it even if it has more WAL", () => {
     const raised = change(paused, "pg-3", { state: { limits: { max_connections: 200 } } });
-    expect(listTargets(failover, raised)).toEqual(["pg-3", "pg-2 limit-too-low"]);
-    const planned = plan(failover, change(raised, "pg-2", { state: { receiveBytes: 1 << 30 } }), "pg-3");
+    expect(listTargets(failoverAction, raised)).toEqual(["pg-3", "pg-2 limit-too-low"]);
+    const planned = plan(failoverAction, change(raised, "pg-2", { state: { receiveBytes: 1 << 30 } }), "pg-3");
     expect([planned.risk, ...listCodes(planned.warnings)]).toEqual(
       expect.arrayContaining(["R3", "warning.passes-over"]),
     );
@@ -178,22 +178,22 @@ describe("a delayed standby", () => {
   const delayed = change(healthy, "pg-2", { replay: { delayMs: 3_600_000 } });
 
   it("is repointed without waiting for it to stream, and is no switchover target", () => {
-    const planned = plan(switchover, delayed, "pg-3");
+    const planned = plan(switchoverAction, delayed, "pg-3");
     expect(listSteps(planned)).toContain("pointAt pg-2");
     const awaited = [...planned.goal, ...planned.steps.flatMap(({ postconditions }) => postconditions)];
-    expect(awaited).not.toContainEqual(sentence("postgresql/holds.streams", { member: "pg-2", primary: "pg-3" }));
-    expect(listTargets(switchover, delayed)).toEqual(["pg-2 is-delayed", "pg-3"]);
+    expect(awaited).not.toContainEqual(createMessage("postgresql/holds.streams", { member: "pg-2", primary: "pg-3" }));
+    expect(listTargets(switchoverAction, delayed)).toEqual(["pg-2 is-delayed", "pg-3"]);
   });
 
   it("is not rebuilt while it waits out its delay", () => {
     const waiting = change(delayed, "pg-2", { state: { receiver: null, receiveBytes: 2, replayBytes: 1 } });
-    expect(listTargets(rebuild, waiting)).toEqual(["pg-2 waits-out-delay"]);
+    expect(listTargets(rebuildAction, waiting)).toEqual(["pg-2 waits-out-delay"]);
   });
 });
 
 it("names the databases whose unlogged tables a switchover empties", () => {
-  expect(plan(switchover, change(healthy, "pg-1", { unlogged: ["shop"] }), "pg-2").warnings).toContainEqual(
-    sentence("postgresql/warning.unlogged-tables", { member: "pg-1", databases: "shop" }),
+  expect(plan(switchoverAction, change(healthy, "pg-1", { unlogged: ["shop"] }), "pg-2").warnings).toContainEqual(
+    createMessage("postgresql/warning.unlogged-tables", { member: "pg-1", databases: "shop" }),
   );
 });
 
@@ -205,12 +205,12 @@ it("takes a receiver as proof of a running primary only while its last message i
     const receiver = { status: "streaming", senderHost: host, senderPort: port };
     const reachability = {
       state: "unreachable",
-      reason: sentence("ssh/silent"),
+      reason: createMessage("ssh/silent"),
       since: takenAt - unreachableMs,
     } as const;
     const members = change(cutOff, "p2", { state: { receiver, receiverSilentMs } });
-    const snapshot = snapshotServers(members.map((one) => (one.site.member === "p1" ? { ...one, reachability } : one)));
-    return listCodes(failoverOnAttestation.objections(snapshot));
+    const snapshot = buildServersSnapshot(members.map((one) => (one.site.member === "p1" ? { ...one, reachability } : one)));
+    return listCodes(attestedFailoverAction.objections(snapshot));
   };
   expect(listObjections(500, 5_000)).toEqual(["standby-still-receives"]);
   expect(listObjections(20_000, 60_000)).toEqual(["standby-still-receives"]);
@@ -266,8 +266,8 @@ it("keeps a follower's password on its host, and fetches the old primary's only 
     (all, name) => change(all, name, { state: { primaryConnectionHasPassword: true } }),
     healthy,
   );
-  expect(listTargets(switchover, members)).toEqual(["pg-2", "pg-3"]);
-  const fetched = plan(switchover, members, "pg-2").steps.flatMap(({ node, effect }) =>
+  expect(listTargets(switchoverAction, members)).toEqual(["pg-2", "pg-3"]);
+  const fetched = plan(switchoverAction, members, "pg-2").steps.flatMap(({ node, effect }) =>
     effect.kind === "run" && effect.secretInput ? [[node, effect.secretInput.node]] : [],
   );
   expect(fetched).toEqual([["pg-1", "pg-2"]]);
@@ -275,21 +275,21 @@ it("keeps a follower's password on its host, and fetches the old primary's only 
 
 it("refuses a rewind or a rebuild that is certain to fail", () => {
   const stopped = load("standby-stopped");
-  const [name = ""] = listTargets(rewind, stopped);
+  const [name = ""] = listTargets(rewindAction, stopped);
   expect(name).toMatch(/^pg-\d$/);
-  expect(listTargets(rewind, change(stopped, "pg-1", { state: { logsHints: false } }))).toEqual([
+  expect(listTargets(rewindAction, change(stopped, "pg-1", { state: { logsHints: false } }))).toEqual([
     `${name} rewind-needs-hints`,
   ]);
   const localOnly = change(stopped, "pg-1", { isLocalOnlyUser: true });
-  expect(listTargets(rewind, localOnly)).toEqual([`${name} rewind-cannot-log-in`]);
-  expect(listTargets(rewind, change(localOnly, "pg-1", { rewindRoles: ["replicator"] }))).toEqual([name]);
+  expect(listTargets(rewindAction, localOnly)).toEqual([`${name} rewind-cannot-log-in`]);
+  expect(listTargets(rewindAction, change(localOnly, "pg-1", { rewindRoles: ["replicator"] }))).toEqual([name]);
   const partial = change(stopped, name, { missingPrograms: ["pg_basebackup"] });
-  expect([listTargets(rewind, partial), listTargets(rebuild, partial)]).toEqual([[name], [`${name} program-missing`]]);
+  expect([listTargets(rewindAction, partial), listTargets(rebuildAction, partial)]).toEqual([[name], [`${name} program-missing`]]);
 });
 
 it("finds the lost primary in a primary_conninfo that lists every host", () => {
   const settings = killed.map(({ site }) => site.settings).reverse();
   const primaryConnection = `host=${settings.map(({ host }) => host).join()} port=${settings.map(({ port }) => port).join()} user=r`;
   const members = ["pg-2", "pg-3"].reduce((all, name) => change(all, name, { state: { primaryConnection } }), killed);
-  expect(lostPrimary(snapshotServers(members))?.member).toBe("pg-1");
+  expect(findFailedPrimary(buildServersSnapshot(members))?.member).toBe("pg-1");
 });

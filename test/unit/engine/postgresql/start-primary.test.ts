@@ -3,23 +3,23 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { sentence } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
 import type { Liveness } from "../../../../main/engine/postgresql/on-disk";
-import { historyScript, parseControlFile, parseHistory } from "../../../../main/engine/postgresql/on-disk";
-import { postgresqlProbes, type PostgresqlProbes, type ServerState } from "../../../../main/engine/postgresql/probes";
-import { failover } from "../../../../main/engine/postgresql/recovery/failover";
-import { postgresqlJudges } from "../../../../main/engine/postgresql/recovery/judges";
+import { buildTimelineHistoryScript, parseControlFile, parseLatestTimeline } from "../../../../main/engine/postgresql/on-disk";
+import { createPostgresqlProbes, type PostgresqlProbes, type ServerState } from "../../../../main/engine/postgresql/probes";
+import { failoverAction } from "../../../../main/engine/postgresql/recovery/failover";
+import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/judges";
 import { startPrimary } from "../../../../main/engine/postgresql/recovery/start-primary";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { snapshotServers } from "../../../../main/engine/postgresql/snapshot";
+import { buildServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { replay } from "../../../../tools/record/case";
 
 type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
 type Members = readonly Member[];
 type Read = Member["readings"];
 
-const parts = { id: "postgresql", settings: postgresqlSettings, probes: postgresqlProbes };
+const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
 
@@ -46,7 +46,7 @@ const onDisk = (members: Members, names: readonly string[], change: Partial<Live
   });
 const unseen = (members: Members, name: string): Members =>
   having(members, [name], (readings) => {
-    const reason = sentence("ssh/unreachable", { node: name });
+    const reason = createMessage("ssh/unreachable", { node: name });
     return {
       ...readings,
       state: { kind: "failed", reason, evidence: readings.state.evidence },
@@ -74,7 +74,7 @@ const killed = closing(
 
 /** Whom it may act on, or the reasons not to. */
 function offered(members: Members): unknown {
-  const snapshot = snapshotServers(members);
+  const snapshot = buildServersSnapshot(members);
   const targets = startPrimary
     .targets(snapshot)
     .flatMap(({ target, objections }) =>
@@ -86,9 +86,9 @@ function offered(members: Members): unknown {
 
 /** Why its step would not be sent. */
 function refusals(members: Members): readonly string[] {
-  const [step] = startPrimary.plan(snapshotServers(killed), "pg-1").steps;
+  const [step] = startPrimary.plan(buildServersSnapshot(killed), "pg-1").steps;
   const judged = (claim: Condition): readonly string[] => {
-    const why = postgresqlJudges[claim.code]?.(snapshotServers(members), claim.facts);
+    const why = postgresqlConditionChecks[claim.code]?.(buildServersSnapshot(members), claim.facts);
     return why == null ? [] : [why.code.replace("postgresql/", "")];
   };
   return [...new Set((step?.preconditions ?? []).flatMap(judged))];
@@ -97,7 +97,7 @@ function refusals(members: Members): readonly string[] {
 describe("starting a stopped primary again", () => {
   it("is offered where every other server shows that nobody took its place, and brings its standbys back", () => {
     expect([offered(inCycle), offered(killed), refusals(killed)]).toEqual([["pg-1"], ["pg-1"], []]);
-    const { steps, goal, warnings } = startPrimary.plan(snapshotServers(killed), "pg-1");
+    const { steps, goal, warnings } = startPrimary.plan(buildServersSnapshot(killed), "pg-1");
     expect(steps.map(({ node, title }) => [node, title.code])).toEqual([["pg-1", "postgresql/step.start"]]);
     expect(goal).toEqual([
       { code: "postgresql/holds.sole-primary", facts: { member: "pg-1" } },
@@ -107,7 +107,7 @@ describe("starting a stopped primary again", () => {
       })),
     ]);
     expect(warnings[0]?.code).toBe("postgresql/warning.recovers-first");
-    const shutDown = startPrimary.plan(snapshotServers(closing(killed, { isShutDown: true })), "pg-1");
+    const shutDown = startPrimary.plan(buildServersSnapshot(closing(killed, { isShutDown: true })), "pg-1");
     expect(shutDown.warnings[0]?.code).toBe("postgresql/warning.was-shut-down");
   });
 
@@ -117,7 +117,7 @@ describe("starting a stopped primary again", () => {
 
   it("does not wait for a standby that did not follow it any more when it ended", () => {
     const long = saying(killed, "pg-3", { receiveBytes: 1 << 24, replayBytes: 1 << 24 });
-    const { goal } = startPrimary.plan(snapshotServers(long), "pg-1");
+    const { goal } = startPrimary.plan(buildServersSnapshot(long), "pg-1");
     expect(goal.map(({ facts }) => facts["member"])).toEqual(["pg-1", "pg-2"]);
   });
 
@@ -211,13 +211,13 @@ describe("starting a stopped primary again", () => {
   it("is a person's risk where a slot tells of a standby that is not kept here", () => {
     const { readings } = inCycle.find(({ site }) => site.member === "pg-1")!;
     const own = readings.liveness.kind === "value" && "keptSlots" in readings.liveness.value;
-    const plan = startPrimary.plan(snapshotServers(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] })), "pg-1");
+    const plan = startPrimary.plan(buildServersSnapshot(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] })), "pg-1");
     expect([own, plan.risk, plan.warnings[0]]).toEqual([
       true,
       "R3",
       { code: "postgresql/warning.slots-of-others", facts: { primary: "pg-1", slots: "slot_far_away" } },
     ]);
-    expect(startPrimary.plan(snapshotServers(killed), "pg-1").risk).toBeUndefined();
+    expect(startPrimary.plan(buildServersSnapshot(killed), "pg-1").risk).toBeUndefined();
   });
 
   it("is a person's risk beside a tool that may promote another server meanwhile", () => {
@@ -225,14 +225,14 @@ describe("starting a stopped primary again", () => {
       ...readings,
       managers: { kind: "value", value: ["repmgrd"], evidence: readings.managers.evidence },
     }));
-    const { risk, warnings } = startPrimary.plan(snapshotServers(managed), "pg-1");
+    const { risk, warnings } = startPrimary.plan(buildServersSnapshot(managed), "pg-1");
     expect([risk, warnings[0]?.code]).toEqual(["R3", "postgresql/warning.other-managers"]);
   });
 });
 
 it("the latest timeline of a server is read from its history files, and is none where they are not seen", () => {
   const data = mkdtempSync(join(tmpdir(), "evenkeel history-"));
-  const told = (): number => parseHistory(execFileSync("/bin/sh", ["-c", historyScript(data)], { encoding: "utf8" }));
+  const told = (): number => parseLatestTimeline(execFileSync("/bin/sh", ["-c", buildTimelineHistoryScript(data)], { encoding: "utf8" }));
   try {
     expect(told).toThrow();
     mkdirSync(join(data, "pg_wal"));
@@ -247,7 +247,7 @@ it("the latest timeline of a server is read from its history files, and is none 
 
 describe("a failover in place of that start", () => {
   const planned = (members: Members): readonly unknown[] => {
-    const { risk, warnings } = failover.plan(snapshotServers(members), "pg-2");
+    const { risk, warnings } = failoverAction.plan(buildServersSnapshot(members), "pg-2");
     return [risk, ...warnings.filter(({ code }) => /lacks|slots-of-others/.test(code)).map(({ facts }) => facts)];
   };
 

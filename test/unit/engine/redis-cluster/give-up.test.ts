@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { redisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
-import { giveUpLostSlots } from "../../../../main/engine/redis-cluster/recovery/give-up";
-import { redisClusterJudges } from "../../../../main/engine/redis-cluster/recovery/judges";
+import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
+import { abandonLostSlotsAction } from "../../../../main/engine/redis-cluster/recovery/give-up";
+import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/judges";
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
-import { snapshotCluster, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
+import { buildRedisClusterSnapshot, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
 import type { KnownNode } from "../../../../main/engine/redis-cluster/topology";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
 
-const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: redisClusterProbes };
+const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
 
@@ -20,7 +20,7 @@ const idOf = (member: string): string => gone.find(({ site }) => site.member ===
 
 /** As recorded, with what a member tells of itself changed. */
 function telling(member: string, change: Partial<KnownNode>): ClusterSnapshot {
-  return snapshotCluster(
+  return buildRedisClusterSnapshot(
     gone.map((one): Members[number] => {
       const { nodes } = one.readings;
       if (one.site.member !== member || nodes.kind !== "value") return one;
@@ -31,7 +31,7 @@ function telling(member: string, change: Partial<KnownNode>): ClusterSnapshot {
 }
 
 const sent = (snapshot: ClusterSnapshot): unknown =>
-  giveUpLostSlots
+  abandonLostSlotsAction
     .plan(snapshot, "r1")
     .steps.map(({ node, effect }) => [
       node,
@@ -41,7 +41,7 @@ const sent = (snapshot: ClusterSnapshot): unknown =>
     ]);
 
 describe("giving up the slots of a shard that is gone", () => {
-  const snapshot = snapshotCluster(gone);
+  const snapshot = buildRedisClusterSnapshot(gone);
 
   it("gives the masters that are left these slots and no others, each above the epoch of the one that is gone", () => {
     expect(sent(snapshot)).toEqual([
@@ -51,7 +51,7 @@ describe("giving up the slots of a shard that is gone", () => {
   });
 
   it("is done only when the masters that are left own what they owned before as well", () => {
-    const { goal } = giveUpLostSlots.plan(snapshot, "r1");
+    const { goal } = abandonLostSlotsAction.plan(snapshot, "r1");
     const owns = goal.filter(({ code }) => code === "redis-cluster/holds.owns").map(({ facts }) => facts);
     expect(owns).toEqual([
       { member: "r2", slots: "5461-10922" },
@@ -70,7 +70,7 @@ describe("giving up the slots of a shard that is gone", () => {
   });
 
   it("goes on with what is left once a part is given, and not with what somebody serves", () => {
-    const judge = redisClusterJudges["redis-cluster/holds.unserved"]!;
+    const judge = redisClusterEvaluators["redis-cluster/holds.unserved"]!;
     const half = telling("r2", {
       ranges: [
         { from: 0, to: 2730 },
@@ -82,6 +82,6 @@ describe("giving up the slots of a shard that is gone", () => {
     expect(judge(snapshot, { slots: "0-2730" })).toBeNull();
     const copied = telling("r4", { masterId: idOf("r1") });
     expect(judge(copied, { slots: "0-2730" })?.code).toBe("redis-cluster/a-copy-lives");
-    expect(giveUpLostSlots.objections(copied).map(({ code }) => code)).toEqual(["redis-cluster/a-copy-lives"]);
+    expect(abandonLostSlotsAction.objections(copied).map(({ code }) => code)).toEqual(["redis-cluster/a-copy-lives"]);
   });
 });

@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { isLost } from "../../../../main/engine/redis-cluster/health/shards";
-import { redisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
+import { isShardMasterDown } from "../../../../main/engine/redis-cluster/health/shards";
+import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
-import { snapshotCluster } from "../../../../main/engine/redis-cluster/snapshot";
-import { redisClusterJudges } from "../../../../main/engine/redis-cluster/recovery/judges";
-import { restartNode, startNode } from "../../../../main/engine/redis-cluster/recovery/restart";
+import { buildRedisClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
+import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/judges";
+import { restartNodeAction, startNodeAction } from "../../../../main/engine/redis-cluster/recovery/restart";
 import type { KnownNode } from "../../../../main/engine/redis-cluster/topology";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
 
-const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: redisClusterProbes };
+const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 /** The recording of a killed master, whose host says that nothing runs; how the others know it is changed. */
 const killed: Members = replay(
   parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
@@ -22,7 +22,7 @@ const victim = "r1";
 /** The names of masters that are lost where the viewers know the victim so. */
 function lost(change: (viewer: string) => Partial<KnownNode>, members: Members = killed): readonly string[] {
   const id = killed.find(({ site }) => site.member === victim)?.site.settings.nodeId;
-  const snapshot = snapshotCluster(
+  const snapshot = buildRedisClusterSnapshot(
     members.map((one): Members[number] => {
       const { nodes } = one.readings;
       if (nodes.kind !== "value") return one;
@@ -30,7 +30,7 @@ function lost(change: (viewer: string) => Partial<KnownNode>, members: Members =
       return { ...one, readings: { ...one.readings, nodes: { ...nodes, value } } };
     }),
   );
-  return snapshot.shards.filter((shard) => isLost(snapshot, shard)).map(({ master }) => master.id.slice(0, 4));
+  return snapshot.shards.filter((shard) => isShardMasterDown(snapshot, shard)).map(({ master }) => master.id.slice(0, 4));
 }
 
 describe("a master that its host says is stopped", () => {
@@ -73,7 +73,7 @@ function lookedAt(members: Members, usesAppendOnlyFile: boolean): Members {
 
 describe("restarting the only copy of a shard that is left", () => {
   const warned = (members: Members, target: string): unknown => {
-    const { risk, warnings } = restartNode.plan(snapshotCluster(members), target);
+    const { risk, warnings } = restartNodeAction.plan(buildRedisClusterSnapshot(members), target);
     return [risk, warnings.map(({ code }) => code)];
   };
   const hung = killed.map((one): Members[number] => {
@@ -109,7 +109,7 @@ describe("restarting the only copy of a shard that is left", () => {
 
 describe("starting a master whose shard nobody took over", () => {
   const warned = (members: Members): unknown => {
-    const { risk, warnings } = startNode.plan(snapshotCluster(members), victim);
+    const { risk, warnings } = startNodeAction.plan(buildRedisClusterSnapshot(members), victim);
     return [risk, warnings.map(({ code }) => code)];
   };
   it("may lose the shard's data where nothing shows that it keeps them on disk", () => {
@@ -143,12 +143,12 @@ describe("starting a master whose shard nobody took over", () => {
 describe("a former master that was started again", () => {
   it("has not joined while it claims the slots of the one that took its place", () => {
     const joined = (members: Members): string | undefined =>
-      redisClusterJudges["redis-cluster/holds.joined"]?.(snapshotCluster(members), { member: victim })?.code;
+      redisClusterEvaluators["redis-cluster/holds.joined"]?.(buildRedisClusterSnapshot(members), { member: victim })?.code;
     const healthy: Members = replay(
       parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
       "healthy",
     );
-    const ranges = snapshotCluster(healthy).nodes.find(({ member }) => member === victim)?.own?.ranges ?? [];
+    const ranges = buildRedisClusterSnapshot(healthy).nodes.find(({ member }) => member === victim)?.own?.ranges ?? [];
     const replaced = healthy.map((one): Members[number] => {
       const { nodes } = one.readings;
       if (one.site.member !== "r5" || nodes.kind !== "value") return one;

@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { redisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
-import { forcedFailover } from "../../../../main/engine/redis-cluster/recovery/failover";
-import { redisClusterJudges } from "../../../../main/engine/redis-cluster/recovery/judges";
+import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
+import { forcedFailoverAction } from "../../../../main/engine/redis-cluster/recovery/failover";
+import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/judges";
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
-import { isEligible, snapshotCluster, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
-import { parseInfo, type RedisInfo } from "../../../../main/probe/parse/redis-info";
+import { canAutoFailOver, buildRedisClusterSnapshot, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
+import { parseRedisInfo, type RedisInfo } from "../../../../main/probe/parse/redis-info";
 import { readResponse, replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
 
-const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: redisClusterProbes };
+const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
 
 /** As recorded, with the only replica of the killed master told to have been without a link for so long, and to hold so many keys. */
 function copy(members: Members, linkDownSeconds: number | null, keyCount: number): ClusterSnapshot {
-  return snapshotCluster(
+  return buildRedisClusterSnapshot(
     members.map((one): Members[number] => {
       const { info } = one.readings;
       if (info.kind !== "value" || info.value.replication?.role !== "replica" || info.value.replication.isLinkUp)
@@ -31,14 +31,14 @@ function copy(members: Members, linkDownSeconds: number | null, keyCount: number
 }
 
 const planned = (snapshot: ClusterSnapshot): unknown => {
-  const { risk, warnings } = forcedFailover.plan(snapshot, "r5");
+  const { risk, warnings } = forcedFailoverAction.plan(snapshot, "r5");
   // What keeps the old master down is told beside it.
   return [risk, warnings.map(({ code }) => code).filter((code) => code !== "redis-cluster/warning.may-be-started")];
 };
 const eligible = ({ shards, ...rest }: ClusterSnapshot): readonly boolean[] =>
   shards.flatMap(({ master, replicas }) =>
     // The recording keeps replicas from taking over by themselves.
-    master.failure === "agreed" ? replicas.map((one) => isEligible({ shards, ...rest }, { ...one, flags: [] })) : [],
+    master.failure === "agreed" ? replicas.map((one) => canAutoFailOver({ shards, ...rest }, { ...one, flags: [] })) : [],
   );
 
 /**
@@ -52,7 +52,7 @@ function printedByOlder(linkDownSeconds: number): RedisInfo {
     `master_link_down_since_seconds:${String(linkDownSeconds)}`,
   );
   expect(older).not.toBe(raw);
-  return parseInfo(older);
+  return parseRedisInfo(older);
 }
 
 const linkDown = ({ replication }: RedisInfo): number | null | undefined =>
@@ -74,7 +74,7 @@ describe("a forced failover to the only replica of a killed master", () => {
   const stale = recorded("replica-stale");
 
   it("may lose data where its link was lost longer ago than Redis lets pass, and is not called eligible", () => {
-    const snapshot = snapshotCluster(stale);
+    const snapshot = buildRedisClusterSnapshot(stale);
     expect(planned(snapshot)).toEqual(["R3", ["redis-cluster/warning.old-copy"]]);
     expect(eligible(snapshot)).toEqual([false]);
   });
@@ -87,9 +87,9 @@ describe("a forced failover to the only replica of a killed master", () => {
   });
 
   it("is not carried out as the usual one once the link has been down for too long", () => {
-    const { steps } = forcedFailover.plan(copy(stale, 16, 100), "r5");
+    const { steps } = forcedFailoverAction.plan(copy(stale, 16, 100), "r5");
     const claim = steps.at(-1)?.preconditions.find(({ code }) => code === "redis-cluster/holds.holds-copy");
-    const judge = redisClusterJudges["redis-cluster/holds.holds-copy"]!;
+    const judge = redisClusterEvaluators["redis-cluster/holds.holds-copy"]!;
     expect(judge(copy(stale, 16, 100), claim?.facts ?? {})).toBeNull();
     expect(judge(copy(stale, 17, 100), claim?.facts ?? {})?.code).toBe("redis-cluster/copy-is");
   });
@@ -97,8 +97,8 @@ describe("a forced failover to the only replica of a killed master", () => {
   it("is refused where the replica was never linked and holds nothing, and may lose data where its files gave it some", () => {
     const empty = recorded("replica-never-linked");
     const objections = (snapshot: ClusterSnapshot): readonly string[] =>
-      forcedFailover.targets(snapshot).flatMap((one) => one.objections.map(({ code }) => code));
-    expect(objections(snapshotCluster(empty))).toEqual(["redis-cluster/never-copied"]);
+      forcedFailoverAction.targets(snapshot).flatMap((one) => one.objections.map(({ code }) => code));
+    expect(objections(buildRedisClusterSnapshot(empty))).toEqual(["redis-cluster/never-copied"]);
     expect(objections(copy(empty, null, 100))).toEqual([]);
     expect(planned(copy(empty, null, 100))).toEqual(["R3", ["redis-cluster/warning.never-linked"]]);
     expect(eligible(copy(empty, null, 100))).toEqual([false]);

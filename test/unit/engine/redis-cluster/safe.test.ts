@@ -1,31 +1,31 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { redisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
-import { forgetNode } from "../../../../main/engine/redis-cluster/recovery/forget";
-import { redisClusterJudges } from "../../../../main/engine/redis-cluster/recovery/judges";
-import { rebalanceBySlots } from "../../../../main/engine/redis-cluster/recovery/slots";
+import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
+import { forgetNodeAction } from "../../../../main/engine/redis-cluster/recovery/forget";
+import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/judges";
+import { rebalanceBySlotsAction } from "../../../../main/engine/redis-cluster/recovery/slots";
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
-import { snapshotCluster, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
+import { buildRedisClusterSnapshot, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
 import type { Condition } from "../../../../main/engine/engine";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
 
-const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: redisClusterProbes };
+const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
 /** What the snapshot shows instead of these claims. */
 const instead = (snapshot: ClusterSnapshot, claims: readonly Condition[]): readonly string[] =>
-  claims.flatMap(({ code, facts }) => redisClusterJudges[code]?.(snapshot, facts)?.code ?? []);
+  claims.flatMap(({ code, facts }) => redisClusterEvaluators[code]?.(snapshot, facts)?.code ?? []);
 
 describe("forgetting a dead node", () => {
   const killed = recorded("replica-killed");
-  const snapshot = snapshotCluster(killed);
+  const snapshot = buildRedisClusterSnapshot(killed);
   const target = snapshot.nodes.find(({ standing }) => standing.kind === "stopped");
-  const { steps } = forgetNode.plan(snapshot, target?.member ?? "");
+  const { steps } = forgetNodeAction.plan(snapshot, target?.member ?? "");
 
   it("is not gone on with once one member hears it again", () => {
-    const heard = snapshotCluster(
+    const heard = buildRedisClusterSnapshot(
       killed.map((one): Members[number] => {
         const { nodes } = one.readings;
         if (one.site.member !== "r6" || nodes.kind !== "value") return one;
@@ -43,7 +43,7 @@ describe("forgetting a dead node", () => {
   });
 
   it("is not gone on with once it runs again", () => {
-    const back = snapshotCluster(
+    const back = buildRedisClusterSnapshot(
       killed.map((one): Members[number] => {
         const { liveness } = one.readings;
         if (one.site.member !== target?.member || liveness.kind !== "value") return one;
@@ -58,10 +58,10 @@ describe("forgetting a dead node", () => {
 
 describe("moving slots to a master with a memory limit", () => {
   const unbalanced = recorded("healthy-unbalanced");
-  const { steps } = rebalanceBySlots.plan(snapshotCluster(unbalanced), "all masters");
+  const { steps } = rebalanceBySlotsAction.plan(buildRedisClusterSnapshot(unbalanced), "all masters");
   /** Every server has a limit of this share over what it uses. */
   const limited = (share: number): ClusterSnapshot =>
-    snapshotCluster(
+    buildRedisClusterSnapshot(
       unbalanced.map((one): Members[number] => {
         const { info } = one.readings;
         if (info.kind !== "value" || info.value.memory === null) return one;
@@ -72,16 +72,16 @@ describe("moving slots to a master with a memory limit", () => {
 
   it("is not begun where all that is to come would fill it", () => {
     const objections = (snapshot: ClusterSnapshot): readonly string[] =>
-      rebalanceBySlots.objections(snapshot).map(({ code }) => code);
-    expect(objections(snapshotCluster(unbalanced))).toEqual([]);
+      rebalanceBySlotsAction.objections(snapshot).map(({ code }) => code);
+    expect(objections(buildRedisClusterSnapshot(unbalanced))).toEqual([]);
     expect(objections(limited(10))).toEqual([]);
     expect(objections(limited(1.1))).toEqual(["redis-cluster/no-room"]);
-    expect(objections(snapshotCluster(recorded("no-room")))).toEqual(["redis-cluster/no-room"]);
+    expect(objections(buildRedisClusterSnapshot(recorded("no-room")))).toEqual(["redis-cluster/no-room"]);
   });
 
   it("looks for room before every chunk", () => {
     const [first] = steps;
-    expect(instead(snapshotCluster(unbalanced), first?.preconditions ?? [])).toEqual([]);
+    expect(instead(buildRedisClusterSnapshot(unbalanced), first?.preconditions ?? [])).toEqual([]);
     expect(instead(limited(10), first?.preconditions ?? [])).toEqual([]);
     for (const { preconditions } of steps)
       expect(instead(limited(1.1), preconditions)).toContain("redis-cluster/no-room");

@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { redisSentinelHealth } from "../../../../main/engine/redis-sentinel/health";
-import { redisSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
+import { sentinelHealthRules } from "../../../../main/engine/redis-sentinel/health";
+import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
-import { isEligible, snapshotSentinels } from "../../../../main/engine/redis-sentinel/snapshot";
-import type { WatchedMaster, WatchedReplica } from "../../../../main/engine/redis-sentinel/watched";
+import { isPromotableReplica, buildSentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
+import type { SentinelMasterEntry, SentinelReplicaEntry } from "../../../../main/engine/redis-sentinel/watched";
 import type { RedisInfo } from "../../../../main/probe/parse/redis-info";
 import type { Reading } from "../../../../main/probe/probe";
 import { replay } from "../../../../tools/record/case";
 
 type Member = MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>;
 
-const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: redisSentinelProbes };
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 /** The master was killed a moment ago: links are down, and the sentinels have not yet held it down. */
 const killed: readonly Member[] = replay(
   parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
@@ -48,8 +48,8 @@ function over<T>(reading: Reading<T> | undefined, change: (value: T) => T): { re
 
 /** As recorded, but with the master's host not seen, and what sentinels and replicas tell changed. */
 function masterUnseen(changes: {
-  readonly master?: Partial<WatchedMaster>;
-  readonly replica?: Partial<WatchedReplica>;
+  readonly master?: Partial<SentinelMasterEntry>;
+  readonly replica?: Partial<SentinelReplicaEntry>;
   readonly linkDownSeconds?: number | null;
 }): readonly Member[] {
   return killed.map((one): Member => {
@@ -75,8 +75,8 @@ function masterUnseen(changes: {
 }
 
 function eligible(members: readonly Member[]): readonly string[] {
-  const snapshot = snapshotSentinels(members);
-  return snapshot.data.filter((one) => isEligible(snapshot, one)).map(({ member }) => member);
+  const snapshot = buildSentinelSnapshot(members);
+  return snapshot.data.filter((one) => isPromotableReplica(snapshot, one)).map(({ member }) => member);
 }
 
 const replicas = killed.filter((one) => !isSentinel(one) && !isGone(one)).map(({ site }) => site.member);
@@ -113,8 +113,8 @@ describe("a replica whose link is down", () => {
   it("is not told to be good or bad while no sentinel is seen", () => {
     const members = killed.map((one) => (isGone(one) || isSentinel(one) ? unseen(one) : one));
     expect(eligible(members)).toEqual([]);
-    const rule = redisSentinelHealth.find(({ code }) => code === "redis-sentinel/NoGoodReplica");
-    expect(rule?.find(snapshotSentinels(members))).toMatchObject([
+    const rule = sentinelHealthRules.find(({ code }) => code === "redis-sentinel/NoGoodReplica");
+    expect(rule?.find(buildSentinelSnapshot(members))).toMatchObject([
       { cannotTell: { code: "redis-sentinel/not-all-seen" } },
     ]);
   });

@@ -1,27 +1,27 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { redisSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
-import { failover, failoverAfterLoss } from "../../../../main/engine/redis-sentinel/recovery/failover";
-import { redisSentinelJudges } from "../../../../main/engine/redis-sentinel/recovery/judges";
+import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
+import { sentinelFailoverAction, emergencyFailoverAction } from "../../../../main/engine/redis-sentinel/recovery/failover";
+import { redisSentinelEvaluators } from "../../../../main/engine/redis-sentinel/recovery/judges";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import {
-  mastersOf,
-  replicasOf,
-  snapshotSentinels,
+  listMasters,
+  listReplicas,
+  buildSentinelSnapshot,
   type SentinelSnapshot,
 } from "../../../../main/engine/redis-sentinel/snapshot";
-import type { WatchedMaster } from "../../../../main/engine/redis-sentinel/watched";
+import type { SentinelMasterEntry } from "../../../../main/engine/redis-sentinel/watched";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[];
 
-const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: redisSentinelProbes };
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 /** Recordings of real sentinels; what is changed in them is what no lab shows on demand. */
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 
 /** As the sentinels tell it, with some of it told otherwise. */
-function told(members: Members, change: (master: WatchedMaster, node: string) => Partial<WatchedMaster>): Members {
+function told(members: Members, change: (master: SentinelMasterEntry, node: string) => Partial<SentinelMasterEntry>): Members {
   return members.map((one): Members[number] => {
     const { master } = one.readings;
     if (master?.kind !== "value") return one;
@@ -32,31 +32,31 @@ function told(members: Members, change: (master: WatchedMaster, node: string) =>
 
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
 const targetCodes = (snapshot: SentinelSnapshot): readonly (readonly string[])[] =>
-  failoverAfterLoss.targets(snapshot).map(({ objections }) => codes(objections));
+  emergencyFailoverAction.targets(snapshot).map(({ objections }) => codes(objections));
 
 describe("a failover that is asked for", () => {
   it("is refused while a sentinel does not know of the last one: what it did would be outvoted", () => {
     const healthy = recorded("healthy");
     const behind = told(healthy, ({ configEpoch }, node) => ({ configEpoch: configEpoch + (node === "s3" ? 0 : 1) }));
-    expect(codes(failover.objections(snapshotSentinels(healthy)))).toEqual([]);
-    expect(codes(failover.objections(snapshotSentinels(behind)))).toEqual(["redis-sentinel/knows-earlier"]);
+    expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(healthy)))).toEqual([]);
+    expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(behind)))).toEqual(["redis-sentinel/knows-earlier"]);
   });
 
   it("is refused while a server may be promoted that is not seen from here", () => {
-    expect(codes(failover.objections(snapshotSentinels(recorded("refused"))))).toEqual([
+    expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(recorded("refused"))))).toEqual([
       "redis-sentinel/promotable-unseen",
     ]);
     const unknown = recorded("healthy").filter(({ site }) => site.node !== "s3" || site.settings.kind !== "data");
-    expect(failover.objections(snapshotSentinels(unknown))).toMatchObject([
+    expect(sentinelFailoverAction.objections(buildSentinelSnapshot(unknown))).toMatchObject([
       { code: "redis-sentinel/promotable-unseen", facts: { members: expect.stringMatching(/:6379$/) as string } },
     ]);
   });
 
   it("is refused while the replica that its priority puts first is far behind, though another is not", () => {
     const healthy = recorded("healthy");
-    const first = replicasOf(snapshotSentinels(healthy))[0]?.member ?? "";
+    const first = listReplicas(buildSentinelSnapshot(healthy))[0]?.member ?? "";
     const preferring = (priority: number): SentinelSnapshot =>
-      snapshotSentinels(
+      buildSentinelSnapshot(
         healthy.map((one): Members[number] => {
           const { info } = one.readings;
           if (one.site.member !== first || info.kind !== "value" || info.value.replication?.role !== "replica")
@@ -65,16 +65,16 @@ describe("a failover that is asked for", () => {
           return { ...one, readings: { ...one.readings, info: { ...info, value: { ...info.value, replication } } } };
         }),
       );
-    expect(failover.objections(preferring(10))).toMatchObject([
+    expect(sentinelFailoverAction.objections(preferring(10))).toMatchObject([
       { code: "redis-sentinel/preferred-behind", facts: { members: first } },
     ]);
-    expect(codes(failover.objections(preferring(200)))).toEqual([]);
+    expect(codes(sentinelFailoverAction.objections(preferring(200)))).toEqual([]);
   });
 
   it("holds writes back for no longer than it says, and lets them go on wherever it ends before the failover", () => {
-    const snapshot = snapshotSentinels(told(recorded("healthy"), () => ({ downAfterMs: 30_000 })));
-    const target = failover.targets(snapshot)[0]?.target ?? "";
-    const { steps, warnings } = failover.plan(snapshot, target);
+    const snapshot = buildSentinelSnapshot(told(recorded("healthy"), () => ({ downAfterMs: 30_000 })));
+    const target = sentinelFailoverAction.targets(snapshot)[0]?.target ?? "";
+    const { steps, warnings } = sentinelFailoverAction.plan(snapshot, target);
     const heldMs = [...JSON.stringify(steps.map(({ effect }) => effect)).matchAll(/"PAUSE","(\d+)","WRITE"/g)].map(
       ([, forMs]) => Number(forMs),
     );
@@ -87,10 +87,10 @@ describe("a failover that is asked for", () => {
 
   it("raises a short down-after-milliseconds above the pause, and restores each sentinel's own value", () => {
     const downAfter = { s1: 3_000, s2: 4_000, s3: 90_000 };
-    const snapshot = snapshotSentinels(
+    const snapshot = buildSentinelSnapshot(
       told(recorded("healthy"), (_, node) => ({ downAfterMs: downAfter[node as "s1"] })),
     );
-    const { steps } = failover.plan(snapshot, failover.targets(snapshot)[0]!.target);
+    const { steps } = sentinelFailoverAction.plan(snapshot, sentinelFailoverAction.targets(snapshot)[0]!.target);
     const listValues = (effect: unknown) =>
       [...JSON.stringify(effect).matchAll(/"down-after-milliseconds","(\d+)"/g)].map(([, ms]) => Number(ms));
     expect(listValues(steps[0]?.effect)).toEqual([60_000, 60_000, 90_000]);
@@ -99,50 +99,50 @@ describe("a failover that is asked for", () => {
   });
 
   it("does not resume writes on the old master beside another master", () => {
-    const healthy = snapshotSentinels(recorded("healthy"));
-    const { steps } = failover.plan(healthy, failover.targets(healthy)[0]!.target);
+    const healthy = buildSentinelSnapshot(recorded("healthy"));
+    const { steps } = sentinelFailoverAction.plan(healthy, sentinelFailoverAction.targets(healthy)[0]!.target);
     const undo = steps.find(({ title }) => title.code === "redis-sentinel/step.hold")?.undo;
     const [condition] = undo?.kind === "by" ? undo.preconditions : [];
-    const check = redisSentinelJudges[condition!.code]!;
+    const check = redisSentinelEvaluators[condition!.code]!;
     expect(check(healthy, condition!.facts)).toBeNull();
-    const split = snapshotSentinels(recorded("split-view"));
-    expect(mastersOf(split).map(({ member }) => check(split, { member })?.code)).toEqual(
+    const split = buildSentinelSnapshot(recorded("split-view"));
+    expect(listMasters(split).map(({ member }) => check(split, { member })?.code)).toEqual(
       Array(2).fill("redis-sentinel/masters-are"),
     );
   });
 
   it("is done only when every sentinel knows of a later one", () => {
     const after = recorded("after-master-killed");
-    const snapshot = snapshotSentinels(after);
+    const snapshot = buildSentinelSnapshot(after);
     const lost = snapshot.data.find(({ standing }) => standing.kind === "stopped")?.member ?? "";
     const { configEpoch = 0 } = snapshot.told ?? {};
-    const moved = redisSentinelJudges["redis-sentinel/holds.moved-on"]!;
+    const moved = redisSentinelEvaluators["redis-sentinel/holds.moved-on"]!;
     expect(moved(snapshot, { member: lost, configEpoch: configEpoch - 1 })).toBeNull();
     expect(moved(snapshot, { member: lost, configEpoch })?.code).toBe("redis-sentinel/not-moved-on");
     const lagging = told(after, (master, node) => ({ configEpoch: master.configEpoch - (node === "s3" ? 1 : 0) }));
-    expect(moved(snapshotSentinels(lagging), { member: lost, configEpoch: configEpoch - 1 })).not.toBeNull();
+    expect(moved(buildSentinelSnapshot(lagging), { member: lost, configEpoch: configEpoch - 1 })).not.toBeNull();
   });
 });
 
 describe("a failover without a vote", () => {
   it("is refused while a sentinel still hears the master that its host calls stopped", () => {
     const killed = recorded("no-quorum-master-killed");
-    expect(targetCodes(snapshotSentinels(killed))).toEqual([[]]);
+    expect(targetCodes(buildSentinelSnapshot(killed))).toEqual([[]]);
     const heard = told(killed, () => ({ flags: ["master"] }));
-    expect(targetCodes(snapshotSentinels(heard))).toEqual([["redis-sentinel/hears-it"]]);
+    expect(targetCodes(buildSentinelSnapshot(heard))).toEqual([["redis-sentinel/hears-it"]]);
   });
 
   it("is asked of a sentinel that knows of the latest failover", () => {
     const killed = recorded("master-killed");
     const behind = told(killed, ({ configEpoch }, node) => ({ configEpoch: configEpoch + (node === "s3" ? 1 : 0) }));
-    const [target = ""] = failoverAfterLoss.targets(snapshotSentinels(behind)).map((one) => one.target);
-    expect(failoverAfterLoss.plan(snapshotSentinels(behind), target).steps.at(-1)?.node).toBe("s3");
+    const [target = ""] = emergencyFailoverAction.targets(buildSentinelSnapshot(behind)).map((one) => one.target);
+    expect(emergencyFailoverAction.plan(buildSentinelSnapshot(behind), target).steps.at(-1)?.node).toBe("s3");
   });
 
   it("waits with the failover until the sentinel would promote somebody, and judges the master's end by the master alone", () => {
-    const killed = snapshotSentinels(recorded("no-quorum-master-killed"));
-    const [target = ""] = failoverAfterLoss.targets(killed).map((one) => one.target);
-    const { steps } = failoverAfterLoss.plan(killed, target);
+    const killed = buildSentinelSnapshot(recorded("no-quorum-master-killed"));
+    const [target = ""] = emergencyFailoverAction.targets(killed).map((one) => one.target);
+    const { steps } = emergencyFailoverAction.plan(killed, target);
     const waiting = steps.map(({ postconditions, awaited = [] }) =>
       [postconditions, awaited].map((claims) => claims.some(({ code }) => code === "redis-sentinel/holds.promotable")),
     );

@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { redisSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
-import { forgetGhosts } from "../../../../main/engine/redis-sentinel/recovery/forget";
+import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
+import { forgetStaleEntriesAction } from "../../../../main/engine/redis-sentinel/recovery/forget";
 import { holds } from "../../../../main/engine/redis-sentinel/recovery/judges";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
-import { soleMaster, snapshotSentinels, type SentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
+import { findSoleMaster, buildSentinelSnapshot, type SentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
 import { replay } from "../../../../tools/record/case";
 
-const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: redisSentinelProbes };
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 const recorded = (name: string): readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
   replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 const codes = (snapshot: SentinelSnapshot): readonly string[] =>
-  forgetGhosts.objections(snapshot).map(({ code }) => code);
+  forgetStaleEntriesAction.objections(snapshot).map(({ code }) => code);
 
 describe("letting the sentinels forget the dead", () => {
   const members = recorded("after-master-killed");
-  const snapshot = snapshotSentinels(members);
-  const master = soleMaster(snapshot)?.member;
+  const snapshot = buildSentinelSnapshot(members);
+  const master = findSoleMaster(snapshot)?.member;
 
   it("is allowed where the dead one is gone and a replica serves", () => {
     expect(codes(snapshot)).toEqual([]);
@@ -24,7 +24,7 @@ describe("letting the sentinels forget the dead", () => {
 
   it("is refused where no replica serves", () => {
     const alone = members.filter(({ site }) => site.settings.kind !== "data" || site.member === master);
-    expect(codes(snapshotSentinels(alone))).toContain("redis-sentinel/nobody-copies");
+    expect(codes(buildSentinelSnapshot(alone))).toContain("redis-sentinel/nobody-copies");
   });
 
   it("is refused where the one held for dead serves here", () => {
@@ -33,7 +33,7 @@ describe("letting the sentinels forget the dead", () => {
     if (gone === undefined || serving === undefined) throw new Error("the recording has no dead member");
     const data = snapshot.data.map((one) => (one === gone ? { ...one, standing: serving } : one));
     const back = { ...snapshot, data: data.filter(({ member }) => member !== master), members: data };
-    expect(forgetGhosts.objections(back)).toMatchObject(
+    expect(forgetStaleEntriesAction.objections(back)).toMatchObject(
       expect.arrayContaining([{ code: "redis-sentinel/dead-serves", facts: { members: gone.member } }]) as unknown[],
     );
   });
@@ -41,18 +41,18 @@ describe("letting the sentinels forget the dead", () => {
 
 describe("a former master that the sentinels forget", () => {
   it("is kept down first, for nobody would make it a replica again", () => {
-    const snapshot = snapshotSentinels(recorded("after-master-killed"));
+    const snapshot = buildSentinelSnapshot(recorded("after-master-killed"));
     const gone = snapshot.data.find(({ standing }) => standing.kind === "stopped")?.member ?? "";
-    const { steps, goal } = forgetGhosts.plan(snapshot, "all that are dead");
+    const { steps, goal } = forgetStaleEntriesAction.plan(snapshot, "all that are dead");
     expect(steps[0]?.title).toMatchObject({ code: "redis-sentinel/step.keepDown", facts: { member: gone } });
     expect(steps.at(-1)?.preconditions).toContainEqual(holds.stopped(gone));
     expect(goal).toContainEqual(holds.stopped(gone));
   });
 
   it("is not forgotten while it hangs, for it may wake", () => {
-    const hung = snapshotSentinels(recorded("master-hung"));
+    const hung = buildSentinelSnapshot(recorded("master-hung"));
     const member = hung.data.find(({ standing }) => standing.kind === "hung")?.member;
-    expect(forgetGhosts.objections(hung)).toContainEqual({
+    expect(forgetStaleEntriesAction.objections(hung)).toContainEqual({
       code: "redis-sentinel/not-proven-stopped",
       facts: { member },
     });

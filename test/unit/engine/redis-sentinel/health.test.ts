@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import type { Engine, MemberReadings, DoubtfulDetection } from "../../../../main/engine/engine";
-import { redisSentinelHealth } from "../../../../main/engine/redis-sentinel/health";
-import { redisSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
+import type { Engine, MemberReadings, TentativeDetection } from "../../../../main/engine/engine";
+import { sentinelHealthRules } from "../../../../main/engine/redis-sentinel/health";
+import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
-import { snapshotSentinels } from "../../../../main/engine/redis-sentinel/snapshot";
+import { buildSentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[];
 
-const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: redisSentinelProbes };
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 
@@ -22,14 +22,14 @@ function toldAt(members: Members, address: string, flags: readonly string[] = ["
   });
 }
 
-function undetermined(members: Members): readonly DoubtfulDetection[] {
-  const rule = redisSentinelHealth.find(({ code }) => code === "redis-sentinel/MasterUntold");
-  return rule?.find(snapshotSentinels(members)) ?? [];
+function undetermined(members: Members): readonly TentativeDetection[] {
+  const rule = sentinelHealthRules.find(({ code }) => code === "redis-sentinel/MasterUntold");
+  return rule?.find(buildSentinelSnapshot(members)) ?? [];
 }
 
 describe("a server that says it is the master while the sentinels tell another", () => {
   const healthy = recorded("healthy");
-  const { data, told } = snapshotSentinels(healthy);
+  const { data, told } = buildSentinelSnapshot(healthy);
   const master = data.find(({ site }) => site.settings.announced === told?.address)?.member;
   const other = data.find(({ member }) => member !== master);
   const elsewhere = other?.site.settings.announced ?? "";
@@ -70,10 +70,10 @@ describe("a server that says it is the master while the sentinels tell another",
 });
 
 describe("sentinels that do not know each other", () => {
-  const unknown = (members: Members): readonly DoubtfulDetection[] =>
-    redisSentinelHealth
+  const unknown = (members: Members): readonly TentativeDetection[] =>
+    sentinelHealthRules
       .find(({ code }) => code === "redis-sentinel/SentinelsUnknown")
-      ?.find(snapshotSentinels(members)) ?? [];
+      ?.find(buildSentinelSnapshot(members)) ?? [];
 
   /** As recorded, but so long after their start, and each sentinel knows so many others. */
   const knowing = (otherSentinelCount: number, uptimeSeconds: number): Members =>
@@ -100,8 +100,8 @@ describe("sentinels that do not know each other", () => {
 });
 
 describe("no master among the servers of the inventory", () => {
-  const noMaster = (members: Members): readonly DoubtfulDetection[] =>
-    redisSentinelHealth.find(({ code }) => code === "redis-sentinel/NoMaster")?.find(snapshotSentinels(members)) ?? [];
+  const noMaster = (members: Members): readonly TentativeDetection[] =>
+    sentinelHealthRules.find(({ code }) => code === "redis-sentinel/NoMaster")?.find(buildSentinelSnapshot(members)) ?? [];
 
   it("is a doubt where the sentinels tell of one that nobody asks", () => {
     const sentinels = recorded("healthy").filter(({ readings }) => readings.master?.kind === "value");
@@ -111,7 +111,7 @@ describe("no master among the servers of the inventory", () => {
 });
 
 describe("a member that the sentinels report and that is not monitored", () => {
-  const rule = redisSentinelHealth.find(({ code }) => code === "discover/MemberNotMonitored")!;
+  const rule = sentinelHealthRules.find(({ code }) => code === "discover/MemberNotMonitored")!;
 
   it.each([
     ["s1:6379", /\.21:6379$/],
@@ -119,7 +119,7 @@ describe("a member that the sentinels report and that is not monitored", () => {
     ["s3", /\.23:26379$/],
   ])("is a finding when %s is left out", (member, address) => {
     const members = recorded("healthy").filter(({ site }) => site.member !== member);
-    expect(rule.find(snapshotSentinels(members))).toMatchObject([
+    expect(rule.find(buildSentinelSnapshot(members))).toMatchObject([
       { facts: { address: expect.stringMatching(address) } },
     ]);
   });

@@ -1,46 +1,46 @@
 import { describe, expect, it } from "vitest";
 import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
-import { redisSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
-import { restartMember, startMember } from "../../../../main/engine/redis-sentinel/recovery/restart";
-import { holds, redisSentinelJudges } from "../../../../main/engine/redis-sentinel/recovery/judges";
+import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
+import { restartMemberAction, startMemberAction } from "../../../../main/engine/redis-sentinel/recovery/restart";
+import { holds, redisSentinelEvaluators } from "../../../../main/engine/redis-sentinel/recovery/judges";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import {
-  mastersOf,
-  replicasOf,
-  snapshotSentinels,
+  listMasters,
+  listReplicas,
+  buildSentinelSnapshot,
   type SentinelSnapshot,
 } from "../../../../main/engine/redis-sentinel/snapshot";
 import { replay } from "../../../../tools/record/case";
 
-const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: redisSentinelProbes };
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 const recorded = (name: string): readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
   replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 
 const stoppedIn = (snapshot: SentinelSnapshot): string =>
   snapshot.data.find(({ standing }) => standing.kind === "stopped")?.member ?? "";
 const warned = (snapshot: SentinelSnapshot): readonly string[] =>
-  startMember.plan(snapshot, stoppedIn(snapshot)).warnings.map(({ code }) => code);
+  startMemberAction.plan(snapshot, stoppedIn(snapshot)).warnings.map(({ code }) => code);
 
 describe("starting a data server of the sentinels", () => {
-  const killed = snapshotSentinels(recorded("no-quorum-master-killed"));
+  const killed = buildSentinelSnapshot(recorded("no-quorum-master-killed"));
 
   it("warns that the master the sentinels tell may start empty and empty its replicas", () => {
-    const { warnings, risk } = startMember.plan(killed, stoppedIn(killed));
+    const { warnings, risk } = startMemberAction.plan(killed, stoppedIn(killed));
     expect(risk).toBe("R3");
     expect(warnings[0]).toMatchObject({
       code: "redis-sentinel/warning.starts-empty",
       facts: {
         member: stoppedIn(killed),
-        replicas: replicasOf(killed)
+        replicas: listReplicas(killed)
           .map(({ member }) => member)
           .join(", "),
       },
     });
-    expect(replicasOf(killed).length).toBeGreaterThan(0);
+    expect(listReplicas(killed).length).toBeGreaterThan(0);
   });
 
   it("does not warn of it where the look before shows its append-only file", () => {
-    const seen = replicasOf(killed)[0]?.info;
+    const seen = listReplicas(killed)[0]?.info;
     if (seen?.kind !== "value" || seen.value.persistence === null) throw new Error("the recording has no replica");
     const looked = (usesAppendOnlyFile: boolean): SentinelSnapshot => {
       const info = { ...seen.value, persistence: { ...seen.value.persistence!, usesAppendOnlyFile } };
@@ -50,12 +50,12 @@ describe("starting a data server of the sentinels", () => {
       return { ...killed, data, members: [...data, ...killed.sentinels] };
     };
     expect(warned(looked(true))).toEqual(["redis-sentinel/warning.writes-dropped"]);
-    expect(startMember.plan(looked(true), stoppedIn(killed)).risk).toBeUndefined();
+    expect(startMemberAction.plan(looked(true), stoppedIn(killed)).risk).toBeUndefined();
     expect(warned(looked(false))).toContain("redis-sentinel/warning.starts-empty");
   });
 
   it("warns of it as well where nobody tells who copies whom", () => {
-    const silent = snapshotSentinels(
+    const silent = buildSentinelSnapshot(
       recorded("no-quorum-master-killed").map((one) => {
         if (one.site.member === stoppedIn(killed)) return one;
         const reason = { code: "ssh/timeout", facts: { node: one.site.node } };
@@ -65,37 +65,37 @@ describe("starting a data server of the sentinels", () => {
         return { ...one, readings };
       }),
     );
-    expect(startMember.plan(silent, stoppedIn(silent)).risk).toBe("R3");
+    expect(startMemberAction.plan(silent, stoppedIn(silent)).risk).toBe("R3");
     expect(warned(silent)).toEqual(["redis-sentinel/warning.may-be-copied", "redis-sentinel/warning.writes-dropped"]);
   });
 
   it("does not warn of it where another became the master", () => {
-    expect(warned(snapshotSentinels(recorded("after-master-killed")))).toEqual([
+    expect(warned(buildSentinelSnapshot(recorded("after-master-killed")))).toEqual([
       "redis-sentinel/warning.writes-dropped",
     ]);
   });
 });
 
 describe("a former master that comes back, stopped or hung", () => {
-  const after = snapshotSentinels(recorded("after-master-killed"));
+  const after = buildSentinelSnapshot(recorded("after-master-killed"));
   const former = stoppedIn(after);
   const reason = { code: "wire/silent", facts: {} } as const;
   const hung = after.data.map((one) =>
     one.member === former ? { ...one, standing: { kind: "hung", pid: 7, reason } as const } : one,
   );
-  const master = mastersOf(after).map(({ member }) => member)[0] ?? "";
+  const master = listMasters(after).map(({ member }) => member)[0] ?? "";
 
   /** As the sentinels see it when it has just come back: two say that they are the master. */
   const back = after.data.map((one) =>
-    one.member === former ? { ...one, standing: mastersOf(after)[0]?.standing ?? one.standing } : one,
+    one.member === former ? { ...one, standing: listMasters(after)[0]?.standing ?? one.standing } : one,
   );
   const judged = ({ code, facts }: Condition): string | null =>
-    redisSentinelJudges[code]?.({ ...after, data: back, members: [...back, ...after.sentinels] }, facts)?.code ?? null;
+    redisSentinelEvaluators[code]?.({ ...after, data: back, members: [...back, ...after.sentinels] }, facts)?.code ?? null;
 
   it("takes writes beside the new one no longer than it must, and that is said; it is back when it copies that one", () => {
     for (const { steps, warnings, goal } of [
-      startMember.plan(after, former),
-      restartMember.plan({ ...after, data: hung, members: [...hung, ...after.sentinels] }, former),
+      startMemberAction.plan(after, former),
+      restartMemberAction.plan({ ...after, data: hung, members: [...hung, ...after.sentinels] }, former),
     ]) {
       expect(warnings.map(({ code }) => code)).toContain("redis-sentinel/warning.writes-dropped");
       expect(steps.at(-1)?.effect).toMatchObject({ command: ["REPLICAOF", expect.any(String), "6379"] });

@@ -1,14 +1,14 @@
 import { expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { redisSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
+import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
-import { snapshotSentinels } from "../../../../main/engine/redis-sentinel/snapshot";
-import { redisSentinelTolerance } from "../../../../main/engine/redis-sentinel/tolerance";
+import { buildSentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
+import { assessSentinelTolerance } from "../../../../main/engine/redis-sentinel/tolerance";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[];
 
-const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: redisSentinelProbes };
+const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 const healthy: Members = replay(
   parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
   "healthy",
@@ -22,7 +22,7 @@ function tolerated(usableCount: number): unknown {
     return { ...one, readings: { ...one.readings, quorum: { ...quorum, value: { ...quorum.value, usableCount } } } };
   });
   return Object.fromEntries(
-    redisSentinelTolerance(snapshotSentinels(members)).map(({ object, tolerates }) => [
+    assessSentinelTolerance(buildSentinelSnapshot(members)).map(({ object, tolerates }) => [
       object.code.split(".")[1],
       tolerates,
     ]),

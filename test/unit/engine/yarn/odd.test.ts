@@ -1,34 +1,34 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { yarnHealth } from "../../../../main/engine/yarn/health";
-import { yarnProbes, type YarnProbes } from "../../../../main/engine/yarn/probes";
-import { emptyNodeManager, returnNodeManager } from "../../../../main/engine/yarn/recovery/decommission";
+import { yarnHealthRules } from "../../../../main/engine/yarn/health";
+import { createYarnProbes, type YarnProbes } from "../../../../main/engine/yarn/probes";
+import { decommissionNodeManager, recommissionNodeManager } from "../../../../main/engine/yarn/recovery/decommission";
 import { failover } from "../../../../main/engine/yarn/recovery/failover";
 import { restartDaemon } from "../../../../main/engine/yarn/recovery/restart";
 import {
   parseResourceManager,
-  type ClusterInfo,
+  type YarnClusterInfo,
   type ListedNodeManager,
   type ResourceManagerView,
-  type WaitingApplication,
+  type PendingApplication,
 } from "../../../../main/engine/yarn/resource-manager";
 import { yarnSettings } from "../../../../main/engine/yarn/settings";
-import { snapshotYarn, type YarnSnapshot } from "../../../../main/engine/yarn/snapshot";
-import { spareAmong, yarnTolerance } from "../../../../main/engine/yarn/tolerance";
-import { NotThere, type Reading, type Readings } from "../../../../main/probe/probe";
+import { buildYarnSnapshot, type YarnSnapshot } from "../../../../main/engine/yarn/snapshot";
+import { countSpareNodes, assessYarnTolerance } from "../../../../main/engine/yarn/tolerance";
+import { ValueUnavailableError, type Reading, type Readings } from "../../../../main/probe/probe";
 import { readResponse, replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
 
-const parts = { id: "yarn", settings: yarnSettings, probes: yarnProbes };
+const parts = { id: "yarn", settings: yarnSettings, probes: createYarnProbes };
 const recorded = (name = "healthy"): Members =>
   replay(parts as unknown as Engine<typeof yarnSettings, YarnProbes, unknown>, name);
 
 interface Told {
   readonly resourceManager: ResourceManagerView;
-  readonly info: ClusterInfo;
+  readonly info: YarnClusterInfo;
   readonly gone: readonly ListedNodeManager[];
-  readonly waiting: readonly WaitingApplication[];
+  readonly waiting: readonly PendingApplication[];
   readonly excluded: readonly string[];
   readonly zooKeepers: readonly string[];
 }
@@ -64,7 +64,7 @@ function stopped(gone: string, members: Members = recorded()): Members {
 }
 
 function found(snapshot: YarnSnapshot): readonly string[] {
-  return yarnHealth.flatMap((rule) =>
+  return yarnHealthRules.flatMap((rule) =>
     rule.find(snapshot).map(({ subject }) => `${rule.code}${subject.kind === "member" ? ` ${subject.member}` : ""}`),
   );
 }
@@ -87,20 +87,20 @@ const withoutY3 = (view: ResourceManagerView): ResourceManagerView => ({
 describe("a NodeManager", () => {
   it("that is lost is told once, by its host where that shows that it is stopped", () => {
     const lost = told("gone", () => [y3], undefined, told("resourceManager", withoutY3));
-    expect(found(snapshotYarn(lost))).toEqual(["yarn/NodeManagerLost y3:nodemanager"]);
-    expect(found(snapshotYarn(stopped("y3:nodemanager", lost)))).toEqual(["yarn/NodeManagerStopped y3:nodemanager"]);
+    expect(found(buildYarnSnapshot(lost))).toEqual(["yarn/NodeManagerLost y3:nodemanager"]);
+    expect(found(buildYarnSnapshot(stopped("y3:nodemanager", lost)))).toEqual(["yarn/NodeManagerStopped y3:nodemanager"]);
   });
 
   it("that came back with another port is not lost", () => {
-    expect(found(snapshotYarn(told("gone", () => [y3])))).toEqual([]);
+    expect(found(buildYarnSnapshot(told("gone", () => [y3])))).toEqual([]);
   });
 
   it("that was emptied before a failover is known by the exclude file alone, and can be taken back", () => {
     const emptied = told("excluded", () => ["y3"], undefined, told("resourceManager", withoutY3));
-    const snapshot = snapshotYarn(stopped("y3:nodemanager", emptied));
+    const snapshot = buildYarnSnapshot(stopped("y3:nodemanager", emptied));
     expect(found(snapshot)).toEqual([]);
-    expect(returnNodeManager.targets(snapshot)).toEqual([{ target: "y3:nodemanager", objections: [] }]);
-    const steps = returnNodeManager.plan(snapshot, "y3:nodemanager").steps.map(({ title }) => title.code);
+    expect(recommissionNodeManager.targets(snapshot)).toEqual([{ target: "y3:nodemanager", objections: [] }]);
+    const steps = recommissionNodeManager.plan(snapshot, "y3:nodemanager").steps.map(({ title }) => title.code);
     expect(steps).toEqual(["yarn/step.include", "yarn/step.include", "yarn/step.refreshNodes", "yarn/step.start"]);
   });
 
@@ -110,19 +110,19 @@ describe("a NodeManager", () => {
         ...view,
         nodeManagers: view.nodeManagers.map((one) => (one.host === y3.host ? { ...one, state } : one)),
       }));
-    expect(found(snapshotYarn(as("UNHEALTHY")))).toEqual(["yarn/NodeManagerUnhealthy y3:nodemanager"]);
-    expect(found(snapshotYarn(as("DECOMMISSIONING")))).toEqual(["yarn/NodeManagerEmptying y3:nodemanager"]);
+    expect(found(buildYarnSnapshot(as("UNHEALTHY")))).toEqual(["yarn/NodeManagerUnhealthy y3:nodemanager"]);
+    expect(found(buildYarnSnapshot(as("DECOMMISSIONING")))).toEqual(["yarn/NodeManagerEmptying y3:nodemanager"]);
   });
 });
 
 describe("a ResourceManager", () => {
   const standby = (): string =>
-    snapshotYarn(recorded()).resourceManagers.find(({ standing }) => standing.kind === "standby")?.member ?? "";
+    buildYarnSnapshot(recorded()).resourceManagers.find(({ standing }) => standing.kind === "standby")?.member ?? "";
 
   it("that is stopped leaves nobody to take over, and can be started", () => {
-    const snapshot = snapshotYarn(stopped(standby()));
+    const snapshot = buildYarnSnapshot(stopped(standby()));
     expect(found(snapshot)).toEqual([`yarn/ResourceManagerStopped ${standby()}`]);
-    expect(yarnTolerance(snapshot)[0]).toMatchObject({ has: 1, tolerates: 0 });
+    expect(assessYarnTolerance(snapshot)[0]).toMatchObject({ has: 1, tolerates: 0 });
     expect(restartDaemon.targets(snapshot).find(({ target }) => target === standby())?.objections).toEqual([]);
   });
 
@@ -132,19 +132,19 @@ describe("a ResourceManager", () => {
       (info) => ({ ...info, zooKeeper: "TERMINATED" }),
       (member) => member === standby(),
     );
-    expect(found(snapshotYarn(terminated))).toEqual([]);
+    expect(found(buildYarnSnapshot(terminated))).toEqual([]);
     const cutOff = told("zooKeepers", () => [], undefined, terminated);
-    expect(found(snapshotYarn(cutOff))).toEqual([`yarn/NoZooKeeper ${standby()}`]);
-    expect(yarnTolerance(snapshotYarn(cutOff))[0]).toMatchObject({ tolerates: 0 });
+    expect(found(buildYarnSnapshot(cutOff))).toEqual([`yarn/NoZooKeeper ${standby()}`]);
+    expect(assessYarnTolerance(buildYarnSnapshot(cutOff))[0]).toMatchObject({ tolerates: 0 });
   });
 
   it("is not called cut off, nor a NodeManager astray, by a table of connections that was not read to its end", () => {
     const y3 = recorded().find(({ site }) => site.member === "y3:nodemanager")!.site;
-    const { follows } = yarnProbes(y3);
+    const { follows } = createYarnProbes(y3);
     const here = "to 0100007F\n";
     expect(follows?.parse("read 7999\n")).toEqual([]);
     expect(follows?.parse(`${here}read 8000\n`)).toEqual(["127.0.0.1"]);
-    for (const text of ["read 8000\n", "read 0\n"]) expect(() => follows?.parse(text)).toThrow(NotThere);
+    for (const text of ["read 8000\n", "read 0\n"]) expect(() => follows?.parse(text)).toThrow(ValueUnavailableError);
   });
 
   it("is given no plain lines in an exclude file that it takes for XML by its name", () => {
@@ -153,8 +153,8 @@ describe("a ResourceManager", () => {
         const settings = { ...one.site.settings, excludeFile };
         return { ...one, site: { ...one.site, settings } };
       });
-      return [emptyNodeManager, returnNodeManager].flatMap((action) =>
-        action.objections(snapshotYarn(members)).map(({ code }) => code),
+      return [decommissionNodeManager, recommissionNodeManager].flatMap((action) =>
+        action.objections(buildYarnSnapshot(members)).map(({ code }) => code),
       );
     };
     expect(objections("/etc/hadoop/exclude")).toEqual([]);
@@ -164,7 +164,7 @@ describe("a ResourceManager", () => {
 
 describe("a queue", () => {
   const queues = (usedMb: number, wantedMb: number): YarnSnapshot =>
-    snapshotYarn(
+    buildYarnSnapshot(
       told("resourceManager", (view) => ({
         ...view,
         queues: [
@@ -184,18 +184,18 @@ describe("a queue", () => {
 it("names an application that waits for half a minute, and for what", () => {
   const waiting = (waitMs: number): readonly string[] => {
     const one = { id: "application_1_0002", name: "monthly", user: "ops", queue: "reports", waitMs, said: "no room" };
-    return found(snapshotYarn(told("waiting", () => [one])));
+    return found(buildYarnSnapshot(told("waiting", () => [one])));
   };
   expect(waiting(10_000)).toEqual([]);
   expect(waiting(40_000)).toEqual(["yarn/ApplicationsWait"]);
 });
 
 it("counts how many NodeManagers may go, the largest first, and leave room for what runs", () => {
-  expect(spareAmong([512, 512, 512], 0)).toBe(2);
-  expect(spareAmong([512, 512, 512], 600)).toBe(1);
-  expect(spareAmong([256, 512, 1_024], 700)).toBe(1);
-  expect(spareAmong([512], 600)).toBe(-1);
-  expect(spareAmong([], 0)).toBe(-1);
+  expect(countSpareNodes([512, 512, 512], 0)).toBe(2);
+  expect(countSpareNodes([512, 512, 512], 600)).toBe(1);
+  expect(countSpareNodes([256, 512, 1_024], 700)).toBe(1);
+  expect(countSpareNodes([512], 600)).toBe(-1);
+  expect(countSpareNodes([], 0)).toBe(-1);
 });
 
 it("takes a standby that was active before for none that starts, though it no longer counts its calls", () => {
@@ -207,14 +207,14 @@ it("takes a standby that was active before for none that starts, though it no lo
 
 it("empties no NodeManager while the list would empty another with it", () => {
   const objections = (names: readonly string[]) =>
-    emptyNodeManager.plan(snapshotYarn(told("excluded", () => names)), "y3:nodemanager").objections;
+    decommissionNodeManager.plan(buildYarnSnapshot(told("excluded", () => names)), "y3:nodemanager").objections;
   expect(objections([])).toEqual([]);
   expect(objections(["y2"])).toEqual([{ code: "yarn/others-would-change", facts: { names: "y2" } }]);
 });
 
 it("warns that a failover ends the containers of a NodeManager that is being emptied", () => {
   const warnings = (members: Members): readonly string[] => {
-    const snapshot = snapshotYarn(members);
+    const snapshot = buildYarnSnapshot(members);
     return failover.plan(snapshot, failover.targets(snapshot)[0]?.target ?? "").warnings.map(({ code }) => code);
   };
   expect(warnings(recorded())).toEqual(["yarn/warning.clients-wait"]);

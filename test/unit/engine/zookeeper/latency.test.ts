@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { zookeeperHealth } from "../../../../main/engine/zookeeper/health";
-import { zookeeperProbes, type Monitored, type ZookeeperProbes } from "../../../../main/engine/zookeeper/probes";
+import { zookeeperHealthRules } from "../../../../main/engine/zookeeper/health";
+import { createZookeeperProbes, type ServerMetrics, type ZookeeperProbes } from "../../../../main/engine/zookeeper/probes";
 import { zookeeperSettings } from "../../../../main/engine/zookeeper/settings";
-import { snapshotEnsemble } from "../../../../main/engine/zookeeper/snapshot";
+import { buildEnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
 import { replay } from "../../../../tools/record/case";
 
 type Readings = MemberReadings<typeof zookeeperSettings, ZookeeperProbes>;
 
-const parts = { id: "zookeeper", settings: zookeeperSettings, probes: zookeeperProbes };
+const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
 const recorded = replay(
   parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
   "slow-answers",
 ).slice(0, 1);
 
 /** The recorded server with other counts of what it answered; null is a count that its version does not tell. */
-function measuring(reading: Reading<Monitored>, counts: Readonly<Record<string, number | null>>): Reading<Monitored> {
+function measuring(reading: Reading<ServerMetrics>, counts: Readonly<Record<string, number | null>>): Reading<ServerMetrics> {
   if (reading.kind !== "value") return reading;
   const { value } = reading;
   const number = (name: string): number | null => {
@@ -27,7 +27,7 @@ function measuring(reading: Reading<Monitored>, counts: Readonly<Record<string, 
 }
 
 function seen(before: Readonly<Record<string, number | null>>, now: Readonly<Record<string, number | null>>): unknown {
-  const snapshot = snapshotEnsemble(
+  const snapshot = buildEnsembleSnapshot(
     recorded.map((one): Readings => {
       const { readings, previous } = one;
       if (previous === undefined) throw new Error("the recording has no look before");
@@ -38,7 +38,7 @@ function seen(before: Readonly<Record<string, number | null>>, now: Readonly<Rec
       };
     }),
   );
-  return zookeeperHealth
+  return zookeeperHealthRules
     .filter(({ code }) => code.startsWith("zookeeper/LatencyHigh"))
     .flatMap(({ code, find }) => find(snapshot).map(({ level, facts }) => [code, level, facts.latencyMs]));
 }

@@ -4,16 +4,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { zookeeperProbes, type OnDisk, type ZookeeperProbes } from "../../../../main/engine/zookeeper/probes";
+import { createZookeeperProbes, type OnDiskState, type ZookeeperProbes } from "../../../../main/engine/zookeeper/probes";
 import { restartServer } from "../../../../main/engine/zookeeper/recovery/restart";
 import { resyncServer } from "../../../../main/engine/zookeeper/recovery/resync";
-import { zookeeperSettings, type ZookeeperSite } from "../../../../main/engine/zookeeper/settings";
-import { snapshotEnsemble, type EnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
+import { zookeeperSettings, type ZookeeperMemberConfig } from "../../../../main/engine/zookeeper/settings";
+import { buildEnsembleSnapshot, type EnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof zookeeperSettings, ZookeeperProbes>[];
 
-const parts = { id: "zookeeper", settings: zookeeperSettings, probes: zookeeperProbes };
+const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
 
 /** The recording of a dead server; what is changed in it is the list in its file, which leaves out one that runs now, and its version. */
@@ -22,12 +22,12 @@ function behind(listVersion: number | null): EnsembleSnapshot {
     parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
     "leader-killed",
   );
-  const dead = snapshotEnsemble(members).servers.find(({ standing }) => standing.kind === "stopped")?.member;
-  return snapshotEnsemble(
+  const dead = buildEnsembleSnapshot(members).servers.find(({ standing }) => standing.kind === "stopped")?.member;
+  return buildEnsembleSnapshot(
     members.map((one) => {
       const { disk } = one.readings;
       if (one.site.member !== dead || disk.kind !== "value") return one;
-      const older: OnDisk = { ...disk.value, servers: disk.value.servers.slice(1), listVersion };
+      const older: OnDiskState = { ...disk.value, servers: disk.value.servers.slice(1), listVersion };
       return { ...one, readings: { ...one.readings, disk: { ...disk, value: older } } };
     }),
   );
@@ -67,7 +67,7 @@ describe("the version of the list in a configuration, as a host with such files 
   afterAll(() => rmSync(folder, { recursive: true }));
 
   /** The files as a server of the lab keeps them (3.8). */
-  function asked(dynamicName: string | null): OnDisk {
+  function asked(dynamicName: string | null): OnDiskState {
     const configFile = join(folder, "zoo.cfg");
     const dataDirectory = join(folder, "data");
     mkdirSync(dataDirectory, { recursive: true });
@@ -78,8 +78,8 @@ describe("the version of the list in a configuration, as a host with such files 
       `initLimit=10\n${dynamicName === null ? list : `dynamicConfigFile=${join(folder, dynamicName)}\n`}`,
     );
     const standards = Object.fromEntries(Object.entries(zookeeperSettings).map(([key, field]) => [key, field.default]));
-    const site = { member: "z1", node: "z1", settings: { ...standards, configFile, dataDirectory } } as ZookeeperSite;
-    const { ask, parse } = zookeeperProbes(site).disk;
+    const site = { member: "z1", node: "z1", settings: { ...standards, configFile, dataDirectory } } as ZookeeperMemberConfig;
+    const { ask, parse } = createZookeeperProbes(site).disk;
     if (ask.kind !== "read") throw new Error("it is not asked by a script");
     return parse(execFileSync("/bin/sh", ["-c", ask.script], { encoding: "utf8" }));
   }

@@ -1,17 +1,17 @@
 import { expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { zookeeperHealth } from "../../../../main/engine/zookeeper/health";
-import { zookeeperProbes, type ZookeeperProbes } from "../../../../main/engine/zookeeper/probes";
+import { zookeeperHealthRules } from "../../../../main/engine/zookeeper/health";
+import { createZookeeperProbes, type ZookeeperProbes } from "../../../../main/engine/zookeeper/probes";
 import { restartServer } from "../../../../main/engine/zookeeper/recovery/restart";
 import type { ServerList } from "../../../../main/engine/zookeeper/server-lines";
 import { zookeeperSettings } from "../../../../main/engine/zookeeper/settings";
-import { snapshotEnsemble, type EnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
+import { buildEnsembleSnapshot, type EnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
 import { assessAltered, codesOf, offered as offeredBy } from "../../../support/altered";
 import { replay } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof zookeeperSettings, ZookeeperProbes>[];
-const parts = { id: "zookeeper", settings: zookeeperSettings, probes: zookeeperProbes };
+const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
 const healthy: Members = replay(
   parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
   "healthy",
@@ -29,7 +29,7 @@ it("names the one server that runs with another list than most, and offers to re
     ...list,
     servers: list.servers.filter(({ id }) => id !== 3),
   });
-  const snapshot = snapshotEnsemble(
+  const snapshot = buildEnsembleSnapshot(
     healthy.map((one) =>
       one.site.member === "z1"
         ? { ...one, readings: { ...one.readings, conf: withValue(one.readings.conf, withoutThird) } }
@@ -37,7 +37,7 @@ it("names the one server that runs with another list than most, and offers to re
     ),
   );
   expect(snapshot.listed?.servers).toHaveLength(3);
-  const found = zookeeperHealth.flatMap((rule) =>
+  const found = zookeeperHealthRules.flatMap((rule) =>
     rule.find(snapshot).map(({ facts }) => [rule.code, facts["members"]]),
   );
   expect(found).toEqual([["zookeeper/ServerListsDiffer", "z1"]]);
@@ -49,7 +49,7 @@ it("restarts a server that stands alone without asking others for a majority", (
     ...list,
     servers: [],
   });
-  const snapshot = snapshotEnsemble(
+  const snapshot = buildEnsembleSnapshot(
     healthy.slice(0, 1).map((one) => {
       const { mntr, srvr, conf, votingView, disk } = one.readings;
       const readings = {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { comparedTexts, serversIn } from "../../../../main/engine/zookeeper/server-lines";
+import { formatListsForComparison, parseServerLines } from "../../../../main/engine/zookeeper/server-lines";
 import { readResponse } from "../../../../tools/record/case";
 
 describe("the weights of an ensemble whose votes are counted by groups", () => {
   const recorded = (probe: string): string => readResponse("zookeeper", "weights", "z1", probe);
   const compared = (configuration: string): readonly string[] =>
-    comparedTexts(
-      [recorded("conf"), configuration].map((text) => ({ servers: serversIn(text), isWhole: true, version: null })),
+    formatListsForComparison(
+      [recorded("conf"), configuration].map((text) => ({ servers: parseServerLines(text), isWhole: true, version: null })),
     );
 
   it("are one where a configuration leaves a weight out, as the running server then tells", () => {
@@ -19,7 +19,7 @@ describe("the weights of an ensemble whose votes are counted by groups", () => {
       .replace(/^(server\.3=.*):participant/m, "$1:observer")
       .replace(/^weight\.3=1\n/m, "")
       .replace("group.1=1:2:3", "group.1=1:2");
-    expect(serversIn(observed).map(({ group, weight }) => [group, weight])).toEqual([
+    expect(parseServerLines(observed).map(({ group, weight }) => [group, weight])).toEqual([
       [1, 3],
       [1, 1],
       [null, null],
