@@ -68,26 +68,26 @@ function AppLayout(): ReactElement {
 }
 
 export function LoadingIndicator(): ReactElement {
-  const { word } = useTranslator();
-  return <Loader role="status" size="sm" m="auto" aria-label={word("ui/loading")} />;
+  const { t } = useTranslator();
+  return <Loader role="status" size="sm" m="auto" aria-label={t("ui/loading")} />;
 }
 
 /** Shows app-wide notices, such as a stopped core, a failed request or a corrupt data file. */
 function GlobalNotices(): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const isCoreRunning = useStore((state) => state.isCoreRunning);
   const trouble = useStore((state) => state.trouble);
   const written = useStore((state) => state.written);
   const damage = useStore((state) => state.damage);
   return (
     <>
-      {!isCoreRunning && <Alert color="red">{word("ui/core-stopped")}</Alert>}
+      {!isCoreRunning && <Alert color="red">{t("ui/core-stopped")}</Alert>}
       {trouble !== null && (
         <Alert
           color="orange"
-          title={word("ui/trouble")}
+          title={t("ui/trouble")}
           withCloseButton
-          closeButtonLabel={word("ui/close")}
+          closeButtonLabel={t("ui/close")}
           onClose={() => useStore.setState({ trouble: null })}
         >
           {said(trouble)}
@@ -97,20 +97,20 @@ function GlobalNotices(): ReactElement {
         <Alert
           color="teal"
           withCloseButton
-          closeButtonLabel={word("ui/close")}
+          closeButtonLabel={t("ui/close")}
           onClose={() => useStore.setState({ written: null })}
         >
-          {word("ui/written", { path: written })}
+          {t("ui/written", { path: written })}
         </Alert>
       )}
       <PendingRecoveryAlerts />
       <AddedClusterNotices />
       {damage.map(({ damageId, sentence, isNewer }) => (
-        <Alert key={damageId} color="red" title={word(isNewer ? "store/newer.title" : "ui/damage")}>
+        <Alert key={damageId} color="red" title={t(isNewer ? "store/newer.title" : "ui/damage")}>
           <Text size="sm">{said(sentence)}</Text>
           {!isNewer && (
             <Button variant="default" mt="xs" onClick={() => void acknowledgeDamage(damageId)}>
-              {word("ui/damage.seen")}
+              {t("ui/damage.seen")}
             </Button>
           )}
         </Alert>

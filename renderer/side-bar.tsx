@@ -15,19 +15,19 @@ type SidebarCluster = Pick<ClusterSummary, "clusterId" | "environment" | "level"
  * problem.
  */
 export function SideBar(): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const groups = useEnvironmentGroups();
   const place = useStore((state) => state.place);
   const current = place.kind === "cluster" ? place.clusterId : null;
   return (
-    <nav className="side" aria-label={word("ui/clusters")}>
+    <nav className="side" aria-label={t("ui/clusters")}>
       <div className="brand">
         <span className="brand-icon" />
         Evenkeel
       </div>
       <button type="button" className="find" onClick={openSearch}>
         <IconSearch size={16} aria-hidden />
-        <span className="grow left">{word("ui/find-or-do")}</span>
+        <span className="grow left">{t("ui/find-or-do")}</span>
         <kbd>Ctrl K</kbd>
       </button>
       <button
@@ -37,7 +37,7 @@ export function SideBar(): ReactElement {
         onClick={() => navigate({ kind: "fleet" })}
       >
         <IconLayoutList size={16} aria-hidden />
-        {word("ui/fleet")}
+        {t("ui/fleet")}
       </button>
       <button
         type="button"
@@ -46,13 +46,13 @@ export function SideBar(): ReactElement {
         onClick={() => navigate({ kind: "hosts" })}
       >
         <IconServer2 size={16} aria-hidden />
-        {word("ui/hosts")}
+        {t("ui/hosts")}
       </button>
       <div className="side-list">
         {groups.map(({ environment, clusters }) => (
-          <div key={environment ?? ""} role="group" aria-label={word(`ui/environment.${environment ?? "none"}`)}>
+          <div key={environment ?? ""} role="group" aria-label={t(`ui/environment.${environment ?? "none"}`)}>
             {(groups.length > 1 || environment !== null) && (
-              <div className="side-head">{word(`ui/environment.${environment ?? "none"}`)}</div>
+              <div className="side-head">{t(`ui/environment.${environment ?? "none"}`)}</div>
             )}
             {clusters.map(({ clusterId }) => (
               <ClusterLink key={clusterId} clusterId={clusterId} isCurrent={current === clusterId} />
@@ -68,7 +68,7 @@ export function SideBar(): ReactElement {
           onClick={() => navigate({ kind: "settings" })}
         >
           <IconSettings size={16} aria-hidden />
-          {word("ui/settings")}
+          {t("ui/settings")}
         </button>
       </div>
     </nav>

@@ -238,7 +238,7 @@ function buildNodeViews<F extends SettingFields, P extends Probes, S, HF extends
     node,
     address: login.host,
     level: getSubjectLevel(about, [node]),
-    reachability: input.hosts.find(({ site }) => site.node === node)?.reachability ?? { state: "connecting" },
+    reachability: input.hosts.find(({ memberConfig }) => memberConfig.node === node)?.reachability ?? { state: "connecting" },
     transport: input.transports.get(node) ?? null,
     figures: [...(entries.find((entry) => entry.node === node)?.figures ?? [])],
   }));

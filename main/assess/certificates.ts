@@ -32,7 +32,7 @@ export const certificateRules: readonly HealthRule<readonly MemberReadings<Setti
 ];
 
 function listCertificateLifetimes(members: readonly MemberReadings<SettingFields, Probes>[]) {
-  return members.flatMap(({ site: { member }, certificates = [] }) =>
+  return members.flatMap(({ memberConfig: { member }, certificates = [] }) =>
     certificates.flatMap((reading) => {
       if (reading.kind !== "value") return [];
       const { service, certificate } = reading.value;

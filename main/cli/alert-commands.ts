@@ -50,22 +50,22 @@ async function readChannelOptions(context: CommandContext, options: Options): Pr
 
 async function saveChannel(context: CommandContext, channel: Channel, replace: boolean): Promise<number> {
   await requestCore(context, "alerts:save", { channel, replace });
-  context.parts.out(context.tell(createMessage("alerts/saved", { name: channel.name })));
+  context.deps.out(context.translate(createMessage("alerts/saved", { name: channel.name })));
   return 0;
 }
 
-function printStatus({ parts, tell }: CommandContext, status: ChannelStatus): void {
+function printStatus({ deps, translate }: CommandContext, status: ChannelStatus): void {
   const { channel, failure, queuedCount, lastDeliveredAt: at, dropped } = status;
   const delivery = at === null ? createMessage("alerts/status.unused") : createMessage("alerts/status.delivered", { at });
-  parts.out([channel.name, channel.kind, channel.minLevel, tell(delivery)].join("\t"));
-  if (failure !== null) parts.out(`  ${describeFailure(tell, status, queuedCount)}`);
+  deps.out([channel.name, channel.kind, channel.minLevel, translate(delivery)].join("\t"));
+  if (failure !== null) deps.out(`  ${describeFailure(translate, status, queuedCount)}`);
   for (const { reason, ...facts } of dropped)
-    parts.out(`  ${tell(createMessage("alerts/status.dropped", facts))} ${tell(reason)}`);
+    deps.out(`  ${translate(createMessage("alerts/status.dropped", facts))} ${translate(reason)}`);
 }
 
-export function describeFailure(tell: CommandContext["tell"], { channel, failure }: ChannelStatus, count: number): string {
-  if (failure === null) return tell(createMessage("alerts/status.working", { name: channel.name }));
-  return `${tell(createMessage("alerts/status.failing", { name: channel.name, count }))}: ${tell(failure.reason)}`;
+export function describeFailure(translate: CommandContext["translate"], { channel, failure }: ChannelStatus, count: number): string {
+  if (failure === null) return translate(createMessage("alerts/status.working", { name: channel.name }));
+  return `${translate(createMessage("alerts/status.failing", { name: channel.name, count }))}: ${translate(failure.reason)}`;
 }
 
 export const alertCommands: readonly CoreCommand[] = [
@@ -86,7 +86,7 @@ export const alertCommands: readonly CoreCommand[] = [
       }));
       context.data({ channels });
       for (const status of statuses) printStatus(context, status);
-      if (statuses.length === 0) context.parts.out(context.tell(createMessage("alerts/none")));
+      if (statuses.length === 0) context.deps.out(context.translate(createMessage("alerts/none")));
       return statuses.some(({ failure }) => failure !== null) ? 1 : 0;
     },
   },
@@ -128,7 +128,7 @@ export const alertCommands: readonly CoreCommand[] = [
     run: async (context, [name = ""]) => {
       const { problem } = await requestCore(context, "alerts:test", { name });
       context.data({ isDelivered: problem === null, problem: problem && toJsonMessage(context, problem) });
-      context.parts.out(context.tell(problem ?? createMessage("alerts/test-delivered", { name })));
+      context.deps.out(context.translate(problem ?? createMessage("alerts/test-delivered", { name })));
       return problem === null ? 0 : 2;
     },
   },
@@ -140,7 +140,7 @@ export const alertCommands: readonly CoreCommand[] = [
     access: "read",
     run: async (context, [name = ""]) => {
       await requestCore(context, "alerts:remove", { name });
-      context.parts.out(context.tell(createMessage("alerts/removed", { name })));
+      context.deps.out(context.translate(createMessage("alerts/removed", { name })));
       return 0;
     },
   },

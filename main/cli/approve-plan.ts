@@ -23,11 +23,11 @@ export function checkApprovalOptions(options: Options): void {
 
 /** Prints why the plan was refused and returns the exit code for "no command was sent". */
 export function reportRefusal(context: CommandContext, reasons: readonly Message[], plan: Plan | null = null): number {
-  const { parts, tell } = context;
+  const { deps, translate } = context;
   const blockers = reasons.map((one) => toJsonMessage(context, one));
   context.data({ outcome: "refused", plan: plan && toPlanData(context, plan), run: null, blockers });
-  parts.out(tell(createMessage("cli/refused")));
-  for (const { text } of blockers) parts.out(`  ${text}`);
+  deps.out(translate(createMessage("cli/refused")));
+  for (const { text } of blockers) deps.out(`  ${text}`);
   return exitCodes.nothingSent;
 }
 
@@ -38,19 +38,19 @@ export async function approvePlan(
   reply: RequestReply<"recovery:plan">,
   options: Options,
 ): Promise<number> {
-  const { parts, tell, isJson } = context;
+  const { deps, translate, isJson } = context;
   if (!reply.ok) return reply.kind === "refused" ? reportRefusal(context, [reply.sentence]) : failCommand(context, reply.sentence);
   if (reply.value.state === "refused") return reportRefusal(context, reply.value.objections);
   const { plan } = reply.value;
   const blockers = await findClusterBlockers(context, plan.clusterId, plan.undoes);
   if (blockers.length > 0 && !options["dry-run"]) return reportRefusal(context, blockers, plan);
   // With --json, standard output is reserved for the result, so the plan is shown on standard error.
-  const show = isJson ? parts.err : parts.out;
-  if (!(isJson && options["dry-run"])) formatPlan(tell, plan, cluster).forEach((line) => show(line));
+  const show = isJson ? deps.err : deps.out;
+  if (!(isJson && options["dry-run"])) formatPlan(translate, plan, cluster).forEach((line) => show(line));
   if (options["dry-run"]) {
     if (blockers.length > 0) return reportRefusal(context, blockers, plan);
     context.data({ outcome: "planned", plan: toPlanData(context, plan), run: null, blockers: [] });
-    parts.out(tell(createMessage("cli/dry-run", { fingerprint: plan.fingerprint })));
+    deps.out(translate(createMessage("cli/dry-run", { fingerprint: plan.fingerprint })));
     return 0;
   }
   const typed = await getConfirmation(context, plan, options);
@@ -71,7 +71,7 @@ export async function approvePlan(
         : failCommand(context, started.sentence);
     const run = await follower.waitForEnd(started.value);
     context.data({ outcome: run.state, plan: toPlanData(context, plan), run: toRunData(context, run), blockers: [] });
-    for (const line of [formatRunHeadline(tell, run), ...formatNextSteps(tell, run)]) parts.out(line);
+    for (const line of [formatRunHeadline(translate, run), ...formatNextSteps(translate, run)]) deps.out(line);
     return chooseExitCode(run, plan.undoes === null ? "done" : "undone");
   } finally {
     follower.close();
@@ -103,13 +103,13 @@ export function getConfirmationFromOptions(plan: Plan, { fingerprint, confirm, y
   return isRepeated ? createMessage("cli/needs-confirm", { text }) : text;
 }
 
-async function getConfirmation({ parts, tell }: CommandContext, plan: Plan, options: Options): Promise<string | Message> {
+async function getConfirmation({ deps, translate }: CommandContext, plan: Plan, options: Options): Promise<string | Message> {
   const fromOptions = getConfirmationFromOptions(plan, options);
   if (fromOptions !== null) return fromOptions;
   const text = plan.confirmation.kind === "type" ? plan.confirmation.text : "";
-  const prompt = toOneLine(`${tell(createMessage("cli/prompt.confirm", { text: text || "yes" }))} `);
+  const prompt = toOneLine(`${translate(createMessage("cli/prompt.confirm", { text: text || "yes" }))} `);
   const signal = AbortSignal.timeout(Math.max(0, Math.round(plan.expiresAt - Date.now())));
-  const answer = (await parts.input?.read(prompt, { isSecret: false, signal })) ?? null;
+  const answer = (await deps.input?.read(prompt, { isSecret: false, signal })) ?? null;
   if (answer === null) return createMessage(signal.aborted ? "recovery/plan-expired" : "cli/needs-approval");
   return answer.trim() === (text || "yes") ? text : createMessage("recovery/not-confirmed");
 }
@@ -124,7 +124,7 @@ interface RunFollower {
  * after its current step; the second exits the command.
  */
 function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: string) => void): RunFollower {
-  const { core, parts, tell } = context;
+  const { core, deps, translate } = context;
   const changes: RunRecord[] = [];
   let interrupts = 0;
   let isLost = false;
@@ -134,7 +134,7 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
     isLost ||= name === "core:state";
     wake();
   });
-  const releaseSignals = parts.trapSignals?.(() => {
+  const releaseSignals = deps.trapSignals?.(() => {
     interrupts += 1;
     wake();
   });
@@ -142,7 +142,7 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
   async function waitForEnd(started: RunRecord): Promise<RunRecord> {
     const { runId } = started;
     const id = shortenId(runId);
-    show(tell(createMessage("cli/run.started", { id })));
+    show(translate(createMessage("cli/run.started", { id })));
     let shown = started;
     let isStopRequested = false;
     for (;;) {
@@ -151,8 +151,8 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
         .splice(0)
         .filter((one) => one.runId === runId && one.acts.length >= started.acts.length)) {
         for (const [index, step] of run.steps.entries())
-          if (step.state !== (shown.steps[index]?.state ?? "waiting")) show(formatStep(tell, step, index));
-        if (run.state === "verifying" && shown.state !== "verifying") show(tell(createMessage("cli/run.verifying-now")));
+          if (step.state !== (shown.steps[index]?.state ?? "waiting")) show(formatStep(translate, step, index));
+        if (run.state === "verifying" && shown.state !== "verifying") show(translate(createMessage("cli/run.verifying-now")));
         shown = run;
       }
       if (shown.endedAt !== null) return shown;
@@ -161,7 +161,7 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
       if (interrupts > 0 && !isStopRequested) {
         isStopRequested = true;
         const stopped = await core.handle("recovery:stop", { runId });
-        parts.err(tell(stopped.ok ? createMessage("cli/run.stopping") : stopped.sentence));
+        deps.err(translate(stopped.ok ? createMessage("cli/run.stopping") : stopped.sentence));
       } else await new Promise<void>((resolve) => (wake = resolve));
     }
   }

@@ -23,7 +23,7 @@ export const listCommand: CoreCommand = {
       return { clusterId, name, engine, environment, memberCount, hosts: nodes };
     });
     context.data({ clusters });
-    for (const { name, engine, memberCount } of fleet) context.parts.out(`${name}\t${engine}\t${memberCount}`);
+    for (const { name, engine, memberCount } of fleet) context.deps.out(`${name}\t${engine}\t${memberCount}`);
     return 0;
   },
 };
@@ -49,7 +49,7 @@ export const settingsCommand: CoreCommand = {
   examples: ["settings orders", "settings orders db-1 tls=true", "settings orders --as-found port"],
   access: "read",
   run: async (context, [cluster = "", ...words], options) => {
-    const { parts, tell } = context;
+    const { deps, translate } = context;
     const clusterId = await resolveClusterId(context, cluster);
     const stored = await requestCore(context, "settings:read", { clusterId });
     const all = stored.map(({ member }) => member);
@@ -73,8 +73,8 @@ export const settingsCommand: CoreCommand = {
       );
     context.data({ settings: rows });
     for (const { member, name, value, found, isChanged } of rows) {
-      const note = isChanged ? [tell(createMessage("cli/setting-found", { found: String(found ?? "") }))] : [];
-      parts.out([member, name, String(value ?? ""), ...note].join("\t"));
+      const note = isChanged ? [translate(createMessage("cli/setting-found", { found: String(found ?? "") }))] : [];
+      deps.out([member, name, String(value ?? ""), ...note].join("\t"));
     }
     return 0;
   },
@@ -98,7 +98,7 @@ export const automaticCommand: CoreCommand = {
     const { allowed } = await requestCore(context, "automatic:read", { clusterId });
     const modes = autoRecoveryKinds.map((kind) => [kind, allowed[kind] ?? "off"] as const);
     context.data({ automatic: Object.fromEntries(modes) });
-    for (const row of modes) context.parts.out(row.join("\t"));
+    for (const row of modes) context.deps.out(row.join("\t"));
     return 0;
   },
 };
@@ -124,7 +124,7 @@ export const preferencesCommand: CoreCommand = {
     const switches = { "read-only": preferences.readOnly, automatic: preferences.automaticOff !== true };
     const rows = Object.entries(switches).map(([name, isOn]) => [name, isOn ? "on" : "off"] as const);
     context.data({ preferences: Object.fromEntries(rows) });
-    for (const row of rows) context.parts.out(row.join("\t"));
+    for (const row of rows) context.deps.out(row.join("\t"));
     return 0;
   },
 };
@@ -136,7 +136,7 @@ export const certificatesCommand: CoreCommand = {
   examples: ["certificates orders", "certificates orders --accept-certificate FINGERPRINT --reason renewed"],
   access: "read",
   run: async (context, [name = ""], { "accept-certificate": fingerprints = [], reason = "" }) => {
-    const { parts, tell } = context;
+    const { deps, translate } = context;
     if (fingerprints.length > 0 && reason === "")
       throw new UsageError([createMessage("cli/option-needs", { name: "--accept-certificate", other: "--reason" })]);
     const clusterId = await resolveClusterId(context, name);
@@ -163,8 +163,8 @@ export const certificatesCommand: CoreCommand = {
         subject: shown?.subject ?? "",
         until: shown?.validUntil ?? 0,
       };
-      const text = tell(problem ?? createMessage(isCertificateChanged ? "cli/certificate-other" : "cli/certificate", facts));
-      parts.out([member, service, target, text].join("\t"));
+      const text = translate(problem ?? createMessage(isCertificateChanged ? "cli/certificate-other" : "cli/certificate", facts));
+      deps.out([member, service, target, text].join("\t"));
     }
     return now.every(({ known, presented }) => presented !== null && known?.fingerprint === presented.fingerprint)
       ? 0
@@ -180,7 +180,7 @@ export const renameCommand: CoreCommand = {
   access: "read",
   run: async (context, [before = "", name = ""]) => {
     await requestCore(context, "cluster:rename", { clusterId: await resolveClusterId(context, before), name });
-    context.parts.out(context.tell(createMessage("cli/renamed", { before, name })));
+    context.deps.out(context.translate(createMessage("cli/renamed", { before, name })));
     return 0;
   },
 };
@@ -193,7 +193,7 @@ export const removeCommand: CoreCommand = {
   access: "read",
   run: async (context, [name = ""]) => {
     await requestCore(context, "cluster:forget", { clusterId: await resolveClusterId(context, name) });
-    context.parts.out(context.tell(createMessage("cli/removed", { name })));
+    context.deps.out(context.translate(createMessage("cli/removed", { name })));
     return 0;
   },
 };

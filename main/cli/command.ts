@@ -27,7 +27,7 @@ export async function runCommand(argv: readonly string[], deps: CommandDeps): Pr
   });
   const run = async (): Promise<number> => {
     if (output.language !== requestedLanguage) failCommand(output, createMessage("cli/language-unknown", { language: requestedLanguage }));
-    const parsed = parseCommandLine(commandRegistry, words, output.tell);
+    const parsed = parseCommandLine(commandRegistry, words, output.translate);
     if (parsed.kind !== "run") {
       output.styled(parsed.kind === "help" ? parsed.text : deps.version);
       if (parsed.kind === "version") output.data({ version: deps.version });
@@ -60,8 +60,8 @@ async function runWithCore(
   args: readonly string[],
   options: Options,
 ): Promise<number> {
-  const { parts, tell } = output;
-  const directory = options.data ?? parts.standardDirectory;
+  const { deps, translate } = output;
+  const directory = options.data ?? deps.standardDirectory;
   const files: ChosenFiles = { savePath: null, openPath: null };
   const core = await openCore(output, command, options, directory, files).catch((error: unknown) => {
     if (error instanceof CommandAborted) throw error;
@@ -72,7 +72,7 @@ async function runWithCore(
   });
   const context = { ...output, core, directory, files };
   try {
-    for (const damage of await requestCore(context, "damage:read", undefined)) parts.err(tell(damage.sentence));
+    for (const damage of await requestCore(context, "damage:read", undefined)) deps.err(translate(damage.sentence));
     return await command.run(context, args, options);
   } finally {
     await core.close();
@@ -86,7 +86,7 @@ async function openCore(
   directory: string,
   files: ChosenFiles,
 ): Promise<Core> {
-  const { parts } = output;
+  const { deps } = output;
   if (options.data !== undefined && !command.createsDirectory && isMissing(directory))
     failCommand(output, createMessage("cli/no-data-directory", { directory }));
   const access = command.access === "recover" && options["dry-run"] ? "plan" : command.access;
@@ -100,13 +100,13 @@ async function openCore(
   }
   const core = createCore({
     userDataDirectory: directory,
-    version: parts.version,
+    version: deps.version,
     electron: "none",
     shell: {
       keyStorage: noKeyStorage,
       chooseSavePath: () => Promise.resolve(files.savePath),
       chooseOpenPath: () => Promise.resolve(files.openPath),
-      printPdf: parts.printPdf ?? null,
+      printPdf: deps.printPdf ?? null,
     },
     sshConfigPath: options["ssh-config"] ?? process.env.EVENKEEL_SSH_CONFIG ?? null,
     interactive: true,
@@ -126,11 +126,11 @@ async function openCore(
  * Waits for the rollback of an interrupted run, which starts when this process locks the journal. Prints progress and
  * keeps the command from exiting mid-rollback.
  */
-async function waitForRollback({ parts, tell }: CommandOutput, core: ReturnType<typeof createCore>): Promise<void> {
+async function waitForRollback({ deps, translate }: CommandOutput, core: ReturnType<typeof createCore>): Promise<void> {
   let lastLine = "";
   const stopListening = core.onEvent((name, payload) => {
-    const line = name === "run:changed" ? formatRunHeadline(tell, payload as RunRecord) : lastLine;
-    if (line !== lastLine) parts.err(line);
+    const line = name === "run:changed" ? formatRunHeadline(translate, payload as RunRecord) : lastLine;
+    if (line !== lastLine) deps.err(line);
     lastLine = line;
   });
   await core.resumed.finally(stopListening);

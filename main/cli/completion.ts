@@ -111,10 +111,10 @@ export function defineCompletionCommand(listCommands: () => readonly CommandDefi
     options: [],
     examples: ["completion bash > ~/.local/share/bash-completion/completions/evenkeel"],
     access: "none",
-    run: ({ parts }, [typed = ""]) => {
+    run: ({ deps }, [typed = ""]) => {
       const shell = parseChoice("SHELL", typed, ["bash", "zsh", "fish"]);
       const prelude = shell === "zsh" ? "autoload -U +X bashcompinit && bashcompinit\n" : "";
-      parts.write?.(Buffer.from(shell === "fish" ? buildFishCompletion(listCommands()) : prelude + buildBashCompletion(listCommands())));
+      deps.write?.(Buffer.from(shell === "fish" ? buildFishCompletion(listCommands()) : prelude + buildBashCompletion(listCommands())));
       return 0;
     },
   };

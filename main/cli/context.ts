@@ -48,8 +48,8 @@ export class UsageError extends Error {
  */
 export interface CommandOutput {
   /** The process's I/O functions. `out` and `err` print each text on one line and escape control characters. */
-  readonly parts: CommandDeps;
-  readonly tell: (one: Message) => string;
+  readonly deps: CommandDeps;
+  readonly translate: (one: Message) => string;
   readonly language: Language;
   readonly isJson: boolean;
   /** Prints a value as one line of JSON if `--json` was given. */
@@ -72,10 +72,10 @@ export async function requestCore<N extends RequestName>(context: CommandContext
  * Fails the command with exit code 3. The reason is printed as the first line of standard output, which monitoring
  * systems display.
  */
-export function failCommand({ parts, tell, data }: CommandOutput, reason: Message, ...more: readonly Message[]): never {
-  const message = [reason, ...more].map(tell).reduce(joinSentences);
+export function failCommand({ deps, translate, data }: CommandOutput, reason: Message, ...more: readonly Message[]): never {
+  const message = [reason, ...more].map(translate).reduce(joinSentences);
   data({ error: { code: reason.code, message } });
-  parts.out(`EVENKEEL UNKNOWN - ${message}`);
+  deps.out(`EVENKEEL UNKNOWN - ${message}`);
   throw new CommandAborted();
 }
 

@@ -29,7 +29,7 @@ export function toServiceAccess(options: Options): ServiceAccess {
  * Rediscovers a cluster's members. Returns exit code 1 if the discovery was incomplete, or 3 if no member was found.
  */
 async function rediscoverCluster(context: CommandContext, name: string, options: Options): Promise<number> {
-  const { parts, tell } = context;
+  const { deps, translate } = context;
   const { add = [], remove = [], user, "dry-run": isDryRun = false } = options;
   const service = toServiceAccess(options);
   const discoveryId = randomUUID();
@@ -49,15 +49,15 @@ async function rediscoverCluster(context: CommandContext, name: string, options:
   context.data({ changes: found.changes, removed: remove, problems, isApplied: !isDryRun });
   for (const change of found.changes) printChange(context, change, remove.includes(change.member));
   const outcome = isDryRun ? "discover/dry-run" : hasChanges ? "discover/saved" : "discover/up-to-date";
-  parts.out(tell(createMessage(outcome, { name })));
+  deps.out(translate(createMessage(outcome, { name })));
   if (found.changes.every(({ kind }) => kind === "not-found")) return 3;
   const isMissing = found.changes.some(({ kind, member }) => kind === "not-found" && !remove.includes(member));
   return found.problems.length > 0 || isMissing ? 1 : 0;
 }
 
-function printChange({ parts, tell }: CommandContext, { member, kind, settings }: MemberChange, isRemoved: boolean): void {
-  parts.out(tell(createMessage(`discover/change.${isRemoved ? "removed" : kind}`, { member })));
-  for (const { name, before, after } of settings) parts.out(`  ${name}: ${before ?? ""} -> ${after ?? ""}`);
+function printChange({ deps, translate }: CommandContext, { member, kind, settings }: MemberChange, isRemoved: boolean): void {
+  deps.out(translate(createMessage(`discover/change.${isRemoved ? "removed" : kind}`, { member })));
+  for (const { name, before, after } of settings) deps.out(`  ${name}: ${before ?? ""} -> ${after ?? ""}`);
 }
 
 /** Parses the values of `--host-for`. Throws Stop for one that is malformed. */
@@ -71,7 +71,7 @@ export function parseHostFor(context: CommandContext, values: readonly string[])
 }
 
 /** Prints to standard error each host that discovery found on its own, before connecting to that host. */
-export function printAttemptedHosts({ core, parts, tell }: CommandContext, discoveryId: string): void {
+export function printAttemptedHosts({ core, deps, translate }: CommandContext, discoveryId: string): void {
   core.onEvent((name, payload) => {
     if (name !== "discovery:progress") return;
     const progress = payload as DiscoveryProgress;
@@ -79,11 +79,11 @@ export function printAttemptedHosts({ core, parts, tell }: CommandContext, disco
       progress.discoveryId === discoveryId &&
       ["discover/asking-reported", "discover/asking-candidate"].includes(progress.line.code)
     )
-      parts.err(tell(progress.line));
+      deps.err(translate(progress.line));
   });
 }
 
-export function printProblems({ parts, tell }: CommandContext, found: Omit<Discovery, "clusters">): void {
+export function printProblems({ deps, translate }: CommandContext, found: Omit<Discovery, "clusters">): void {
   const hints = found.unresolved.map(({ address }) => createMessage("discover/host-for-hint", { address }));
-  for (const line of [...found.notes, ...found.problems, ...hints, ...found.survey]) parts.err(tell(line));
+  for (const line of [...found.notes, ...found.problems, ...hints, ...found.survey]) deps.err(translate(line));
 }

@@ -24,7 +24,7 @@ export const doctorCommand: CoreCommand = {
  * checked.
  */
 async function runDoctor(context: CommandContext, name: string): Promise<number> {
-  const { parts, tell } = context;
+  const { deps, translate } = context;
   const preflight = await requestCore(context, "preflight:run", { clusterId: await resolveClusterId(context, name) });
   const counts = countByStatus(preflight);
   const code = counts.blocked + preflight.problems.length > 0 ? 1 : counts.wouldWork === 0 ? 3 : 0;
@@ -41,11 +41,11 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
       reasons: recovery.reasons.map((one) => toJsonMessage(context, one)),
     })),
   });
-  parts.out(
-    `EVENKEEL ${status} - ${tell(createMessage("discover/preflight.summary", { name: preflight.name, ...counts }))}`,
+  deps.out(
+    `EVENKEEL ${status} - ${translate(createMessage("discover/preflight.summary", { name: preflight.name, ...counts }))}`,
   );
-  for (const problem of preflight.problems) parts.out(tell(problem));
-  for (const line of preflight.recoveries.flatMap((recovery) => formatRecovery(context, recovery))) parts.out(line);
+  for (const problem of preflight.problems) deps.out(translate(problem));
+  for (const line of preflight.recoveries.flatMap((recovery) => formatRecovery(context, recovery))) deps.out(line);
   return code;
 }
 
@@ -54,26 +54,26 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
  * rely on the output and exit code of `add`.
  */
 export async function printPreflightSummary(context: CommandContext, clusterId: string): Promise<void> {
-  const { core, parts, tell } = context;
+  const { core, deps, translate } = context;
   const reply = await core.handle("preflight:run", { clusterId });
-  if (!reply.ok) return parts.err(tell(reply.sentence));
+  if (!reply.ok) return deps.err(translate(reply.sentence));
   const { name, recoveries, problems } = reply.value;
-  parts.err(tell(createMessage("discover/preflight.summary", { name, ...countByStatus(reply.value) })));
+  deps.err(translate(createMessage("discover/preflight.summary", { name, ...countByStatus(reply.value) })));
   const blocked = recoveries.filter(({ status }) => status === "blocked" || status === "partly");
-  for (const line of [...problems.map(tell), ...blocked.flatMap((one) => formatRecovery(context, one))])
-    parts.err(line);
+  for (const line of [...problems.map(translate), ...blocked.flatMap((one) => formatRecovery(context, one))])
+    deps.err(line);
 }
 
-function formatRecovery({ tell }: CommandContext, recovery: PreflightRecovery): readonly string[] {
+function formatRecovery({ translate }: CommandContext, recovery: PreflightRecovery): readonly string[] {
   const { action, status, checks, reasons } = recovery;
   const working = listWorkingTargets(recovery);
-  const scenarios = new Set(checks.flatMap(({ scenario }) => (scenario === null ? [] : [tell(scenario)])));
+  const scenarios = new Set(checks.flatMap(({ scenario }) => (scenario === null ? [] : [translate(scenario)])));
   const details = [
-    ...(working.length > 0 ? [tell(createMessage("discover/preflight.planned-for", { targets: working.join(", ") }))] : []),
+    ...(working.length > 0 ? [translate(createMessage("discover/preflight.planned-for", { targets: working.join(", ") }))] : []),
     ...scenarios,
-    ...groupBlockers(recovery).map(({ blocker, targets }) => `[${targets.join(", ")}] ${tell(blocker)}`),
-    ...reasons.map(tell),
+    ...groupBlockers(recovery).map(({ blocker, targets }) => `[${targets.join(", ")}] ${translate(blocker)}`),
+    ...reasons.map(translate),
   ];
-  const title = `${tell(createMessage(`discover/preflight.${status}`))}\t${action}`;
+  const title = `${translate(createMessage(`discover/preflight.${status}`))}\t${action}`;
   return [title, ...details.flatMap((text) => text.split("\n")).map((line) => `  ${line}`)];
 }

@@ -22,7 +22,7 @@ export const addCommand: CoreCommand = {
   access: "read",
   createsDirectory: true,
   run: async (context, [host = ""], options) => {
-    const { parts, tell } = context;
+    const { deps, translate } = context;
     const { name, user, port } = options;
     const transport = parseTransport(context, options.transport ?? "auto");
     const login: Login = {
@@ -46,26 +46,26 @@ export const addCommand: CoreCommand = {
       const { clusterId } = await requestCore(context, "discovery:keep", { name: kept, cluster });
       const members = cluster.members.map(({ member }) => member);
       added.push({ clusterId, name: kept, engine: cluster.engine, members });
-      parts.out(tell(createMessage("cli/added", { name: kept, members: members.join(", ") })));
+      deps.out(translate(createMessage("cli/added", { name: kept, members: members.join(", ") })));
     }
     context.data({ clusters: added, problems: found.problems.map((one) => toJsonMessage(context, one)) });
     const count = found.problems.length;
-    if (count > 0) parts.out(tell(createMessage("cli/added-in-part", { count })));
+    if (count > 0) deps.out(translate(createMessage("cli/added-in-part", { count })));
     for (const { clusterId } of added) await printPreflightSummary(context, clusterId);
     return count > 0 ? 1 : 0;
   },
 };
 
-function parseTransport({ parts, tell }: CommandContext, name: string): Transport {
+function parseTransport({ deps, translate }: CommandContext, name: string): Transport {
   const transport = Object.hasOwn(transportsByOption, name) ? transportsByOption[name] : undefined;
   if (transport !== undefined) return transport;
-  parts.err(tell(createMessage("cli/transport-unknown", { transport: name })));
+  deps.err(translate(createMessage("cli/transport-unknown", { transport: name })));
   throw new CommandAborted();
 }
 
-function parsePort({ parts, tell }: CommandContext, port: string): number {
+function parsePort({ deps, translate }: CommandContext, port: string): number {
   if (/^\d+$/.test(port) && loginSchema.shape.port.safeParse(Number(port)).success) return Number(port);
-  parts.err(tell(createMessage("cli/port-unknown", { port })));
+  deps.err(translate(createMessage("cli/port-unknown", { port })));
   throw new CommandAborted();
 }
 
@@ -99,7 +99,7 @@ export const loginCommand: CoreCommand = {
     }));
     context.data({ logins });
     for (const row of logins)
-      context.parts.out(
+      context.deps.out(
         Object.values(row)
           .map((value) => escapeInvisibleChars(String(value ?? "-")))
           .join("\t"),
@@ -127,7 +127,7 @@ export const importCommand: CoreCommand = {
   access: "read",
   createsDirectory: true,
   run: async (context, [path = ""], options) => {
-    const { parts, tell } = context;
+    const { deps, translate } = context;
     const format = options.as === undefined ? null : parseChoice("--as", options.as, importFormatSchema.options);
     const columns = (options.column ?? []).map(parseColumnChoice);
     context.files.openPath = resolve(path);
@@ -135,15 +135,15 @@ export const importCommand: CoreCommand = {
       (await requestCore(context, "hosts:preview-import", { format, columns })) ??
       failCommand(context, createMessage("cli/no-file", { path }));
     const { added, changed, gone, unreadable, notTaken, unchangedCount, importId } = preview;
-    for (const line of formatImportDiff(preview, tell)) parts.out(line);
+    for (const line of formatImportDiff(preview, translate)) deps.out(line);
     const removed = gone.filter(({ kept }) => kept === null).map(({ host }) => host.name);
     const changeCount = added.length + changed.length + removed.length;
     const isApplied = changeCount > 0 && options.accept === true;
     if (isApplied)
-      parts.out(tell(createMessage("cli/imported", { ...(await requestCore(context, "hosts:accept-import", { importId })) })));
-    else if (changeCount > 0) parts.out(tell(createMessage("cli/import-waits")));
+      deps.out(translate(createMessage("cli/imported", { ...(await requestCore(context, "hosts:accept-import", { importId })) })));
+    else if (changeCount > 0) deps.out(translate(createMessage("cli/import-waits")));
     // Print the format details last and to standard error, because scripts parse the lines above.
-    for (const line of describeImportFormat(preview, tell)) parts.err(line);
+    for (const line of describeImportFormat(preview, translate)) deps.err(line);
     const describe = ({ file, line, what }: ImportProblem): object => ({ file, line, ...toJsonMessage(context, what) });
     context.data({
       ...{ format: preview.format, isApplied, removed, unchangedCount },

@@ -22,7 +22,7 @@ export const mayStopCommand: CoreCommand = {
   examples: ["may-stop db-1 && ssh db-1 sudo reboot"],
   access: "read",
   run: async (context, [node = ""]) => {
-    const { parts, tell } = context;
+    const { deps, translate } = context;
     const fleet = await requestCore(context, "fleet:read", undefined);
     // Poll all clusters in parallel, so that the first result is not stale when the last one arrives.
     const assessments = await Promise.all(
@@ -44,13 +44,13 @@ export const mayStopCommand: CoreCommand = {
         members: members.map(({ member, level, outcome }) => ({ member, level, outcome: toJsonMessage(context, outcome) })),
       })),
     });
-    parts.out(`EVENKEEL ${status} - ${node}: ${tell(createMessage(`assess/may-stop.${verdict}`))}`);
+    deps.out(`EVENKEEL ${status} - ${node}: ${translate(createMessage(`assess/may-stop.${verdict}`))}`);
     for (const { name, members, first } of stops) {
       for (const { action, target } of first)
-        parts.out(`${name}: ${tell(createMessage("cli/may-stop.first", { act: `${action}.on`, target }))}`);
-      for (const { member, level, outcome } of members) parts.out(`[${level}] ${name}: ${member}: ${tell(outcome)}`);
+        deps.out(`${name}: ${translate(createMessage("cli/may-stop.first", { act: `${action}.on`, target }))}`);
+      for (const { member, level, outcome } of members) deps.out(`[${level}] ${name}: ${member}: ${translate(outcome)}`);
     }
-    parts.out(tell(createMessage("assess/may-stop.by-name")));
+    deps.out(translate(createMessage("assess/may-stop.by-name")));
     return verdictExitCodes[verdict];
   },
 };
@@ -62,7 +62,7 @@ export const maintenanceCommand: CoreCommand = {
   examples: ['maintenance db-1 --for 30m --reason "kernel update"', "maintenance db-1 --end", "maintenance"],
   access: "read",
   run: async (context, [node], options) => {
-    const { parts, tell } = context;
+    const { deps, translate } = context;
     const { reason = "", end } = options;
     if (node === undefined) {
       if (end || reason !== "" || options.for !== undefined)
@@ -80,7 +80,7 @@ export const maintenanceCommand: CoreCommand = {
     const all = await requestCore(context, "maintenance:list", undefined);
     context.data({ maintenance: all.map((one) => ({ host: one.node, untilMs: one.untilMs, reason: one.reason })) });
     for (const one of all)
-      parts.out(tell(createMessage("assess/InMaintenance", { node: one.node, untilMs: one.untilMs, reason: one.reason })));
+      deps.out(translate(createMessage("assess/InMaintenance", { node: one.node, untilMs: one.untilMs, reason: one.reason })));
     return 0;
   },
 };

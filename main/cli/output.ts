@@ -25,7 +25,7 @@ export function createOutput(
   const styled = (line: string): void => void (isJson ? bufferedLines?.push(line) : deps.out(line));
   const { write = (bytes: Buffer) => deps.out(bytes.toString()) } = deps;
   return {
-    parts: {
+    deps: {
       ...deps,
       hasColour: deps.hasColour === true && !isPlain && !isJson,
       // Escape newlines and control characters, because the output contains untrusted host and cluster names.
@@ -36,7 +36,7 @@ export function createOutput(
         write(bytes);
       },
     },
-    tell: (one) => formatMessage(catalogues[language], language, one),
+    translate: (one) => formatMessage(catalogues[language], language, one),
     language,
     isJson,
     data,
@@ -68,8 +68,8 @@ export interface JsonMessage extends Message {
 }
 
 /** Converts a message for `--json` output: `code` and `facts` are for scripts, and `text` is for display. */
-export function toJsonMessage({ tell }: CommandOutput, one: Message): JsonMessage {
-  return { code: one.code, facts: one.facts, text: tell(one) };
+export function toJsonMessage({ translate }: CommandOutput, one: Message): JsonMessage {
+  return { code: one.code, facts: one.facts, text: translate(one) };
 }
 
 export function hasMessage(code: string): boolean {
@@ -81,7 +81,7 @@ export type TableCell = string | { readonly text: string; readonly level: Health
 const ansiColours: Readonly<Record<HealthLevel, number>> = { ok: 32, watch: 36, degraded: 33, critical: 31, unknown: 35 };
 
 /** Prints aligned columns under a heading. The last column is not padded, so it may hold long text. */
-export function printTable({ parts, styled }: CommandOutput, rows: readonly (readonly TableCell[])[]): void {
+export function printTable({ deps, styled }: CommandOutput, rows: readonly (readonly TableCell[])[]): void {
   const texts = rows.map((row) =>
     row.map((cell) => toOneLine(typeof cell === "string" ? cell : cell.text).replaceAll("\t", " ")),
   );
@@ -92,7 +92,7 @@ export function printTable({ parts, styled }: CommandOutput, rows: readonly (rea
     const cells = row.map((cell, column) => {
       const text = texts[index]?.[column] ?? "";
       const shown =
-        typeof cell === "string" || !parts.hasColour ? text : `\u001b[${ansiColours[cell.level]}m${text}\u001b[0m`;
+        typeof cell === "string" || !deps.hasColour ? text : `\u001b[${ansiColours[cell.level]}m${text}\u001b[0m`;
       return shown + " ".repeat((widths[column] ?? 0) - measureWidth(text));
     });
     styled(cells.join("  ").trimEnd());

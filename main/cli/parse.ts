@@ -58,13 +58,13 @@ export function findCommand(
 }
 
 /** Parses a command line. Throws UsageError if it is invalid. */
-export function parseCommandLine(all: readonly CommandDefinition[], words: SplitArguments, tell: CommandOutput["tell"]): ParsedCommandLine {
+export function parseCommandLine(all: readonly CommandDefinition[], words: SplitArguments, translate: CommandOutput["translate"]): ParsedCommandLine {
   const isHelpCommand = words.positionals[0] === "help";
   const wantsHelp = isHelpCommand || words.options.some((one) => one === "--help" || one === "-h");
   const positionals = words.positionals.slice(Number(isHelpCommand));
   const [first] = positionals;
   const definition = findCommand(all, positionals);
-  const { program, commands } = buildProgram(all, tell);
+  const { program, commands } = buildProgram(all, translate);
   const command = commands.get(definition?.name ?? "");
   if (wantsHelp) return { kind: "help", text: renderHelp(command ?? program) };
   if (words.options.includes("--version")) return { kind: "version" };
@@ -117,9 +117,9 @@ function translateCommanderError(
 
 function buildProgram(
   all: readonly CommandDefinition[],
-  tell: CommandOutput["tell"],
+  translate: CommandOutput["translate"],
 ): { readonly program: Command; readonly commands: ReadonlyMap<string, Command> } {
-  const text = (code: string): string => tell({ code, facts: {} });
+  const text = (code: string): string => translate({ code, facts: {} });
   const titles: Readonly<Record<string, string | undefined>> = {
     "Usage:": "usage",
     "Options:": "options",

@@ -30,10 +30,10 @@ export async function publishMetrics(context: CommandContext, options: Options):
   }
 }
 
-async function collectMetrics({ core, tell }: CommandContext): Promise<string> {
+async function collectMetrics({ core, translate }: CommandContext): Promise<string> {
   const request = async <N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> => {
     const reply = await core.handle(name, argument);
-    if (!reply.ok) throw new Error(tell(reply.sentence));
+    if (!reply.ok) throw new Error(translate(reply.sentence));
     return reply.value;
   };
   const fleet = await request("fleet:read", undefined);
@@ -82,7 +82,7 @@ async function writeMetrics(context: CommandContext, path: string): Promise<() =
     await rename(`${path}.new`, path);
   };
   await write().catch((error: unknown) => failCommand(context, describe(error)));
-  const report = (error: unknown): void => context.parts.err(context.tell(describe(error)));
+  const report = (error: unknown): void => context.deps.err(context.translate(describe(error)));
   const timer = setInterval(() => void write().catch(report), writeIntervalMs);
   return () => clearInterval(timer);
 }

@@ -16,8 +16,8 @@ export function createPromptHandler(
   acceptedHostKeys: readonly string[],
   canPrompt: boolean,
 ): (question: UserPrompt) => void {
-  const { parts, tell } = output;
-  const input = canPrompt && parts.input?.isTerminal === true ? parts.input : null;
+  const { deps, translate } = output;
+  const input = canPrompt && deps.input?.isTerminal === true ? deps.input : null;
   const open = new Map<string, AbortController>();
   core.onEvent((name, payload) => {
     if (name === "question:settled") open.get((payload as Pick<UserPrompt, "questionId">).questionId)?.abort();
@@ -32,8 +32,8 @@ export function createPromptHandler(
       ...("fingerprint" in question && { fingerprint: question.fingerprint }),
       ...("user" in question && { user: question.user }),
     };
-    parts.err(tell(createMessage(`cli/asked.${question.kind}`, facts)));
-    if (await isSecretSaved(core, question)) parts.err(tell(createMessage("cli/kept-by-the-app")));
+    deps.err(translate(createMessage(`cli/asked.${question.kind}`, facts)));
+    if (await isSecretSaved(core, question)) deps.err(translate(createMessage("cli/kept-by-the-app")));
     return { kind: "refuse" };
   }
 
@@ -54,12 +54,12 @@ type SecretPrompt = Exclude<UserPrompt, { kind: "host-key-unknown" }>;
 
 async function promptOperator(
   input: PromptInput,
-  { tell }: CommandOutput,
+  { translate }: CommandOutput,
   question: SecretPrompt,
   signal: AbortSignal,
 ): Promise<PromptResponse> {
   if (question.kind !== "prompts") {
-    const secret = await input.read(toOneLine(`${tell(describePrompt(question))} `), { isSecret: true, signal });
+    const secret = await input.read(toOneLine(`${translate(describePrompt(question))} `), { isSecret: true, signal });
     return secret === null ? { kind: "refuse" } : { kind: "secret", secret, keep: false };
   }
   const replies: string[] = [];

@@ -121,24 +121,24 @@ export const actionsCommand: CoreCommand = {
   access: "plan",
   asksForSecrets: true,
   run: async (context, [cluster = ""]) => {
-    const { parts, tell } = context;
+    const { deps, translate } = context;
     const { clusterId, name, recoveries } = await fetchFreshAssessment(context, cluster);
     const blockers = await findClusterBlockers(context, clusterId);
     const rows = recoveries.flatMap(listTargets).map((row) => ({
       ...row,
       name: shortenAction(row.action),
-      title: tell({ code: row.action, facts: {} }),
+      title: translate({ code: row.action, facts: {} }),
       isAvailable: row.blockers.length === 0 && blockers.length === 0,
       blockers: row.blockers.map((one) => toJsonMessage(context, one)),
     }));
     context.data({ cluster: name, blockers: blockers.map((one) => toJsonMessage(context, one)), actions: rows });
     const heading = (last: "what" | "why-not"): readonly string[] =>
-      (["action", "target", "risk", last] as const).map((column) => tell(createMessage(`cli/column.${column}`)));
+      (["action", "target", "risk", last] as const).map((column) => translate(createMessage(`cli/column.${column}`)));
     const open = rows.filter((row) => row.blockers.length === 0);
     const closed = rows.filter((row) => row.blockers.length > 0);
-    for (const blocker of blockers) parts.out(tell(blocker));
-    parts.out(
-      tell(
+    for (const blocker of blockers) deps.out(translate(blocker));
+    deps.out(
+      translate(
         createMessage(
           open.length === 0 ? "cli/actions.none" : blockers.length > 0 ? "cli/actions.later" : "cli/actions.now",
         ),
@@ -147,8 +147,8 @@ export const actionsCommand: CoreCommand = {
     if (open.length > 0)
       printTable(context, [heading("what"), ...open.map((row) => [row.name, row.target ?? "-", row.risk, row.title])]);
     if (closed.length === 0) return 0;
-    parts.out("");
-    parts.out(tell(createMessage("cli/actions.not-now")));
+    deps.out("");
+    deps.out(translate(createMessage("cli/actions.not-now")));
     const reasons = closed.map((row) => [
       row.name,
       row.target ?? "-",

@@ -34,7 +34,7 @@ export const reportCommand: CoreCommand = {
   examples: ["report orders --since 1w --out orders.pdf", "report --format json --out -"],
   access: "read",
   run: async (context, [name], options) => {
-    const { parts, tell, language, files } = context;
+    const { deps, translate, language, files } = context;
     const { out, since = "1d" } = options;
     const defaultFormat = out === "-" && options.json ? "json" : inferFormat(out ?? "");
     const format = parseChoice("--format", options.format ?? defaultFormat, reportFormatSchema.options);
@@ -44,7 +44,7 @@ export const reportCommand: CoreCommand = {
     const periodMs = since === "last" ? since : parseDurationMs("--since", since, maxPeriodDays, "cli/expected.period");
     const path = resolve(out ?? `${name ?? "evenkeel"}.${format}`);
     if (!existsSync(dirname(path))) {
-      parts.err(tell(createMessage("cli/no-directory", { directory: dirname(path) })));
+      deps.err(translate(createMessage("cli/no-directory", { directory: dirname(path) })));
       return 3;
     }
     const clusterId = name === undefined ? await refreshAll(context) : (await fetchFreshAssessment(context, name)).clusterId;
@@ -55,10 +55,10 @@ export const reportCommand: CoreCommand = {
       const hasEvidence = options.evidence === true;
       const exportRequest = { clusterId, format, language, periodMs, isAnonymous, hasEvidence, schemaVersion } as const;
       await requestCore(context, "report:export", exportRequest);
-      if (scratch !== null) parts.write?.(readFileSync(files.savePath));
+      if (scratch !== null) deps.write?.(readFileSync(files.savePath));
       else {
         context.data({ path, format });
-        parts.out(tell(createMessage("cli/written", { path })));
+        deps.out(translate(createMessage("cli/written", { path })));
       }
       return 0;
     } finally {

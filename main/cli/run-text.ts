@@ -8,7 +8,7 @@ import { hasMessage, toJsonMessage } from "./output";
 
 /** Formats plans and runs as terminal text and as `--json` data. */
 
-type MessageFormatter = CommandOutput["tell"];
+type MessageFormatter = CommandOutput["translate"];
 
 export const runLevels: Readonly<Record<RunState, HealthLevel>> = {
   planned: "watch",
@@ -33,73 +33,73 @@ export function shortenAction(action: string): string {
   return action.slice(action.indexOf("/") + 1);
 }
 
-export function describeAction(tell: MessageFormatter, { action, target }: Pick<Plan, "action" | "target">): string {
+export function describeAction(translate: MessageFormatter, { action, target }: Pick<Plan, "action" | "target">): string {
   const code = `${action}.on`;
-  return hasMessage(code) ? tell({ code, facts: { target } }) : `${tell({ code: action, facts: {} })}: ${target}`;
+  return hasMessage(code) ? translate({ code, facts: { target } }) : `${translate({ code: action, facts: {} })}: ${target}`;
 }
 
 function indent(text: string, prefix: string): readonly string[] {
   return text.split("\n").map((line) => prefix + line);
 }
 
-function formatList(tell: MessageFormatter, title: MessageCode, items: readonly Message[]): readonly string[] {
-  return items.length === 0 ? [] : ["", tell(createMessage(title)), ...items.map((one) => `  - ${tell(one)}`)];
+function formatList(translate: MessageFormatter, title: MessageCode, items: readonly Message[]): readonly string[] {
+  return items.length === 0 ? [] : ["", translate(createMessage(title)), ...items.map((one) => `  - ${translate(one)}`)];
 }
 
-function formatCommand(tell: MessageFormatter, step: Pick<PlanStep, "node" | "runsAs" | "reachedAs" | "shown">): readonly string[] {
+function formatCommand(translate: MessageFormatter, step: Pick<PlanStep, "node" | "runsAs" | "reachedAs" | "shown">): readonly string[] {
   const where = createMessage("cli/plan.where", { node: step.node, account: step.runsAs, login: step.reachedAs });
-  return [`     ${tell(where)}`, ...indent(step.shown, "     | ")];
+  return [`     ${translate(where)}`, ...indent(step.shown, "     | ")];
 }
 
-function formatPlanStep(tell: MessageFormatter, step: PlanStep, index: number): readonly string[] {
+function formatPlanStep(translate: MessageFormatter, step: PlanStep, index: number): readonly string[] {
   const formatNote = (code: MessageCode, items: readonly Message[]): readonly string[] =>
-    items.length === 0 ? [] : [`     ${tell(createMessage(code))} ${items.map(tell).join("; ")}`];
+    items.length === 0 ? [] : [`     ${translate(createMessage(code))} ${items.map(translate).join("; ")}`];
   const { undo } = step;
   return [
-    `  ${index + 1}. ${tell(step.title)}`,
-    ...formatCommand(tell, step),
+    `  ${index + 1}. ${translate(step.title)}`,
+    ...formatCommand(translate, step),
     ...formatNote("cli/plan.only-if", [...step.preconditions, ...step.awaited]),
     ...formatNote("cli/plan.done-when", step.postconditions),
-    ...(undo.kind === "by" ? [...formatNote("cli/plan.undo", [undo.title]), ...formatCommand(tell, undo)] : []),
+    ...(undo.kind === "by" ? [...formatNote("cli/plan.undo", [undo.title]), ...formatCommand(translate, undo)] : []),
     ...(undo.kind === "none" && step.changes ? formatNote("cli/plan.no-undo", [undo.reason]) : []),
-    ...(step.takesBack ? [`     ${tell(createMessage("cli/plan.rolls-back"))}`] : []),
+    ...(step.takesBack ? [`     ${translate(createMessage("cli/plan.rolls-back"))}`] : []),
   ];
 }
 
 /** Formats a plan. Warnings come last so that they are still visible at the confirmation prompt. */
-export function formatPlan(tell: MessageFormatter, plan: Plan, cluster: string): readonly string[] {
-  const facts = { cluster, title: describeAction(tell, plan), risk: `cli/risk.${plan.risk}` };
-  const heading = tell(createMessage(plan.undoes === null ? "cli/plan.heading" : "cli/plan.undo-heading", facts));
+export function formatPlan(translate: MessageFormatter, plan: Plan, cluster: string): readonly string[] {
+  const facts = { cluster, title: describeAction(translate, plan), risk: `cli/risk.${plan.risk}` };
+  const heading = translate(createMessage(plan.undoes === null ? "cli/plan.heading" : "cli/plan.undo-heading", facts));
   return [
     heading,
-    ...formatList(tell, "cli/plan.checked", plan.assumptions),
+    ...formatList(translate, "cli/plan.checked", plan.assumptions),
     "",
-    tell(createMessage("cli/plan.steps")),
-    ...plan.steps.flatMap((step, index) => formatPlanStep(tell, step, index)),
-    ...formatList(tell, "cli/plan.goal", plan.goal),
-    ...formatList(tell, "cli/plan.warnings", plan.warnings),
+    translate(createMessage("cli/plan.steps")),
+    ...plan.steps.flatMap((step, index) => formatPlanStep(translate, step, index)),
+    ...formatList(translate, "cli/plan.goal", plan.goal),
+    ...formatList(translate, "cli/plan.warnings", plan.warnings),
     "",
     heading,
-    tell(createMessage("cli/plan.fingerprint", { fingerprint: plan.fingerprint })),
+    translate(createMessage("cli/plan.fingerprint", { fingerprint: plan.fingerprint })),
   ];
 }
 
-export function formatStep(tell: MessageFormatter, { step, state, reason, undoes }: RunStep, index: number): string {
-  const title = undoes === null ? tell(step.title) : `${tell(createMessage("cli/plan.undo"))} ${tell(step.title)}`;
-  const line = `  ${index + 1}. ${title}: ${tell(createMessage(`cli/step.${state}`))}`;
-  return reason === null ? line : `${line} (${tell(reason)})`;
+export function formatStep(translate: MessageFormatter, { step, state, reason, undoes }: RunStep, index: number): string {
+  const title = undoes === null ? translate(step.title) : `${translate(createMessage("cli/plan.undo"))} ${translate(step.title)}`;
+  const line = `  ${index + 1}. ${title}: ${translate(createMessage(`cli/step.${state}`))}`;
+  return reason === null ? line : `${line} (${translate(reason)})`;
 }
 
-export function formatRunHeadline(tell: MessageFormatter, run: RunRecord): string {
-  const facts = { id: shortenId(run.runId), title: describeAction(tell, run), state: `cli/run.${run.state}` };
-  const headline = `${run.clusterName}: ${tell(createMessage("cli/run.headline", facts))}`;
-  return run.verdict === null ? headline : joinSentences(headline, tell(run.verdict));
+export function formatRunHeadline(translate: MessageFormatter, run: RunRecord): string {
+  const facts = { id: shortenId(run.runId), title: describeAction(translate, run), state: `cli/run.${run.state}` };
+  const headline = `${run.clusterName}: ${translate(createMessage("cli/run.headline", facts))}`;
+  return run.verdict === null ? headline : joinSentences(headline, translate(run.verdict));
 }
 
 /**
  * Lists the operator's possible next commands, and the manual repair commands for a run that stopped between two steps.
  */
-export function formatNextSteps(tell: MessageFormatter, run: RunRecord): readonly string[] {
+export function formatNextSteps(translate: MessageFormatter, run: RunRecord): readonly string[] {
   const id = shortenId(run.runId);
   const hints: readonly (readonly [boolean, MessageCode])[] = [
     [run.state === "in-doubt", "cli/next.resolve"],
@@ -108,33 +108,33 @@ export function formatNextSteps(tell: MessageFormatter, run: RunRecord): readonl
     [run.needsAcknowledgement, "cli/next.acknowledge"],
   ];
   const manual = (run.byHand?.commands ?? []).flatMap(({ node, runsAs, shown }) => [
-    `  ${tell(createMessage("cli/next.manual-where", { node, account: runsAs }))}`,
+    `  ${translate(createMessage("cli/next.manual-where", { node, account: runsAs }))}`,
     ...indent(shown, "  | "),
   ]);
   return [
-    ...(run.byHand === null ? [] : [tell(createMessage(run.byHand.isUnsent ? "cli/next.manual" : "cli/next.manual-check"))]),
+    ...(run.byHand === null ? [] : [translate(createMessage(run.byHand.isUnsent ? "cli/next.manual" : "cli/next.manual-check"))]),
     ...manual,
-    ...hints.filter(([applies]) => applies).map(([, code]) => tell(createMessage(code, { id }))),
+    ...hints.filter(([applies]) => applies).map(([, code]) => translate(createMessage(code, { id }))),
   ];
 }
 
-export function formatRun(tell: MessageFormatter, run: RunRecord): readonly string[] {
+export function formatRun(translate: MessageFormatter, run: RunRecord): readonly string[] {
   const acts = run.acts.map(({ kind, operator, at, note }) => {
-    const line = tell(createMessage("cli/run.act", { at, operator, act: `cli/act.${kind}` }));
+    const line = translate(createMessage("cli/run.act", { at, operator, act: `cli/act.${kind}` }));
     return note === "" ? `  ${line}` : `  ${line}: ${note}`;
   });
   const steps = run.steps.flatMap((one, index) => [
-    formatStep(tell, one, index),
-    ...formatCommand(tell, one.step),
+    formatStep(translate, one, index),
+    ...formatCommand(translate, one.step),
     ...(one.output ? indent(one.output.trimEnd(), "     > ") : []),
   ]);
-  const next = formatNextSteps(tell, run);
+  const next = formatNextSteps(translate, run);
   return [
-    formatRunHeadline(tell, run),
-    ...(run.isAutomatic ? [`  ${tell(createMessage("cli/run.automatic"))}`] : []),
+    formatRunHeadline(translate, run),
+    ...(run.isAutomatic ? [`  ${translate(createMessage("cli/run.automatic"))}`] : []),
     ...acts,
     "",
-    tell(createMessage("cli/plan.steps")),
+    translate(createMessage("cli/plan.steps")),
     ...steps,
     ...(next.length === 0 ? [] : ["", ...next]),
   ];
@@ -164,7 +164,7 @@ export function toPlanData(output: CommandOutput, plan: Plan): object {
   const list = (items: readonly Message[]): readonly object[] => items.map((one) => toJsonMessage(output, one));
   return {
     ...{ action, target, risk, undoes, fingerprint },
-    title: describeAction(output.tell, plan),
+    title: describeAction(output.translate, plan),
     confirmation: confirmation.kind === "type" ? confirmation.text : null,
     assumptions: list(plan.assumptions),
     goal: list(plan.goal),
@@ -177,7 +177,7 @@ export function toRunSummary(output: CommandOutput, run: RunRecord): object {
   const { runId, clusterName, action, target, risk, state, operator, reason, approvedAt, endedAt, verdict } = run;
   return {
     ...{ runId, cluster: clusterName, action, target, risk, state, operator, reason, approvedAt, endedAt },
-    title: describeAction(output.tell, run),
+    title: describeAction(output.translate, run),
     isAutomatic: run.isAutomatic === true,
     needsAcknowledgement: run.needsAcknowledgement,
     verdict: verdict && toJsonMessage(output, verdict),

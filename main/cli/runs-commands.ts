@@ -19,7 +19,7 @@ import {
 } from "./run-text";
 
 const listRuns: CoreCommand["run"] = async (context, [cluster], { limit = "20" }) => {
-  const { parts, tell, language } = context;
+  const { deps, translate, language } = context;
   if (!/^[1-9]\d*$/.test(limit)) rejectInvalidValue("--limit", limit, "cli/expected.count");
   const all = await (cluster === undefined
     ? readAllRuns(context)
@@ -33,21 +33,21 @@ const listRuns: CoreCommand["run"] = async (context, [cluster], { limit = "20" }
     run.clusterName,
     { text: run.needsAcknowledgement ? `${run.state}*` : run.state, level: runLevels[run.state] },
     run.operator,
-    describeAction(tell, run),
+    describeAction(translate, run),
   ]);
-  if (rows.length > 0) printTable(context, [columns.map((one) => tell(createMessage(`cli/column.${one}`))), ...rows]);
-  if (runs.some((run) => run.needsAcknowledgement)) parts.out(tell(createMessage("cli/runs.unacknowledged")));
-  if (all.length > runs.length) parts.err(tell(createMessage("cli/runs.more", { count: all.length - runs.length })));
+  if (rows.length > 0) printTable(context, [columns.map((one) => translate(createMessage(`cli/column.${one}`))), ...rows]);
+  if (runs.some((run) => run.needsAcknowledgement)) deps.out(translate(createMessage("cli/runs.unacknowledged")));
+  if (all.length > runs.length) deps.err(translate(createMessage("cli/runs.more", { count: all.length - runs.length })));
   const { problem } = await requestCore(context, "recovery:journal", undefined);
-  if (problem !== null) parts.err(tell(problem));
-  else if (rows.length === 0) parts.out(tell(createMessage("cli/runs.none")));
+  if (problem !== null) deps.err(translate(problem));
+  else if (rows.length === 0) deps.out(translate(createMessage("cli/runs.none")));
   return problem === null ? 0 : 3;
 };
 
 function printOutcome(context: CommandContext, run: RunRecord): void {
   context.data({ run: toRunData(context, run) });
-  for (const line of [formatRunHeadline(context.tell, run), ...formatNextSteps(context.tell, run)])
-    context.parts.out(line);
+  for (const line of [formatRunHeadline(context.translate, run), ...formatNextSteps(context.translate, run)])
+    context.deps.out(line);
 }
 
 function defineFollowUpCommand(name: string, request: "recovery:plan-undo" | "recovery:plan-rest"): CoreCommand {
@@ -84,7 +84,7 @@ export const runsCommands: readonly CoreCommand[] = [
     run: async (context, [id = ""]) => {
       const run = await findRun(context, id);
       context.data({ run: toRunData(context, run) });
-      for (const line of formatRun(context.tell, run)) context.parts.out(line);
+      for (const line of formatRun(context.translate, run)) context.deps.out(line);
       return 0;
     },
   },
@@ -98,7 +98,7 @@ export const runsCommands: readonly CoreCommand[] = [
       await requireJournal(context);
       const { runId } = await findRun(context, id);
       context.data({ run: toRunData(context, await requestCore(context, "recovery:stop", { runId })) });
-      context.parts.out(context.tell(createMessage("cli/run.stop-asked", { id: shortenId(runId) })));
+      context.deps.out(context.translate(createMessage("cli/run.stop-asked", { id: shortenId(runId) })));
       return 0;
     },
   },
@@ -109,12 +109,12 @@ export const runsCommands: readonly CoreCommand[] = [
     examples: ['runs acknowledge 3f9c2a71 --note "clients reconnected"'],
     access: "recover",
     run: async (context, [id = ""], options) => {
-      const { parts, tell } = context;
+      const { deps, translate } = context;
       if (options.note?.trim() === "") rejectInvalidValue("--note", options.note, "cli/expected.text");
       const { runId, verdict, state } = await findRun(context, id);
-      const note = options.note ?? tell(verdict ?? createMessage(`cli/run.${state}`)).slice(0, 2_000);
+      const note = options.note ?? translate(verdict ?? createMessage(`cli/run.${state}`)).slice(0, 2_000);
       context.data({ run: toRunData(context, await requestCore(context, "recovery:acknowledge", { runId, note })) });
-      parts.out(tell(createMessage("cli/run.acknowledged", { id: shortenId(runId) })));
+      deps.out(translate(createMessage("cli/run.acknowledged", { id: shortenId(runId) })));
       return 0;
     },
   },

@@ -45,27 +45,27 @@ async function pollClusters(context: CommandContext, name: string | undefined): 
 /**
  * Describes a finding, followed by its remedy or, if it is unconfirmed, by the reason why it could not be confirmed.
  */
-function describeFinding({ tell }: CommandContext, finding: Finding): string {
-  return joinSentences(tell(getFindingMessage(finding, hasMessage)), tell(finding.reason ?? getFindingMessage(finding, hasMessage, "remedy")));
+function describeFinding({ translate }: CommandContext, finding: Finding): string {
+  return joinSentences(translate(getFindingMessage(finding, hasMessage)), translate(finding.reason ?? getFindingMessage(finding, hasMessage, "remedy")));
 }
 
 function summariseAssessment(context: CommandContext, { name, findings, members, unknowns }: Assessment): string {
-  const { tell } = context;
+  const { translate } = context;
   const [worst] = listRootFindings(findings);
   const text = worst
     ? describeFinding(context, worst)
-    : tell(createMessage("cli/all-well", { name, count: members.length }));
-  return unknowns === 0 ? text : `${text} (${tell(createMessage("assess/unknowns", { count: unknowns }))})`;
+    : translate(createMessage("cli/all-well", { name, count: members.length }));
+  return unknowns === 0 ? text : `${text} (${translate(createMessage("assess/unknowns", { count: unknowns }))})`;
 }
 
 /**
  * Lists open runs. They are shown with the findings because an interrupted run may have stopped or fenced a server,
  * which a finding's remedy does not account for.
  */
-function formatOpenRuns({ tell }: CommandContext, { openRuns }: PolledCluster): readonly string[] {
+function formatOpenRuns({ translate }: CommandContext, { openRuns }: PolledCluster): readonly string[] {
   return openRuns.map((run) => {
-    const hint = tell(createMessage("cli/next.show", { id: shortenId(run.runId) }));
-    return `[${run.state}] ${joinSentences(formatRunHeadline(tell, run), hint)}`;
+    const hint = translate(createMessage("cli/next.show", { id: shortenId(run.runId) }));
+    return `[${run.state}] ${joinSentences(formatRunHeadline(translate, run), hint)}`;
   });
 }
 
@@ -90,7 +90,7 @@ function toClusterData(context: CommandContext, { row, assessment, openRuns }: P
     findings: listRootFindings(assessment.findings).map((finding) => ({
       ...toJsonMessage(context, getFindingMessage(finding, hasMessage)),
       ...{ code: finding.code, level: finding.level, subject: finding.subject },
-      remedy: context.tell(finding.reason ?? getFindingMessage(finding, hasMessage, "remedy")),
+      remedy: context.translate(finding.reason ?? getFindingMessage(finding, hasMessage, "remedy")),
     })),
     openRuns: openRuns.map((run) => toRunSummary(context, run)),
   };
@@ -125,7 +125,7 @@ export const checkCommand: CoreCommand = {
   examples: ["check orders", "check"],
   access: "read",
   run: async (context, [name]) => {
-    const { parts, tell } = context;
+    const { deps, translate } = context;
     const all = await pollClusters(context, name);
     const [worst] = all;
     if (worst === undefined) return failCommand(context, createMessage("cli/no-clusters"));
@@ -134,7 +134,7 @@ export const checkCommand: CoreCommand = {
     context.data({ status, clusters: all.map((one) => toClusterData(context, one)) });
     const counts = pluginStatusNames.map((_word, code) => all.filter(({ row }) => pluginExitCodes[row.level] === code).length);
     const summariseCluster = ({ row, assessment }: PolledCluster): string => `${row.name}: ${summariseAssessment(context, assessment)}`;
-    const fleetText = tell(createMessage("cli/check.fleet", { ok: counts[0] ?? 0, count: all.length }));
+    const fleetText = translate(createMessage("cli/check.fleet", { ok: counts[0] ?? 0, count: all.length }));
     const { text, metrics, details } =
       name === undefined
         ? {
@@ -157,29 +157,29 @@ export const checkCommand: CoreCommand = {
           };
     // Replace `|` in the text, because monitoring systems treat the first `|` as the start of the performance data.
     const escape = (line: string): string => line.replaceAll("|", "\u00a6");
-    parts.out(`EVENKEEL ${status} - ${escape(text)} | ${metrics.join(" ")}`);
-    for (const line of details) parts.out(escape(line));
+    deps.out(`EVENKEEL ${status} - ${escape(text)} | ${metrics.join(" ")}`);
+    for (const line of details) deps.out(escape(line));
     return exitCode;
   },
 };
 
 function printMembers(context: CommandContext, { assessment }: PolledCluster): void {
-  const { parts, tell } = context;
+  const { deps, translate } = context;
   const columns = ["member", "host", "role", "health"] as const;
   const rows = assessment.members.map(({ member, node, role, level }): readonly TableCell[] => {
     const code = role.state === "known" ? String(role.value) : "?";
-    return [member, node, hasMessage(code) ? tell({ code, facts: {} }) : code, { text: level, level }];
+    return [member, node, hasMessage(code) ? translate({ code, facts: {} }) : code, { text: level, level }];
   });
-  parts.out("");
-  printTable(context, [columns.map((one) => tell(createMessage(`cli/column.${one}`))), ...rows]);
-  parts.out("");
+  deps.out("");
+  printTable(context, [columns.map((one) => translate(createMessage(`cli/column.${one}`))), ...rows]);
+  deps.out("");
   const verdicts = [
     ["balance", evaluateBalance(assessment)] as const,
     ["consistency", evaluateConsistency(assessment)] as const,
   ];
   for (const [aspect, verdict] of verdicts) {
-    parts.out(tell(createMessage(`cli/status.${aspect}`, { text: tell(getVerdictHeadline(verdict, hasMessage)) })));
-    for (const detail of verdict.details) parts.out(`  ${tell(detail)}`);
+    deps.out(translate(createMessage(`cli/status.${aspect}`, { text: translate(getVerdictHeadline(verdict, hasMessage)) })));
+    for (const detail of verdict.details) deps.out(`  ${translate(detail)}`);
   }
 }
 
@@ -191,12 +191,12 @@ export const statusCommand: CoreCommand = {
   access: "read",
   asksForSecrets: true,
   run: async (context, [name]) => {
-    const { parts, tell } = context;
+    const { deps, translate } = context;
     const all = await pollClusters(context, name);
     context.data({ clusters: all.map((one) => toClusterData(context, one)) });
     const [first] = all;
     if (first === undefined) {
-      parts.out(tell(createMessage("cli/no-clusters")));
+      deps.out(translate(createMessage("cli/no-clusters")));
       return 0;
     }
     const columns = ["cluster", "engine", ...statusAspects, "members", "tolerates", "finding"] as const;
@@ -208,14 +208,14 @@ export const statusCommand: CoreCommand = {
         ...statusAspects.map((aspect) => ({ text: status[aspect], level: status[aspect] })),
         String(row.memberCount),
         String(row.tolerates ?? "?"),
-        row.worstFinding === null ? "-" : tell(getFindingMessage(row.worstFinding, hasMessage)),
+        row.worstFinding === null ? "-" : translate(getFindingMessage(row.worstFinding, hasMessage)),
       ];
     });
-    printTable(context, [columns.map((one) => tell(createMessage(`cli/column.${one}`))), ...rows]);
+    printTable(context, [columns.map((one) => translate(createMessage(`cli/column.${one}`))), ...rows]);
     if (name !== undefined) printMembers(context, first);
     const details =
       name === undefined ? all.flatMap((one) => formatOpenRuns(context, one)) : formatDetails(context, first);
-    for (const line of details) parts.out(line);
+    for (const line of details) deps.out(line);
     return 0;
   },
 };

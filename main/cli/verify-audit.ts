@@ -18,10 +18,10 @@ export const verifyAuditCommand: StandaloneCommand = {
   examples: ["verify-audit ~/.config/Evenkeel/journal.log"],
   access: "none",
   run: (output, [path = ""], { head: kept = null }) => {
-    const { parts, tell, data } = output;
+    const { deps, translate, data } = output;
     const stat = statSync(path, { throwIfNoEntry: false });
     if (stat === undefined || !stat.isFile()) {
-      parts.err(tell(createMessage(stat === undefined ? "cli/no-file" : "cli/not-a-file", { path })));
+      deps.err(translate(createMessage(stat === undefined ? "cli/no-file" : "cli/not-a-file", { path })));
       return 3;
     }
     const format = readLogFormat(path);
@@ -31,16 +31,16 @@ export const verifyAuditCommand: StandaloneCommand = {
       const line = verified.kind === "gap" ? null : verified.line;
       data({ result: verified.kind, path: verified.path, line });
       const facts = { path: verified.path };
-      parts.out(
-        tell(line === null ? createMessage("cli/audit-gap", facts) : createMessage("cli/audit-damaged", { ...facts, line })),
+      deps.out(
+        translate(line === null ? createMessage("cli/audit-gap", facts) : createMessage("cli/audit-damaged", { ...facts, line })),
       );
       return 2;
     }
     const { lineCount, head, holdsKept } = verified;
     const isTruncated = kept !== null && !holdsKept;
     data({ result: isTruncated ? "cut" : "whole", path, lineCount, head });
-    parts.out(
-      tell(
+    deps.out(
+      translate(
         isTruncated
           ? createMessage("cli/audit-cut", { path, lineCount, kept })
           : createMessage("cli/audit-whole", { path, lineCount, head }),

@@ -34,8 +34,8 @@ export const watchCommand: CoreCommand = {
   access: "watch",
   createsDirectory: true,
   run: async (context, _args, options) => {
-    const { parts, tell } = context;
-    const ended = (parts.untilEnded?.() ?? Promise.resolve()).then(() => true);
+    const { deps, translate } = context;
+    const ended = (deps.untilEnded?.() ?? Promise.resolve()).then(() => true);
     await requireJournal(context);
     const names = new Map<string, string>();
     const readFleet = async (): Promise<void> => {
@@ -47,7 +47,7 @@ export const watchCommand: CoreCommand = {
     try {
       printChanges(context, names);
       await readFleet();
-      printEvent(context, "started", tell(createMessage("cli/watching", { count: names.size })), { clusters: names.size });
+      printEvent(context, "started", translate(createMessage("cli/watching", { count: names.size })), { clusters: names.size });
       printNotices(context, await requestCore(context, "damage:read", undefined));
       for (const run of (await readAllRuns(context)).filter(needsAttention)) printUnfinishedRun(context, run);
       while (names.size === 0 && !(await Promise.race([ended, pause(inventoryIntervalMs, false)]))) await readFleet();
@@ -59,16 +59,16 @@ export const watchCommand: CoreCommand = {
   },
 };
 
-function printEvent({ parts, data }: CommandContext, event: string, text: string, details: object = {}): void {
+function printEvent({ deps, data }: CommandContext, event: string, text: string, details: object = {}): void {
   data({ event, at: Date.now(), text, ...details });
-  parts.out(text);
+  deps.out(text);
 }
 
 /**
  * Prints notices about corrupt data files as urgent, because automatic recovery is paused until they are acknowledged.
  */
 function printNotices(context: CommandContext, notices: readonly CorruptFile[]): void {
-  for (const notice of notices) printEvent(context, "urgent", `[urgent] ${context.tell(notice.sentence)}`);
+  for (const notice of notices) printEvent(context, "urgent", `[urgent] ${context.translate(notice.sentence)}`);
 }
 
 /**
@@ -76,21 +76,21 @@ function printNotices(context: CommandContext, notices: readonly CorruptFile[]):
  * have left a replica behind.
  */
 function printUnfinishedRun(context: CommandContext, run: RunRecord): void {
-  const { parts, tell } = context;
+  const { deps, translate } = context;
   const details = { cluster: run.clusterName, run: toRunSummary(context, run) };
-  printEvent(context, "unfinished-run", `[urgent] ${formatRunHeadline(tell, run)}`, details);
-  const steps = run.steps.map((step, index) => formatStep(tell, step, index));
-  for (const line of [...steps, ...formatNextSteps(tell, run).map((next) => `  ${next}`)]) parts.out(line);
+  printEvent(context, "unfinished-run", `[urgent] ${formatRunHeadline(translate, run)}`, details);
+  const steps = run.steps.map((step, index) => formatStep(translate, step, index));
+  for (const line of [...steps, ...formatNextSteps(translate, run).map((next) => `  ${next}`)]) deps.out(line);
 }
 
 /** Prints a line for each change that the core reports. Also updates `names`, which maps cluster IDs to names. */
 function printChanges(context: CommandContext, names: Map<string, string>): void {
-  const { core, tell } = context;
+  const { core, translate } = context;
   const levels = new Map<string, HealthLevel>();
   const printLevel = ({ clusterId, name, level, worstFinding }: ClusterSummary): void => {
     if (levels.get(clusterId) === level) return;
     levels.set(clusterId, level);
-    const why = worstFinding === null ? "" : tell(getFindingMessage(worstFinding, hasMessage));
+    const why = worstFinding === null ? "" : translate(getFindingMessage(worstFinding, hasMessage));
     printEvent(context, "level", `[${level}] ${name}: ${why}`, {
       cluster: name,
       level,
@@ -103,27 +103,27 @@ function printChanges(context: CommandContext, names: Map<string, string>): void
     const afterMs = Math.max(0, Math.round((startsAt - Date.now()) / 1_000)) * 1_000;
     const cluster = names.get(clusterId) ?? "";
     const print = (event: string, text: string): void => printEvent(context, event, text, { cluster, action, target });
-    const act = describeAction(tell, upcoming);
-    if (heldBy !== null) print("waits", `[waits] ${cluster}: ${act}: ${tell(heldBy)}`);
+    const act = describeAction(translate, upcoming);
+    if (heldBy !== null) print("waits", `[waits] ${cluster}: ${act}: ${translate(heldBy)}`);
     else if (mode === "dry-run") print("dry-run", `[dry run] ${cluster}: ${act}`);
     else
       print(
         "upcoming",
-        `${cluster}: ${tell(createMessage("request/by-itself-soon", { act: `${action}.on`, target, afterMs }))}`,
+        `${cluster}: ${translate(createMessage("request/by-itself-soon", { act: `${action}.on`, target, afterMs }))}`,
       );
   };
   const printRun = (run: RunRecord): void => {
     const { clusterName: cluster, state, endedAt, verdict, acts } = run;
     if (endedAt === null || acts.at(-1)?.kind === "acknowledged") return;
-    const why = state === "done" || verdict === null ? "" : `: ${tell(verdict)}`;
+    const why = state === "done" || verdict === null ? "" : `: ${translate(verdict)}`;
     const details = { cluster, run: toRunSummary(context, run) };
-    printEvent(context, "run", `[${state}] ${cluster}: ${describeAction(tell, run)}${why}`, details);
+    printEvent(context, "run", `[${state}] ${cluster}: ${describeAction(translate, run)}${why}`, details);
   };
   const printUrgent = ({ isUrgent, title, body }: EventPayload<"alarm:raised">): void => {
     if (isUrgent === true) printEvent(context, "urgent", `[urgent] ${title}: ${body}`, { cluster: title });
   };
   const printChannel = (status: EventPayload<"alerts:changed">): void => {
-    const text = `[alerts] ${describeFailure(tell, status, status.queuedCount)}`;
+    const text = `[alerts] ${describeFailure(translate, status, status.queuedCount)}`;
     printEvent(context, "alerts", text, { channel: status.channel.name, isFailing: status.failure !== null });
   };
   core.onEvent((name, payload) => {

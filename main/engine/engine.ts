@@ -56,7 +56,7 @@ export interface MemberConfig<F extends SettingFields> {
 
 /** One member with its readings from this polling cycle. */
 export interface MemberReadings<F extends SettingFields, P extends Probes> {
-  readonly site: MemberConfig<F>;
+  readonly memberConfig: MemberConfig<F>;
   readonly reachability: Reachability;
   readonly readings: Readings<P>;
   /**
@@ -80,7 +80,7 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   readonly discovery: EngineDiscovery | null;
   /** The supported versions. Every engine in the registry declares them; the host engine does not. */
   readonly versions?: VersionSupport<S>;
-  probes(site: MemberConfig<F>): P;
+  probes(memberConfig: MemberConfig<F>): P;
   /**
    * Builds the snapshot without side effects. A failed reading stays missing with its reason and never becomes zero.
    */
@@ -114,7 +114,7 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
  */
 export interface EngineLogs<F extends SettingFields> {
   /** Returns the log sources, which are tried in order until one can be read. */
-  sources(site: MemberConfig<F>): readonly LogSource[];
+  sources(memberConfig: MemberConfig<F>): readonly LogSource[];
   /**
    * Extracts a line's timestamp as written, such as `2026-11-24T10:58:12.345Z`, or null if it has none. The zone may
    * also be `+08` or `CST`; without a zone, the host's local time is assumed.

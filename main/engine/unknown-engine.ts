@@ -16,7 +16,7 @@ export function createUnknownEngine(id: string): AnyEngine {
     probes: () => ({}),
     snapshot: (members: readonly MemberReadings<SettingFields, Record<string, never>>[]) => members,
     members: (members) =>
-      members.map(({ site: { member, node } }) => ({ member, node, role: createMissingMetric(reason, null), figures: [] })),
+      members.map(({ memberConfig: { member, node } }) => ({ member, node, role: createMissingMetric(reason, null), figures: [] })),
     health: [
       {
         code: "assess/EngineUnknown",

@@ -59,13 +59,13 @@ export async function readLogs(
   const reads = await engine.open((opened) =>
     Promise.all(
       members.map(async (member) => {
-        const site = context.siteOf(opened, member);
+        const memberConfig = context.siteOf(opened, member);
         if (after === undefined) {
-          const end = await readTail(context, opened.logs, site);
-          return atMs === undefined ? end : addEarlierLines(context, opened.logs, site, end, atMs);
+          const end = await readTail(context, opened.logs, memberConfig);
+          return atMs === undefined ? end : addEarlierLines(context, opened.logs, memberConfig, end, atMs);
         }
-        const cursor = after.find((one) => one.member === site.member);
-        return cursor === undefined ? null : readAfterCursor(context, opened.logs, site, cursor);
+        const cursor = after.find((one) => one.member === memberConfig.member);
+        return cursor === undefined ? null : readAfterCursor(context, opened.logs, memberConfig, cursor);
       }),
     ),
   );
@@ -101,18 +101,18 @@ type EngineLogConfig = EngineLogs<SettingFields> | null;
 /** The log source to read and the state left by the previous read. */
 type ReadPosition = Omit<LogCursor, "member" | "isRoot" | "readAt">;
 
-async function readTail(context: LogReadContext, logs: EngineLogConfig, site: MemberConfig<SettingFields>): Promise<LogReadResult> {
-  const { member, node } = site;
+async function readTail(context: LogReadContext, logs: EngineLogConfig, memberConfig: MemberConfig<SettingFields>): Promise<LogReadResult> {
+  const { member, node } = memberConfig;
   let last: LogReadResult = {
     source: { member, node, ask: "", reason: createMessage("logs/no-source", { member }), cursor: null },
     lines: [],
     isFull: false,
   };
   let empty: LogReadResult | null = null;
-  for (const [at, source] of (logs?.sources(site) ?? []).entries())
+  for (const [at, source] of (logs?.sources(memberConfig) ?? []).entries())
     for (const ask of buildLogQueries(source, context.lineCount, null)) {
       const from: ReadPosition = { source: at, lastAt: null, position: null, zone: [], hungSince: null };
-      const read = await readLogSource(context, logs, site, source, ask, from);
+      const read = await readLogSource(context, logs, memberConfig, source, ask, from);
       if (read.lines.length > 0) return read;
       if (read.source.reason === null) empty ??= read;
       // If the host did not respond, stop here, because another command would also hang.
@@ -128,12 +128,12 @@ async function readTail(context: LogReadContext, logs: EngineLogConfig, site: Me
 async function addEarlierLines(
   context: LogReadContext,
   logs: EngineLogConfig,
-  site: MemberConfig<SettingFields>,
+  memberConfig: MemberConfig<SettingFields>,
   end: LogReadResult,
   atMs: number,
 ): Promise<LogReadResult> {
   const { member, node, cursor, reason } = end.source;
-  const source = cursor === null || reason !== null ? undefined : logs?.sources(site)[cursor.source];
+  const source = cursor === null || reason !== null ? undefined : logs?.sources(memberConfig)[cursor.source];
   const firstAt = end.lines.length === 0 ? Infinity : (end.lines.find(({ at }) => at !== null)?.at ?? -Infinity);
   if (logs === null || cursor === null || source === undefined || firstAt <= atMs) return end;
   const origin = {
@@ -173,20 +173,20 @@ const retryIntervalMs = 30_000;
 async function readAfterCursor(
   context: LogReadContext,
   logs: EngineLogConfig,
-  site: MemberConfig<SettingFields>,
+  memberConfig: MemberConfig<SettingFields>,
   cursor: LogCursor,
 ): Promise<LogReadResult | null> {
-  const link = context.access.node(site.node).state();
+  const link = context.access.node(memberConfig.node).state();
   const ageMs = context.nowMs() - cursor.readAt;
   if (link.state === "ready" && link.since === cursor.hungSince) return null;
   if (cursor.position === null)
-    return link.state === "ready" && ageMs >= retryIntervalMs ? readTail(context, logs, site) : null;
+    return link.state === "ready" && ageMs >= retryIntervalMs ? readTail(context, logs, memberConfig) : null;
   if (cursor.isRoot && !(link.state === "ready" && link.isRoot) && ageMs < sudoIntervalMs) return null;
-  const source = logs?.sources(site)[cursor.source];
+  const source = logs?.sources(memberConfig)[cursor.source];
   if (source === undefined) return null;
   const read = async (position: string | null): Promise<LogReadResult | null> => {
     const ask = buildLogQueries(source, context.lineCount, position).find(({ isRoot }) => isRoot === cursor.isRoot);
-    return ask === undefined ? null : readLogSource(context, logs, site, source, ask, cursor);
+    return ask === undefined ? null : readLogSource(context, logs, memberConfig, source, ask, cursor);
   };
   const next = await read(cursor.position);
   // journalctl returns the oldest messages after a cursor, so following a busy journal would fall further and further

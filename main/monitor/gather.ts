@@ -37,15 +37,15 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
   const cached =
     purpose === "recovery" ? new Map<EvidenceId, ReadingWithResponse>() : (previous?.taken ?? new Map<EvidenceId, ReadingWithResponse>());
   const pending = members.map(async (member): Promise<MemberReadings<F, P>> => {
-    const site = buildMemberConfig(engine, member);
+    const memberConfig = buildMemberConfig(engine, member);
     const access = deps.access.node(member.node);
-    const probes = engine.probes(site);
+    const probes = engine.probes(memberConfig);
     const tlsProbes = buildCertificateProbes(probes);
     const results = await deps.take(access, member.member, { ...probes, ...tlsProbes }, cached, purpose);
     for (const result of Object.values(results)) taken.set(result.reading.evidence.id, result);
     // The host engine gives all its members the same name, so the node is part of a member's identity.
     const before = previous?.members.find(
-      ({ site: { node, member: name } }) => node === member.node && name === member.member,
+      ({ memberConfig: { node, member: name } }) => node === member.node && name === member.member,
     );
     // The keys come from `engine.probes` itself; TypeScript cannot follow that through Object.entries.
     const readings = Object.fromEntries(
@@ -56,7 +56,7 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
       (name) => results[name]?.reading ?? [],
     ) as Reading<ServiceCertificate>[];
     return {
-      site,
+      memberConfig,
       reachability: toReachability(access.node, access.state()),
       readings,
       ...(before && { previous: selectPreviousReadings(readings, before) }),

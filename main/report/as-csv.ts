@@ -82,17 +82,17 @@ export function formatCsv(rows: readonly CsvRow[]): string {
  */
 function buildEventRows(report: Report, catalogue: Catalogue): readonly (readonly string[])[] {
   const { incidents, between, others } = buildReportSummary(report, catalogue);
-  const { tell, at, length } = createReportFormatter(report, catalogue);
+  const { translate, at, length } = createReportFormatter(report, catalogue);
   const gaps = report.period.unwatched.map(({ fromMs, untilMs }): EventRow => ({
     level: "unknown",
     since: at(fromMs),
     lengthMs: untilMs - fromMs,
-    length: tell("report/length.over", { length: length(untilMs - fromMs) }),
-    what: tell("report/csv.unwatched"),
+    length: translate("report/length.over", { length: length(untilMs - fromMs) }),
+    what: translate("report/csv.unwatched"),
     more: [],
   }));
   const found = [...incidents, ...others, ...gaps].map((row) => [
-    tell(`report/level.${row.level}`),
+    translate(`report/level.${row.level}`),
     row.since,
     row.length,
     String(Math.round(row.lengthMs / 1_000)),

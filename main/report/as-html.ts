@@ -95,7 +95,7 @@ function assembleDocument(page: HtmlContext, parts: readonly string[]): string {
   const { report } = page;
   const digest = createHash("sha256").update(JSON.stringify(report)).digest("hex");
   const footer = `<footer>${page.said(createMessage("report/journal", { head: report.journalHead }))}<br>Evenkeel ${escapeHtml(report.appVersion)} · SHA-256 ${digest}</footer>`;
-  const title = `${report.assessment.name} · ${page.word("report/title")}`;
+  const title = `${report.assessment.name} · ${page.buildMessage("report/title")}`;
   return renderHtmlDocument(report.language, title, [...parts, footer].join("\n"));
 }
 
@@ -107,11 +107,11 @@ function renderFindings(page: HtmlContext, max: number): string {
 }
 
 function renderSection(page: HtmlContext, code: string, body: string): string {
-  return `<section><h2>${page.word(code)}</h2>${body}</section>`;
+  return `<section><h2>${page.buildMessage(code)}</h2>${body}</section>`;
 }
 
 function renderNote(page: HtmlContext, code: string): string {
-  return `<p>${page.word(code)}</p>`;
+  return `<p>${page.buildMessage(code)}</p>`;
 }
 
 /** Renders the recovery runs, preceded by a warning if part of the journal could not be read. */
@@ -127,7 +127,7 @@ function renderFinding(page: HtmlContext, one: Finding): string {
   const reason = one.reason === undefined ? "" : `<p class="missing">${page.said(one.reason)}</p>`;
   const explained = listConsequenceChain(one, page.report.assessment.findings).map((other) => `<li>${page.finding(other)}</li>`);
   const folded =
-    explained.length === 0 ? "" : `<p class="small">${page.word("report/explained")}</p><ul>${explained.join("")}</ul>`;
+    explained.length === 0 ? "" : `<p class="small">${page.buildMessage("report/explained")}</p><ul>${explained.join("")}</ul>`;
   return `<article class="${one.level}"><h3>${levelSymbols[one.level]} ${page.finding(one)}</h3>${reason}
 <p>${page.finding(one, "meaning")} ${page.finding(one, "remedy")}</p>
 ${folded}<p class="small">${escapeHtml(one.code)} · ${page.said(createMessage("report/since", { since }))}</p></article>`;
@@ -135,21 +135,21 @@ ${folded}<p class="small">${escapeHtml(one.code)} · ${page.said(createMessage("
 
 function renderTolerances(page: HtmlContext): string {
   const rows = page.report.assessment.tolerances.map(({ object, needs, has, tolerates }) => {
-    const formatCount = (value: number | null): string => (value === null ? page.word("report/unknown") : String(value));
+    const formatCount = (value: number | null): string => (value === null ? page.buildMessage("report/unknown") : String(value));
     return `<tr><th>${page.said(object)}</th><td>${needs}</td><td>${formatCount(has)}</td><td class="${tolerates !== null && tolerates <= 0 ? "critical" : ""}">${formatCount(tolerates)}</td></tr>`;
   });
   const headers = ["report/object", "report/needs", "report/has", "report/tolerates"]
-    .map((code) => `<th>${page.word(code)}</th>`)
+    .map((code) => `<th>${page.buildMessage(code)}</th>`)
     .join("");
   return `<table><thead><tr>${headers}</tr></thead><tbody>${rows.join("")}</tbody></table>`;
 }
 
-function renderFailureImpact({ report, said, word }: HtmlContext): string {
+function renderFailureImpact({ report, said, buildMessage }: HtmlContext): string {
   const rows = report.assessment.ifGone.map(
     ({ member, level, outcome, notes = [] }) =>
       `<tr><th>${escapeHtml(member)}</th><td class="${level === "critical" ? "critical" : ""}">${[outcome, ...notes].map((one) => said(one)).join("<br>")}</td></tr>`,
   );
-  return rows.length === 0 ? "" : `<h3>${word("report/if-gone")}</h3><table><tbody>${rows.join("")}</tbody></table>`;
+  return rows.length === 0 ? "" : `<h3>${buildMessage("report/if-gone")}</h3><table><tbody>${rows.join("")}</tbody></table>`;
 }
 
 /**
@@ -165,7 +165,7 @@ function createCellRenderer(page: HtmlContext): { readonly cell: (figure: Observ
     const mark = `<sup>${reasons.indexOf(reason) + 1}</sup>`;
     return figure.state === "none"
       ? `<td>—${mark}</td>`
-      : `<td><span class="missing">${page.word("report/unknown")}${mark}</span></td>`;
+      : `<td><span class="missing">${page.buildMessage("report/unknown")}${mark}</span></td>`;
   };
   const notes = (): string =>
     reasons.map((reason, at) => `<p class="small"><sup>${at + 1}</sup> ${reason}</p>`).join("");
@@ -185,7 +185,7 @@ function renderMetricTable(
     const { cell, notes } = createCellRenderer(page);
     const shown = Array.from({ length: parts }, (_, part) => {
       const [from, until] = [part * across, (part + 1) * across];
-      const headers = table.names.slice(from, until).map((name) => `<th>${page.word(name)}</th>`);
+      const headers = table.names.slice(from, until).map((name) => `<th>${page.buildMessage(name)}</th>`);
       const body = table.rows.map((row) => {
         const cells = row.figures.slice(from, until).map(({ figure }) => cell(figure));
         return `<tr><th>${levelSymbols[row.level]} ${escapeHtml(row.name)}</th>${cells.join("")}</tr>`;
@@ -202,17 +202,17 @@ function renderAgreementTable(page: HtmlContext, table: MemberAgreement): string
   const rows = table.witnesses.map(
     (one) => `<tr><th>${escapeHtml(one.member)}</th><td>${page.figure(one.says)}</td><td>${mark(one.agrees)}</td></tr>`,
   );
-  return `<h3>${page.word(table.claim)} — ${page.word(`report/verdict.${table.verdict}`)}</h3><table><tbody>${rows.join("")}</tbody></table>`;
+  return `<h3>${page.buildMessage(table.claim)} — ${page.buildMessage(`report/verdict.${table.verdict}`)}</h3><table><tbody>${rows.join("")}</tbody></table>`;
 }
 
 function renderDetailTable(page: HtmlContext, table: DetailTableData): string {
-  const incomplete = table.complete ? "" : `<p class="missing">${page.word("report/incomplete")}</p>`;
+  const incomplete = table.complete ? "" : `<p class="missing">${page.buildMessage("report/incomplete")}</p>`;
   if (table.rows.length === 0)
-    return `<h3>${page.word(table.name)}</h3>${incomplete}${table.complete ? renderNote(page, `${table.name}.empty`) : ""}`;
-  const headers = table.columns.map(({ name }) => `<th>${page.word(name)}</th>`).join("");
+    return `<h3>${page.buildMessage(table.name)}</h3>${incomplete}${table.complete ? renderNote(page, `${table.name}.empty`) : ""}`;
+  const headers = table.columns.map(({ name }) => `<th>${page.buildMessage(name)}</th>`).join("");
   const { cell, notes } = createCellRenderer(page);
   const rows = table.rows.map((row) => `<tr><th>${escapeHtml(row.subject)}</th>${row.cells.map(cell).join("")}</tr>`);
-  return `<h3>${page.word(table.name)}</h3>${incomplete}<table><thead><tr><th></th>${headers}</tr></thead><tbody>${rows.join("")}</tbody></table>${notes()}`;
+  return `<h3>${page.buildMessage(table.name)}</h3>${incomplete}<table><thead><tr><th></th>${headers}</tr></thead><tbody>${rows.join("")}</tbody></table>${notes()}`;
 }
 
 /** Renders the balance charts. The summary shows only two, with skewed measures first. */
@@ -228,7 +228,7 @@ function renderShares(page: HtmlContext, one: Balance): string {
   const rows = one.shares.map(
     ({ member, amount }) => `<tr><th>${escapeHtml(member)}</th><td>${page.figure(amount)}</td></tr>`,
   );
-  return `<table><tbody>${rows.join("")}</tbody></table><p class="small">${page.word("report/skew")}: ${page.figure(one.skew)}</p>`;
+  return `<table><tbody>${rows.join("")}</tbody></table><p class="small">${page.buildMessage("report/skew")}: ${page.figure(one.skew)}</p>`;
 }
 
 const maxSummaryRows = 10;
@@ -237,7 +237,7 @@ const maxSummaryRows = 10;
 function summarizeConsistency(page: HtmlContext): string {
   const { witnesses, tables } = page.report.assessment.consistency;
   const checks = witnesses.map(
-    ({ claim, verdict }) => `<tr><td>${page.word(claim)}</td><td>${page.word(`report/verdict.${verdict}`)}</td></tr>`,
+    ({ claim, verdict }) => `<tr><td>${page.buildMessage(claim)}</td><td>${page.buildMessage(`report/verdict.${verdict}`)}</td></tr>`,
   );
   const replicas = tables
     .filter((table) => describesReplicas(table) && table.rows.length > 0)
@@ -245,7 +245,7 @@ function summarizeConsistency(page: HtmlContext): string {
       (table) =>
         renderDetailTable(page, { ...table, rows: table.rows.slice(0, maxSummaryRows) }) + renderOmittedCount(page, table.rows.length),
     );
-  return `${replicas.join("")}<h3>${page.word("report/agreement")}</h3><table><tbody>${checks.join("")}</tbody></table>`;
+  return `${replicas.join("")}<h3>${page.buildMessage("report/agreement")}</h3><table><tbody>${checks.join("")}</tbody></table>`;
 }
 
 function renderOmittedCount(page: HtmlContext, count: number): string {
@@ -258,7 +258,7 @@ function renderRun(page: HtmlContext, one: RunRecord): string {
   const at = (time: number | null): string => (time === null ? "—" : formatUnit(time, "instant", page.report.language));
   const steps = one.steps.map(
     (step) =>
-      `<li><b>${page.said(step.step.title)}</b> — ${page.word(`report/step.${step.state}`)} · ${at(step.startedAt)} – ${at(step.endedAt)}
+      `<li><b>${page.said(step.step.title)}</b> — ${page.buildMessage(`report/step.${step.state}`)} · ${at(step.startedAt)} – ${at(step.endedAt)}
 <p class="small">${escapeHtml(step.step.node)} · ${step.step.isConnected === false ? page.said(createMessage("report/as-configured", { login: step.step.reachedAs })) : escapeHtml(step.step.reachedAs)} · ${escapeHtml(step.step.runsAs)}</p><pre>${escapeHtml(step.step.shown)}</pre>${step.output === null || step.output === "" ? "" : `<pre>${escapeHtml(step.output)}</pre>`}${step.reason === null ? "" : `<p class="missing">${page.said(step.reason)}</p>`}</li>`,
   );
   const facts = {
@@ -267,7 +267,7 @@ function renderRun(page: HtmlContext, one: RunRecord): string {
     when: at(one.approvedAt),
     end: at(one.endedAt),
   };
-  return `<article><h3>${page.word(one.action)} → ${escapeHtml(one.target)} (${one.risk}) — ${page.word(`report/run.${one.state}`)}</h3>
+  return `<article><h3>${page.buildMessage(one.action)} → ${escapeHtml(one.target)} (${one.risk}) — ${page.buildMessage(`report/run.${one.state}`)}</h3>
 <p>${page.said(createMessage("report/run", facts))}${one.lease === null ? "" : ` ${page.said(one.lease)}`}</p><ol>${steps.join("")}</ol>${one.verdict === null ? "" : `<p><b>${page.said(one.verdict)}</b></p>`}<p class="small">${escapeHtml(one.runId)} · ${escapeHtml(one.fingerprint)}</p></article>`;
 }
 

@@ -19,13 +19,13 @@ export function renderSummaryPage(page: HtmlContext, front: ReportSummary): stri
   // evaluated.
   const unknownsMessage = createMessage("assess/unknowns", { count: assessment.unknowns });
   const unknowns = assessment.unknowns === 0 ? "" : ` ${renderVerdict("unknown", page.said(unknownsMessage))}`;
-  return `<header><p class="kind">${page.word("report/title")}</p><h1>${escapeHtml(assessment.name)}</h1>
+  return `<header><p class="kind">${page.buildMessage("report/title")}</p><h1>${escapeHtml(assessment.name)}</h1>
 <p>${escapeHtml(front.period)}</p><p class="answer ${front.level}"><span>${levelSymbols[front.level]}</span> ${escapeHtml(front.answer)}</p>
 ${drawTimeline(page)}${renderParagraphs(front.notes)}${renderEventTable(page, "report/happened", front.incidents)}${renderOtherOperations(page, front)}
-<h2>${page.word("report/now")}</h2>${renderVerdict(levelNow, page.word(`report/level.${levelNow}`))}${unknowns}
-${(["balance", "consistency"] as const).map((aspect) => `<p class="aspect ${front[aspect].level}">${levelSymbols[front[aspect].level]} <b>${page.word(`report/${aspect}`)}</b> · ${escapeHtml(front[aspect].text)}</p>`).join("")}
-<h2>${page.word("report/risks")}</h2><ul>${front.risks.map((one) => `<li>${escapeHtml(one)}</li>`).join("")}</ul>
-<h2>${page.word("report/decide")}</h2>${renderDecisions(page, front.decisions)}
+<h2>${page.buildMessage("report/now")}</h2>${renderVerdict(levelNow, page.buildMessage(`report/level.${levelNow}`))}${unknowns}
+${(["balance", "consistency"] as const).map((aspect) => `<p class="aspect ${front[aspect].level}">${levelSymbols[front[aspect].level]} <b>${page.buildMessage(`report/${aspect}`)}</b> · ${escapeHtml(front[aspect].text)}</p>`).join("")}
+<h2>${page.buildMessage("report/risks")}</h2><ul>${front.risks.map((one) => `<li>${escapeHtml(one)}</li>`).join("")}</ul>
+<h2>${page.buildMessage("report/decide")}</h2>${renderDecisions(page, front.decisions)}
 <p class="small">${escapeHtml(front.made)}</p>${front.caveats.map((one) => `<p class="missing">${escapeHtml(one)}</p>`).join("")}</header>`;
 }
 
@@ -39,14 +39,14 @@ function renderParagraphs(lines: readonly string[]): string {
 }
 
 function renderDecisions(page: HtmlContext, decisions: readonly PendingDecision[]): string {
-  if (decisions.length === 0) return `<p>${page.word("report/decide-nothing")}</p>`;
+  if (decisions.length === 0) return `<p>${page.buildMessage("report/decide-nothing")}</p>`;
   return `<ul>${decisions.map(({ what, toDo }) => `<li><b>${escapeHtml(what)}</b> ${escapeHtml(toDo)}</li>`).join("")}</ul>`;
 }
 
 function renderOtherOperations(page: HtmlContext, { between }: ReportSummary): string {
   if (between.length === 0) return "";
   const items = between.slice(-maxRows).map(({ what }) => `<li>${escapeHtml(what)}</li>`);
-  return `<h2>${page.word("report/between")}</h2>${renderOmittedCount(page, between.length - items.length)}<ul>${items.join("")}</ul>`;
+  return `<h2>${page.buildMessage("report/between")}</h2>${renderOmittedCount(page, between.length - items.length)}<ul>${items.join("")}</ul>`;
 }
 
 function renderOmittedCount(page: HtmlContext, count: number): string {
@@ -66,5 +66,5 @@ function renderEventTable(page: HtmlContext, code: string, rows: readonly EventR
       ({ level, since, length, what, more }) =>
         `<tr><th>${levelSymbols[level]} ${escapeHtml(since)}</th><td class="length">${escapeHtml(length)}</td><td><b>${escapeHtml(what)}</b>${more.map((one) => `<br>${escapeHtml(one)}`).join("")}</td></tr>`,
     );
-  return `<h2>${page.word(code)}</h2>${renderOmittedCount(page, rows.length - cells.length)}<table><tbody>${cells.join("")}</tbody></table>`;
+  return `<h2>${page.buildMessage(code)}</h2>${renderOmittedCount(page, rows.length - cells.length)}<table><tbody>${cells.join("")}</tbody></table>`;
 }

@@ -15,7 +15,7 @@ import {
 
 export interface ReportFormatter {
   readonly said: (one: Message) => string;
-  readonly tell: (code: MessageCode, facts?: Readonly<Record<string, MessageParam>>) => string;
+  readonly translate: (code: MessageCode, facts?: Readonly<Record<string, MessageParam>>) => string;
   readonly finding: (finding: Finding) => string;
   /** Returns a finding's remedy, or an empty string if it has none. */
   readonly remedy: (finding: Finding) => string;
@@ -30,7 +30,7 @@ export function createReportFormatter({ language }: Report, catalogue: Catalogue
   const said = (one: Message): string => formatMessage(catalogue, language, one);
   return {
     said,
-    tell: (code, facts) => said(createMessage(code, facts)),
+    translate: (code, facts) => said(createMessage(code, facts)),
     finding: (finding) => said(getFindingMessage(finding, hasText)),
     remedy: (finding) => {
       const one = getFindingMessage(finding, hasText, "remedy");

@@ -55,7 +55,7 @@ const maxGaps = 5;
 export function buildReportSummary(report: Report, catalogue: Catalogue): ReportSummary {
   const { period } = report;
   const formatter = createReportFormatter(report, catalogue);
-  const { tell } = formatter;
+  const { translate } = formatter;
   const found = period.others.map((one) => buildFindingRow(formatter, one));
   // Unconfirmed findings are listed with the incidents, because they may have been outages.
   const incidentRows = [
@@ -64,7 +64,7 @@ export function buildReportSummary(report: Report, catalogue: Catalogue): Report
     ...found.filter(({ level }) => level === "unknown"),
   ];
   return {
-    period: tell("report/period", { from: period.fromMs, until: period.untilMs }),
+    period: translate("report/period", { from: period.fromMs, until: period.untilMs }),
     level: getPeriodLevel(period),
     answer: describePeriod(formatter, period),
     notes: [...describeAvailability(formatter, period), ...describeCoverageGaps(formatter, report)],
@@ -72,7 +72,7 @@ export function buildReportSummary(report: Report, catalogue: Catalogue): Report
     between: listOperations(formatter, period.between),
     others: found.filter(({ level }) => level !== "unknown"),
     changes: report.changes === null ? null : describeChanges(formatter, report.changes),
-    now: tell("report/now-is", { level: `report/level.${report.levelNow}` }),
+    now: translate("report/now-is", { level: `report/level.${report.levelNow}` }),
     balance: buildConclusion(formatter, report, evaluateBalance(report.assessment)),
     consistency: buildConclusion(formatter, report, evaluateConsistency(report.assessment)),
     risks: listRisks(formatter, report),
@@ -81,8 +81,8 @@ export function buildReportSummary(report: Report, catalogue: Catalogue): Report
   };
 }
 
-function buildConclusion({ tell, said, finding }: ReportFormatter, { isStale, language }: Report, verdict: AspectVerdict): Conclusion {
-  if (isStale && verdict.level === "ok") return { level: "unknown", text: tell("report/verdict.stale") };
+function buildConclusion({ translate, said, finding }: ReportFormatter, { isStale, language }: Report, verdict: AspectVerdict): Conclusion {
+  if (isStale && verdict.level === "ok") return { level: "unknown", text: translate("report/verdict.stale") };
   const { headline, details } = verdict;
   const first = "level" in headline ? finding(headline) : said(headline) + (language === "en" ? "." : "。");
   return {
@@ -91,23 +91,23 @@ function buildConclusion({ tell, said, finding }: ReportFormatter, { isStale, la
   };
 }
 
-function describePeriod({ tell, length }: ReportFormatter, period: PeriodSummary): string {
+function describePeriod({ translate, length }: ReportFormatter, period: PeriodSummary): string {
   const { incidents, levelMs, fearedMs } = period;
   const level = getPeriodLevel(period);
   const criticalMs = sumCriticalMs(incidents);
-  const feared = fearedMs > 0 ? [tell("report/answer.feared", { length: length(fearedMs) })] : [];
+  const feared = fearedMs > 0 ? [translate("report/answer.feared", { length: length(fearedMs) })] : [];
   const answers: Readonly<Record<HealthLevel, readonly string[]>> = {
-    critical: [tell("report/answer.critical", { count: incidents.length, length: length(criticalMs) }), ...feared],
+    critical: [translate("report/answer.critical", { count: incidents.length, length: length(criticalMs) }), ...feared],
     degraded: [
-      ...(fearedMs > 0 ? feared : [tell(isMostlyUnmonitored(period) ? "report/answer.partly" : "report/answer.ok")]),
-      tell("report/answer.degraded", { length: length(levelMs.degraded) }),
+      ...(fearedMs > 0 ? feared : [translate(isMostlyUnmonitored(period) ? "report/answer.partly" : "report/answer.ok")]),
+      translate("report/answer.degraded", { length: length(levelMs.degraded) }),
     ],
-    watch: [tell("report/answer.ok"), tell("report/answer.watch", { length: length(levelMs.watch) })],
-    unknown: [tell(getUnknownPeriodCode(period))],
-    ok: [tell("report/answer.ok")],
+    watch: [translate("report/answer.ok"), translate("report/answer.watch", { length: length(levelMs.watch) })],
+    unknown: [translate(getUnknownPeriodCode(period))],
+    ok: [translate("report/answer.ok")],
   };
   const planned = period.planned ?? [];
-  const paused = planned.length > 0 ? [tell("report/answer.planned", { length: length(sumCriticalMs(planned)) })] : [];
+  const paused = planned.length > 0 ? [translate("report/answer.planned", { length: length(sumCriticalMs(planned)) })] : [];
   return [...answers[level], ...paused].join(" ");
 }
 
@@ -121,54 +121,54 @@ function describeAvailability(formatter: ReportFormatter, period: PeriodSummary)
   if (watchedMs === 0) return [];
   const well = formatPercentage(watchedMs - levelMs.critical - levelMs.unknown - fearedMs, watchedMs);
   return [
-    formatter.tell("report/watched", { watched: formatPercentage(watchedMs, untilMs - fromMs), well }),
+    formatter.translate("report/watched", { watched: formatPercentage(watchedMs, untilMs - fromMs), well }),
     ...describeRecoveryTime(formatter, incidents),
   ];
 }
 
 /** Describes the periods that were unmonitored, unknown or muted. */
-function describeCoverageGaps({ tell, said, length }: ReportFormatter, { period, mutes, pastProblem }: Report): readonly string[] {
+function describeCoverageGaps({ translate, said, length }: ReportFormatter, { period, mutes, pastProblem }: Report): readonly string[] {
   const { levelMs, watchedMs, unwatched } = period;
   const truncateLines = (maxLines: number, lines: readonly string[]): readonly string[] =>
-    lines.length <= maxLines ? lines : [...lines.slice(0, maxLines), tell("report/more", { count: lines.length - maxLines })];
+    lines.length <= maxLines ? lines : [...lines.slice(0, maxLines), translate("report/more", { count: lines.length - maxLines })];
   const gaps = (watchedMs === 0 ? [] : unwatched)
     .toSorted((one, other) => other.untilMs - other.fromMs - (one.untilMs - one.fromMs))
-    .map((one) => tell("report/unwatched", { from: one.fromMs, until: one.untilMs }));
+    .map((one) => translate("report/unwatched", { from: one.fromMs, until: one.untilMs }));
   const muted = mutes.map(({ fromMs, untilMs, operator, reason }) =>
-    tell("report/muted", { from: fromMs, until: untilMs, operator, reason: formatReason(reason) }),
+    translate("report/muted", { from: fromMs, until: untilMs, operator, reason: formatReason(reason) }),
   );
   return [
-    ...(levelMs.unknown > 0 ? [tell("report/untold", { length: length(levelMs.unknown) })] : []),
+    ...(levelMs.unknown > 0 ? [translate("report/untold", { length: length(levelMs.unknown) })] : []),
     ...truncateLines(maxGaps, gaps),
     ...truncateLines(maxMutes, muted),
     ...(pastProblem === null ? [] : [said(pastProblem)]),
   ];
 }
 
-function describeReportOrigin({ tell, at, length }: ReportFormatter, report: Report): Pick<ReportSummary, "made" | "caveats"> {
+function describeReportOrigin({ translate, at, length }: ReportFormatter, report: Report): Pick<ReportSummary, "made" | "caveats"> {
   const { assessment, coverage, generatedAt, isStale, operator } = report;
   const { observed, expected, notObserved } = coverage;
   return {
-    made: tell("report/made", { when: at(generatedAt), operator, seen: at(assessment.takenAt), observed, expected }),
+    made: translate("report/made", { when: at(generatedAt), operator, seen: at(assessment.takenAt), observed, expected }),
     caveats: [
-      ...(isStale ? [tell("report/stale", { age: length(generatedAt - assessment.takenAt) })] : []),
-      ...(notObserved.length === 0 ? [] : [tell("report/not-observed", { nodes: notObserved.join(", ") })]),
+      ...(isStale ? [translate("report/stale", { age: length(generatedAt - assessment.takenAt) })] : []),
+      ...(notObserved.length === 0 ? [] : [translate("report/not-observed", { nodes: notObserved.join(", ") })]),
     ],
   };
 }
 
 function describeChanges(
-  { tell, said }: ReportFormatter,
+  { translate, said }: ReportFormatter,
   { sinceMs, joined, left, others }: NonNullable<Report["changes"]>,
 ): NonNullable<ReportSummary["changes"]> {
   const lines = [
-    ...(joined.length === 0 ? [] : [tell("report/joined", { members: joined.join(", ") })]),
-    ...(left.length === 0 ? [] : [tell("report/left", { members: left.join(", ") })]),
+    ...(joined.length === 0 ? [] : [translate("report/joined", { members: joined.join(", ") })]),
+    ...(left.length === 0 ? [] : [translate("report/left", { members: left.join(", ") })]),
     ...others.map(said),
   ];
   return {
-    title: tell("report/changes", { since: sinceMs }),
-    lines: lines.length === 0 ? [tell("report/no-changes")] : lines,
+    title: translate("report/changes", { since: sinceMs }),
+    lines: lines.length === 0 ? [translate("report/no-changes")] : lines,
   };
 }
 
@@ -178,36 +178,36 @@ function getUnknownPeriodCode(period: PeriodSummary): MessageCode {
 }
 
 /** Describes the time to recovery, counting only incidents whose end was observed. */
-function describeRecoveryTime({ tell, length }: ReportFormatter, incidents: readonly Incident[]): readonly string[] {
+function describeRecoveryTime({ translate, length }: ReportFormatter, incidents: readonly Incident[]): readonly string[] {
   const over = incidents.filter(({ end }) => end === "over").map(({ fromMs, untilMs }) => untilMs - fromMs);
   if (over.length === 0) return [];
   const mean = length(over.reduce((sum, one) => sum + one, 0) / over.length);
   const summary =
     over.length === 1
-      ? tell("report/recovery-time", { mean })
-      : tell("report/recovery-times", { mean, most: length(Math.max(...over)) });
+      ? translate("report/recovery-time", { mean })
+      : translate("report/recovery-times", { mean, most: length(Math.max(...over)) });
   const open = incidents.length - over.length;
-  return [open === 0 ? summary : `${summary} ${tell("report/recovery-open", { count: open })}`];
+  return [open === 0 ? summary : `${summary} ${translate("report/recovery-open", { count: open })}`];
 }
 
 function listOperations(formatter: ReportFormatter, { takeovers, runs }: PeriodSummary["between"]): ReportSummary["between"] {
-  const { tell, at, act } = formatter;
+  const { translate, at, act } = formatter;
   return [
     ...takeovers.map(({ fromMs, member, role, before, unwatchedFromMs }) => ({
       atMs: fromMs,
       text:
         unwatchedFromMs !== undefined
-          ? tell("report/took-over-unwatched", { from: unwatchedFromMs, until: fromMs, member, role })
+          ? translate("report/took-over-unwatched", { from: unwatchedFromMs, until: fromMs, member, role })
           : before === null
-            ? tell("report/took-over", { when: fromMs, member, role })
-            : tell("report/took-over-from", {
+            ? translate("report/took-over", { when: fromMs, member, role })
+            : translate("report/took-over-from", {
                 ...{ when: fromMs, member, role, before: before.member },
                 gap: formatter.length(before.gapMs),
               }),
     })),
     ...runs.map((run) => ({
       atMs: run.approvedAt,
-      text: tell("report/did", {
+      text: translate("report/did", {
         when: run.approvedAt,
         operator: run.operator,
         act: act(run),
@@ -237,21 +237,21 @@ function measureOutage(
 /** Builds the row for a planned outage. Its run and leader change are listed separately with the other operations. */
 function buildPlannedRow(formatter: ReportFormatter, period: PeriodSummary, outage: Incident): EventRow {
   const run = outage.runs.findLast(({ approvedAt, state }) => approvedAt <= outage.fromMs && state === "done");
-  const what = formatter.tell("report/planned-row", { act: run === undefined ? "" : formatter.act(run) });
+  const what = formatter.translate("report/planned-row", { act: run === undefined ? "" : formatter.act(run) });
   return { level: "watch", ...measureOutage(formatter, period, outage), what, more: [] };
 }
 
 function buildIncidentRow(formatter: ReportFormatter, period: PeriodSummary, incident: Incident): EventRow {
-  const { tell, finding } = formatter;
+  const { translate, finding } = formatter;
   const { cause, consequences, runs } = incident;
   return {
     level: "critical",
     ...measureOutage(formatter, period, incident),
-    what: cause === null ? tell("report/level.critical") : finding(cause),
+    what: cause === null ? translate("report/level.critical") : finding(cause),
     more: [
       ...[...new Set(consequences.map(finding))].slice(0, maxConsequences),
       ...listOperations(formatter, incident).map(({ what }) => what),
-      ...(runs.length === 0 ? [tell("report/nothing-done")] : []),
+      ...(runs.length === 0 ? [translate("report/nothing-done")] : []),
     ],
   };
 }
@@ -263,15 +263,15 @@ function buildFindingRow(formatter: ReportFormatter, one: PeriodSummary["others"
     lengthMs: one.untilMs - one.fromMs,
     length: formatEventLength(formatter, one),
     what: formatter.finding(one.finding),
-    more: one.times > 1 ? [formatter.tell("report/times", { count: one.times })] : [],
+    more: one.times > 1 ? [formatter.translate("report/times", { count: one.times })] : [],
   };
 }
 
 /** Formats an event's duration. The event is described as finished only if its end was observed. */
-function formatEventLength({ tell, length }: ReportFormatter, one: Pick<Incident, "fromMs" | "untilMs" | "end">): string {
+function formatEventLength({ translate, length }: ReportFormatter, one: Pick<Incident, "fromMs" | "untilMs" | "end">): string {
   const facts = { length: length(one.untilMs - one.fromMs) };
-  if (one.end === "over") return tell("report/length.over", facts);
-  return tell(one.end === "lasts" ? "report/length.lasts" : "report/length.unwatched", facts);
+  if (one.end === "over") return translate("report/length.over", facts);
+  return translate(one.end === "lasts" ? "report/length.lasts" : "report/length.unwatched", facts);
 }
 
 /** Formats a percentage, rounding down so that 99.996% is not shown as 100%. */

@@ -29,7 +29,7 @@ ${body}
 
 export interface HtmlContext {
   readonly report: Report;
-  readonly word: (code: string) => string;
+  readonly buildMessage: (code: string) => string;
   readonly said: (sentence: Message) => string;
   readonly figure: (figure: ObservedMetric) => string;
   /** Returns the requested part of a finding's text, or an empty string if the finding has no such part. */
@@ -46,7 +46,7 @@ export function createHtmlContext(report: Report, catalogue: Catalogue): HtmlCon
       const one = getFindingMessage(finding, hasText, part);
       return hasText(one.code) ? said(one) : "";
     },
-    word: (code) => said({ code, facts: {} }),
+    buildMessage: (code) => said({ code, facts: {} }),
     figure: (figure) => {
       if (figure.state === "missing") return `<span class="missing">${said(figure.reason)}</span>`;
       if (figure.state === "none") return `<span class="small">${said(figure.reason)}</span>`;

@@ -22,7 +22,7 @@ const maxBoxes = 24;
 const formatCoordinate = (value: number): string => value.toFixed(1);
 
 /** Draws the cluster's health over the period. Unmonitored time appears as a thin line. */
-export function drawTimeline({ report, word }: HtmlContext): string {
+export function drawTimeline({ report, buildMessage }: HtmlContext): string {
   const { fromMs, untilMs, levels = [], planned = [] } = report.period;
   if (untilMs <= fromMs || levels.length === 0) return "";
   const x = (atMs: number): number => Math.min(chartWidth, Math.max(0, ((atMs - fromMs) / (untilMs - fromMs)) * chartWidth));
@@ -38,9 +38,9 @@ export function drawTimeline({ report, word }: HtmlContext): string {
   const key = [
     ...used.map((level) => [levelColours[level], `report/level.${level}`] as const),
     ...(planned.length > 0 ? [[plannedColour, "report/planned"] as const] : []),
-  ].map(([colour, code]) => `<span style="color:${colour}">■</span> ${word(code)}`);
+  ].map(([colour, code]) => `<span style="color:${colour}">■</span> ${buildMessage(code)}`);
   const time = (atMs: number): string => escapeHtml(formatUnit(atMs, "instant", report.language));
-  return `<svg viewBox="0 0 ${chartWidth} 32" role="img" aria-label="${word("report/timeline")}"><rect y="7.5" width="${chartWidth}" height="1" fill="#8796a5"/>${spans.join("")}${planned.map((span) => drawSpan(span, plannedColour, 2)).join("")}<text y="29">${time(fromMs)}</text><text x="${chartWidth}" y="29" text-anchor="end">${time(untilMs)}</text></svg><p class="small">${key.join(" &emsp;")}</p>`;
+  return `<svg viewBox="0 0 ${chartWidth} 32" role="img" aria-label="${buildMessage("report/timeline")}"><rect y="7.5" width="${chartWidth}" height="1" fill="#8796a5"/>${spans.join("")}${planned.map((span) => drawSpan(span, plannedColour, 2)).join("")}<text y="29">${time(fromMs)}</text><text x="${chartWidth}" y="29" text-anchor="end">${time(untilMs)}</text></svg><p class="small">${key.join(" &emsp;")}</p>`;
 }
 
 /** Draws each server group as a row of boxes: replication sources first, then replicas with their replication state. */
@@ -57,7 +57,7 @@ export function drawTopology(page: HtmlContext): string {
       const member = members.get(name);
       if (member === undefined) return "";
       const link = links.find(({ to }) => to === name);
-      const role = member.role.state === "known" ? page.figure(member.role) : page.word("report/unknown");
+      const role = member.role.state === "known" ? page.figure(member.role) : page.buildMessage("report/unknown");
       const lag = link?.state === "flows" && link.lag?.state === "known" ? ` (${page.figure(link.lag)})` : "";
       const source =
         link === undefined ? "" : `<br>${page.said(createMessage(`report/link.${link.state}`, { from: link.from }))}${lag}`;
@@ -109,7 +109,7 @@ export function drawBalance(page: HtmlContext, balance: Balance): string {
         ? ""
         : `<rect x="${left}" y="${y + 3}" width="${formatCoordinate(x(value) - left)}" height="10" fill="${colour}"/>`;
     const name = member.length > 28 ? `…${member.slice(-27)}` : member;
-    return `<text x="${left - 6}" y="${y + 12}" text-anchor="end">${escapeHtml(name)}</text>${bar}<text x="${left + plotWidth + 8}" y="${y + 12}">${value === null ? page.word("report/unknown") : escapeHtml(format(value))}</text>`;
+    return `<text x="${left - 6}" y="${y + 12}" text-anchor="end">${escapeHtml(name)}</text>${bar}<text x="${left + plotWidth + 8}" y="${y + 12}">${value === null ? page.buildMessage("report/unknown") : escapeHtml(format(value))}</text>`;
   });
   const range =
     limits?.high == null
@@ -124,7 +124,7 @@ export function drawBalance(page: HtmlContext, balance: Balance): string {
       : [createMessage("report/allowed", { low: format(limits.low ?? 0), high: format(limits.high) })]),
     ...(all.length > bars.length ? [createMessage("report/more", { count: all.length - bars.length })] : []),
   ];
-  return `<figure><h3>${page.word(balance.measure)}</h3><svg viewBox="0 0 ${chartWidth} ${height}" role="img" aria-label="${page.word(balance.measure)}">${range}${rows.join("")}${mean}</svg><p class="small">${notes.map(page.said).join(" ")}</p></figure>`;
+  return `<figure><h3>${page.buildMessage(balance.measure)}</h3><svg viewBox="0 0 ${chartWidth} ${height}" role="img" aria-label="${page.buildMessage(balance.measure)}">${range}${rows.join("")}${mean}</svg><p class="small">${notes.map(page.said).join(" ")}</p></figure>`;
 }
 
 /** Draws the number of partitions or blocks in each state. */
@@ -134,9 +134,9 @@ export function drawStates(page: HtmlContext): string {
       const boxes = counts.map(({ state, level, count }) => {
         const value = readNumber(count);
         const border = level !== "ok" && (value ?? 0) > 0 ? ` style="border-color:${levelColours[level]}"` : "";
-        return `<div class="box"${border}><b>${value === null ? page.word("report/unknown") : page.figure(count)}</b> ${page.word(`report/state.${state}`)}</div>`;
+        return `<div class="box"${border}><b>${value === null ? page.buildMessage("report/unknown") : page.figure(count)}</b> ${page.buildMessage(`report/state.${state}`)}</div>`;
       });
-      return `<h3>${page.word(`report/data.${of}`)}</h3><div class="boxes">${boxes.join("")}</div>`;
+      return `<h3>${page.buildMessage(`report/data.${of}`)}</h3><div class="boxes">${boxes.join("")}</div>`;
     })
     .join("");
 }

@@ -36,7 +36,7 @@ const Card = memo(function Card(props: {
   readonly span: keyof typeof spansMs;
 }): ReactElement {
   const { clusterId, spec, span } = props;
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const [isHovered, setHovered] = useState(false);
   const series = [levelSeries, ...spec.lines.map((line) => line.series)];
   const history = useMetricHistory(clusterId, series, spansMs[span], { refreshMs: 30_000, isPaused: isHovered });
@@ -44,7 +44,7 @@ const Card = memo(function Card(props: {
   const openLogs = useOpenLogs(clusterId);
   const loading = (
     <p className="chart-empty" style={{ height: height + 20 }}>
-      {word("ui/loading")}
+      {t("ui/loading")}
     </p>
   );
   return (
@@ -62,7 +62,7 @@ const Card = memo(function Card(props: {
         className="plain-button link small"
         onClick={() => navigate({ kind: "cluster", clusterId, page: "metrics", metric: spec.id })}
       >
-        {word("ui/chart.open")}
+        {t("ui/chart.open")}
       </button>
     </section>
   );

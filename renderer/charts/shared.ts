@@ -8,8 +8,8 @@ export const plotMargin = { left: 68, right: 14 } as const;
 export const axisText = { fill: "var(--dim)" } as const;
 
 export function useMetricLabel(): (metric: { readonly labels: readonly string[] }) => string {
-  const { word } = useTranslator();
-  return ({ labels }) => labels.map((code) => word(code)).join(word("ui/colon"));
+  const { t } = useTranslator();
+  return ({ labels }) => labels.map((code) => t(code)).join(t("ui/colon"));
 }
 
 export function useOpenLogs(clusterId: string): (atMs: number) => void {

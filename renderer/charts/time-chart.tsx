@@ -47,7 +47,7 @@ const noEvents: readonly ChartEvent[] = [];
  */
 export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactElement {
   const { spec, history, week = null, window, events = noEvents, height, syncId, openLogs } = props;
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const label = useMetricLabel()(spec);
   const hatch = useId();
   const { unit, limit } = spec;
@@ -72,29 +72,29 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
   const top = ticks.at(-1) ?? 1;
   const format = (value: number): string => formatCompactValue(value, unit, language);
   const describe = ({ subject, low, high }: (typeof lines)[number]): string =>
-    `${subject === "" ? label : label + word("ui/comma") + subject}: ${word("ui/history-told", { low: format(low), high: format(high), gaps: gaps.length })}`;
+    `${subject === "" ? label : label + t("ui/comma") + subject}: ${t("ui/history-told", { low: format(low), high: format(high), gaps: gaps.length })}`;
   return (
     <figure className="chart" aria-label={label}>
       <figcaption className="row between wraps">
         <span>
           <span className="strong">{label}</span>{" "}
           {limit !== null && limit > top && (
-            <span className="dim small">{word("ui/chart.limit", { limit: format(limit) })}</span>
+            <span className="dim small">{t("ui/chart.limit", { limit: format(limit) })}</span>
           )}{" "}
-          {spec.omitted > 0 && <span className="dim small">{word("ui/chart.omitted", { count: spec.omitted })}</span>}
+          {spec.omitted > 0 && <span className="dim small">{t("ui/chart.omitted", { count: spec.omitted })}</span>}
         </span>
         <span className="legend">
           {lines.map((line) => (
             <span key={line.series} role="img" aria-label={describe(line)}>
               <i style={{ background: `var(--series-${line.colour})` }} />
-              <b>{line.subject}</b> {word("ui/chart.max", { max: format(line.high) })}
+              <b>{line.subject}</b> {t("ui/chart.max", { max: format(line.high) })}
             </span>
           ))}
         </span>
       </figcaption>
       {lines.length === 0 ? (
         <p className="chart-empty" style={{ height }}>
-          {word("ui/chart.empty")}
+          {t("ui/chart.empty")}
         </p>
       ) : (
         <ComposedChart
@@ -162,7 +162,7 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
               stroke="var(--degraded)"
               strokeDasharray="4 3"
               label={{
-                value: word("ui/chart.limit", { limit: format(limit) }),
+                value: t("ui/chart.limit", { limit: format(limit) }),
                 position: "insideTopRight",
                 fill: "var(--degraded-text)",
               }}
@@ -202,7 +202,7 @@ interface ChartTooltipProps extends Pick<ChartSpec, "lines" | "unit"> {
 }
 
 function ChartTooltip({ row, lines, unit, events, window }: ChartTooltipProps): ReactElement | null {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   if (row === undefined) return null;
   const nearMs = (window.untilMs - window.fromMs) / 100;
   return (
@@ -216,7 +216,7 @@ function ChartTooltip({ row, lines, unit, events, window }: ChartTooltipProps): 
               <i style={{ background: `var(--series-${colour})` }} />
               {subject}
             </span>
-            <b>{value === null ? word("ui/missing") : formatUnit(value, unit, language)}</b>
+            <b>{value === null ? t("ui/missing") : formatUnit(value, unit, language)}</b>
           </div>
         );
       })}
@@ -228,7 +228,7 @@ function ChartTooltip({ row, lines, unit, events, window }: ChartTooltipProps): 
             {text}
           </div>
         ))}
-      <div className="dim">{word("ui/chart.click")}</div>
+      <div className="dim">{t("ui/chart.click")}</div>
     </div>
   );
 }

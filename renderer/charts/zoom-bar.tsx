@@ -17,7 +17,7 @@ interface ZoomBarProps {
 
 /** An overview of the full period, with two handles that select the time window of all charts. */
 export const ZoomBar = memo(function ZoomBar({ spec, history, whole, zoom, setZoom }: ZoomBarProps): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const rows = useMemo(
     () =>
       buildChartRows(
@@ -31,7 +31,7 @@ export const ZoomBar = memo(function ZoomBar({ spec, history, whole, zoom, setZo
   if (last < 2) return <></>;
   return (
     <div className="zoom-bar">
-      <span className="dim small">{word("ui/chart.zoom")}</span>
+      <span className="dim small">{t("ui/chart.zoom")}</span>
       <LineChart
         responsive
         width="100%"
@@ -44,7 +44,7 @@ export const ZoomBar = memo(function ZoomBar({ spec, history, whole, zoom, setZo
           dataKey="atMs"
           height={30}
           travellerWidth={8}
-          ariaLabel={word("ui/chart.zoom")}
+          ariaLabel={t("ui/chart.zoom")}
           stroke="var(--blue)"
           fill="var(--soft)"
           startIndex={

@@ -7,7 +7,7 @@ import { useStore } from "../state/store";
  * turned off globally.
  */
 export function AutomaticTag(props: { readonly clusterId: string; readonly isShort?: boolean }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const code = useStore(({ fleet, preferences }) => {
     const allowed = fleet?.get(props.clusterId)?.automatic ?? {};
     if (preferences.readOnly || preferences.automaticOff === true) return null;
@@ -15,8 +15,8 @@ export function AutomaticTag(props: { readonly clusterId: string; readonly isSho
     return Object.values(allowed).includes("on") ? "ui/auto-recovery.on" : null;
   });
   return code === null ? null : (
-    <span className="tag automatic" title={word(code)}>
-      {word(props.isShort === true ? "ui/auto-short" : code)}
+    <span className="tag automatic" title={t(code)}>
+      {t(props.isShort === true ? "ui/auto-short" : code)}
     </span>
   );
 }

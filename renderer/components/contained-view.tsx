@@ -18,7 +18,7 @@ export function ViewErrorBoundary({ of, children }: { readonly of: string; reado
 }
 
 function ErrorFallback({ of, error, resetErrorBoundary }: FallbackProps & { readonly of: string }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [copied, setCopied] = useState<"copied" | "not-copied" | null>(null);
   const problem = error instanceof Error ? error.message : String(error);
   const formatErrorDetails = (): string =>
@@ -31,21 +31,21 @@ function ErrorFallback({ of, error, resetErrorBoundary }: FallbackProps & { read
   return (
     <Alert color="red">
       <Title order={1} size="h4">
-        {word("ui/view-failed")}
+        {t("ui/view-failed")}
       </Title>
-      <Text size="sm">{word("ui/view-failed.meaning")}</Text>
+      <Text size="sm">{t("ui/view-failed.meaning")}</Text>
       <Code block my="sm">
         {escapeInvisibleChars(redact(problem))}
       </Code>
       <Group>
         <Button size="compact-sm" variant="default" onClick={resetErrorBoundary}>
-          {word("ui/view-failed.reload")}
+          {t("ui/view-failed.reload")}
         </Button>
         <Button size="compact-sm" variant="default" onClick={copy}>
-          {word("ui/view-failed.copy")}
+          {t("ui/view-failed.copy")}
         </Button>
         <Text size="sm" role="status">
-          {copied !== null && word(`ui/view-failed.${copied}`)}
+          {copied !== null && t(`ui/view-failed.${copied}`)}
         </Text>
       </Group>
     </Alert>

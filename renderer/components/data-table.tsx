@@ -40,7 +40,7 @@ const minVirtualRows = 50;
 /** A card with a searchable, sortable table. Long tables render only the visible rows. */
 export function DataTable<Row extends object>(props: DataTableProps<Row>): ReactElement {
   const { title, note, columns, rows, maxHeight = 400 } = props;
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [text, setText] = useState("");
   const data = useMemo(
     () =>
@@ -92,7 +92,7 @@ export function DataTable<Row extends object>(props: DataTableProps<Row>): React
         <span className="row">
           {note}
           {(rows.length >= minSearchRows || text !== "") && (
-            <SearchField label={word("ui/filter")} text={text} setText={setText} />
+            <SearchField label={t("ui/filter")} text={text} setText={setText} />
           )}
         </span>
       </div>
@@ -136,7 +136,7 @@ export function DataTable<Row extends object>(props: DataTableProps<Row>): React
             {end < sorted.length && <tr aria-hidden style={{ height: (sorted.length - end) * rowHeight }} />}
           </tbody>
         </table>
-        {sorted.length === 0 && <p className="pad dim">{word("ui/find.nothing")}</p>}
+        {sorted.length === 0 && <p className="pad dim">{t("ui/find.nothing")}</p>}
       </div>
     </section>
   );

@@ -20,14 +20,14 @@ interface LevelStripProps extends DailyHealth {
 
 /** Draws health levels along a time axis. Unmonitored time appears as a thin line. */
 export function LevelStrip({ whole, spans, width, height }: LevelStripProps): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const toX = (atMs: number): number =>
     Math.min(width, Math.max(0, ((atMs - whole.fromMs) / (whole.untilMs - whole.fromMs)) * width));
   const bad = spans.filter(({ level }) => level !== "ok");
   const descriptions = bad
     .slice(-6)
-    .map((one) => `${word(`ui/level.${one.level}`)} ${formatBriefAge(one.untilMs - one.fromMs, language)}`);
-  const label = spans.length === 0 ? word("ui/never") : descriptions.length === 0 ? word("ui/level.ok") : descriptions.join("; ");
+    .map((one) => `${t(`ui/level.${one.level}`)} ${formatBriefAge(one.untilMs - one.fromMs, language)}`);
+  const label = spans.length === 0 ? t("ui/never") : descriptions.length === 0 ? t("ui/level.ok") : descriptions.join("; ");
   return (
     <svg
       className="strip"

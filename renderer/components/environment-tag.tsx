@@ -4,7 +4,7 @@ import { useTranslator } from "../i18n/words";
 
 /** A tag showing a cluster's environment. Production is highlighted. */
 export function EnvironmentTag({ environment }: { readonly environment: Environment | null }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   if (environment === null) return null;
-  return <span className={`tag ${environment}`}>{word(`ui/environment.${environment}`)}</span>;
+  return <span className={`tag ${environment}`}>{t(`ui/environment.${environment}`)}</span>;
 }

@@ -24,7 +24,7 @@ export function EvidenceDrawer({
   readonly atMs: number | null;
   readonly children: ReactNode;
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [shown, setShown] = useState<{ readonly id: string; readonly detail: EvidenceDetail | null } | null>(null);
   // Keep this callback stable, because a new one would re-render the hundreds of metric values that use it.
   const show = useCallback(
@@ -43,11 +43,11 @@ export function EvidenceDrawer({
         position="right"
         size="xl"
         title={shown?.id ?? ""}
-        closeButtonProps={{ "aria-label": word("ui/close") }}
+        closeButtonProps={{ "aria-label": t("ui/close") }}
       >
         {atMs !== null && (
           <Text size="sm" mb="sm" className="dim">
-            {word("ui/as-of.evidence")}
+            {t("ui/as-of.evidence")}
           </Text>
         )}
         {shown !== null && <EvidenceDetails detail={shown.detail} />}
@@ -57,17 +57,17 @@ export function EvidenceDrawer({
 }
 
 function EvidenceDetails({ detail }: { readonly detail: EvidenceDetail | null }): ReactElement {
-  const { word, said } = useTranslator();
-  if (detail === null) return <Text>{word("ui/answer-not-kept")}</Text>;
+  const { t, said } = useTranslator();
+  if (detail === null) return <Text>{t("ui/answer-not-kept")}</Text>;
   return (
     <Stack gap="sm">
       <Text size="sm">
-        {word("ui/taken", { at: detail.takenAt, took: Math.round(detail.tookMs), size: detail.rawBytes })}
+        {t("ui/taken", { at: detail.takenAt, took: Math.round(detail.tookMs), size: detail.rawBytes })}
       </Text>
       {detail.problem !== null && <Alert color="orange">{said(detail.problem)}</Alert>}
-      <Text fw={600}>{word("ui/asked")}</Text>
+      <Text fw={600}>{t("ui/asked")}</Text>
       <CommandBlock text={detail.ask} />
-      <Text fw={600}>{word("ui/answered")}</Text>
+      <Text fw={600}>{t("ui/answered")}</Text>
       <CommandBlock text={detail.raw} />
     </Stack>
   );

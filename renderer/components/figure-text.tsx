@@ -9,7 +9,7 @@ import { useEvidence } from "./evidence-drawer";
  * has a tooltip with the reason.
  */
 export const MetricValueText = memo(function MetricValueText({ figure }: { readonly figure: ObservedMetric }): ReactElement {
-  const { known, said, word } = useTranslator();
+  const { known, said, t } = useTranslator();
   const show = useEvidence();
   const { evidence } = figure;
   const open = evidence === null ? undefined : () => show(evidence);
@@ -24,7 +24,7 @@ export const MetricValueText = memo(function MetricValueText({ figure }: { reado
   return (
     <Tooltip label={reason} multiline maw={420} events={{ hover: true, focus: true, touch: true }}>
       <button type="button" className={`figure ${figure.state}`} onClick={open} aria-label={reason}>
-        {figure.state === "missing" ? word("ui/missing") : "–"}
+        {figure.state === "missing" ? t("ui/missing") : "–"}
       </button>
     </Tooltip>
   );

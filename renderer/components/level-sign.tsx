@@ -21,8 +21,8 @@ export const LevelIcon = memo(function LevelIcon({
   readonly level: HealthLevel;
   readonly size?: number;
 }): ReactElement {
-  const { word } = useTranslator();
-  const name = word(`ui/level.${level}`);
+  const { t } = useTranslator();
+  const name = t(`ui/level.${level}`);
   const Icon = icons[level];
   return level === "ok" ? (
     <span className="well" role="img" aria-label={name} title={name} />

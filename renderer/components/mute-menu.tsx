@@ -17,7 +17,7 @@ const muteDurationsHours = [1, 8, 24 * 7] as const;
  * reason.
  */
 export function MuteMenu({ clusterId }: { readonly clusterId: string }): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const mute = useActiveMute(useStore(({ fleet }) => fleet?.get(clusterId)?.mute ?? null));
   const [isOpen, setOpen] = useState(false);
   const [reason, setReason] = useState("");
@@ -32,22 +32,22 @@ export function MuteMenu({ clusterId }: { readonly clusterId: string }): ReactEl
       <Popover.Target>
         <ActionIcon
           variant="default"
-          aria-label={word("ui/mute")}
-          title={word("ui/mute")}
+          aria-label={t("ui/mute")}
+          title={t("ui/mute")}
           onClick={() => setOpen(!isOpen)}
         >
           {mute === null ? <IconBell size={16} aria-hidden /> : <IconBellOff size={16} aria-hidden />}
         </ActionIcon>
       </Popover.Target>
-      <Popover.Dropdown aria-label={word("ui/mute")}>
+      <Popover.Dropdown aria-label={t("ui/mute")}>
         <Stack gap="sm">
-          {mute !== null && <Button onClick={() => setMute(null, "")}>{word("ui/unmute")}</Button>}
+          {mute !== null && <Button onClick={() => setMute(null, "")}>{t("ui/unmute")}</Button>}
           <Button variant="default" onClick={() => setMute(getNextMorning(Date.now()), "")}>
-            {word("ui/mute-morning", { time: morning })}
+            {t("ui/mute-morning", { time: morning })}
           </Button>
           <Divider />
           <TextInput
-            label={word("ui/mute-why")}
+            label={t("ui/mute-why")}
             value={reason}
             maxLength={200}
             onChange={(event) => setReason(event.currentTarget.value)}
@@ -61,7 +61,7 @@ export function MuteMenu({ clusterId }: { readonly clusterId: string }): ReactEl
                 disabled={reason.trim() === ""}
                 onClick={() => setMute(Date.now() + hours * hourMs, reason.trim())}
               >
-                {word("ui/mute-for", { length: hours * hourMs })}
+                {t("ui/mute-for", { length: hours * hourMs })}
               </Button>
             ))}
           </div>
@@ -79,7 +79,7 @@ function useActiveMute(mute: Mute | null): Mute | null {
 
 /** Shows until when, by whom and why a cluster is muted, so that other operators do not expect a notification. */
 export function MuteNotice({ mute: kept }: { readonly mute: Mute | null }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const mute = useActiveMute(kept);
   if (mute === null) return null;
   const { untilMs, operator, reason } = mute;
@@ -87,10 +87,10 @@ export function MuteNotice({ mute: kept }: { readonly mute: Mute | null }): Reac
     <p className="row dim">
       <IconBellOff size={16} aria-hidden />
       <span>
-        {word("ui/muted")} <Timestamp atMs={untilMs} />
-        {word("ui/comma")}
-        {word("ui/muted-by", { operator })}
-        {reason !== "" && `${word("ui/colon")}${reason}`}
+        {t("ui/muted")} <Timestamp atMs={untilMs} />
+        {t("ui/comma")}
+        {t("ui/muted-by", { operator })}
+        {reason !== "" && `${t("ui/colon")}${reason}`}
       </span>
     </p>
   );
@@ -98,11 +98,11 @@ export function MuteNotice({ mute: kept }: { readonly mute: Mute | null }): Reac
 
 /** An icon-only version of the mute notice. */
 export function MuteIcon({ mute: kept }: { readonly mute: Mute | null }): ReactElement | null {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const mute = useActiveMute(kept);
   const until = useClock((now) => (mute === null ? "" : formatLocalTime(mute.untilMs, now, language, false)));
   if (mute === null) return null;
-  const text = `${word("ui/muted")} ${until}`;
+  const text = `${t("ui/muted")} ${until}`;
   return (
     <span className="row dim" role="img" aria-label={text} title={text}>
       <IconBellOff size={14} aria-hidden />

@@ -17,18 +17,18 @@ interface PlanButtonProps {
  * Hidden for historical or stale data.
  */
 export function PlanButton({ wanted: { action, target }, assessment }: PlanButtonProps): ReactElement | null {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const isStale = useIsStale(assessment);
   if (useViewedTime().atMs !== undefined || isStale) return null;
   const { clusterId, recoveries } = assessment;
   const offer = recoveries.find((one) => one.action === action);
   const blocker = offer?.objections[0] ?? offer?.targets.find((one) => one.target === target)?.objections[0];
   if (blocker !== undefined)
-    return <p className="dim small">{word("ui/not-now-because", { reason: said(blocker) })}</p>;
+    return <p className="dim small">{t("ui/not-now-because", { reason: said(blocker) })}</p>;
   const plan = (wanted: RecoveryChoice): void => navigate({ kind: "cluster", clusterId, page: "recovery", wanted });
   return offer === undefined ? null : (
     <div className="row wraps" style={{ maxWidth: "100%" }}>
-      <span className="dim small">{word(action)}</span>
+      <span className="dim small">{t(action)}</span>
       <TargetPicker key={action} offer={offer} suggested={target} plan={plan} />
     </div>
   );

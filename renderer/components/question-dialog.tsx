@@ -17,16 +17,16 @@ export function PromptDialog(): ReactElement | null {
   return question === undefined ? null : <PromptForm key={question.questionId} question={question} />;
 }
 
-function getPromptTitle(question: UserPrompt, { word }: Translator): string {
+function getPromptTitle(question: UserPrompt, { t }: Translator): string {
   const file = question.kind === "passphrase" ? question.identityFile : "";
   const user = "user" in question ? question.user : "";
-  return word(`ui/q.${question.kind}`, { node: question.node, file, user });
+  return t(`ui/q.${question.kind}`, { node: question.node, file, user });
 }
 
 function PromptForm({ question }: { readonly question: UserPrompt }): ReactElement {
-  const words = useTranslator();
-  const { word } = words;
-  const prompts = question.kind === "prompts" ? question.prompts : [{ text: getPromptTitle(question, words), echo: false }];
+  const translator = useTranslator();
+  const { t } = translator;
+  const prompts = question.kind === "prompts" ? question.prompts : [{ text: getPromptTitle(question, translator), echo: false }];
   const [replies, setReplies] = useState<readonly string[]>(prompts.map(() => ""));
   const [isForAllHosts, setForAllHosts] = useState(false);
   const [isToKeep, setShouldSave] = useState(false);
@@ -43,9 +43,9 @@ function PromptForm({ question }: { readonly question: UserPrompt }): ReactEleme
     <Modal
       opened
       onClose={() => answer({ kind: "refuse" })}
-      title={getPromptTitle(question, words)}
+      title={getPromptTitle(question, translator)}
       size="lg"
-      closeButtonProps={{ "aria-label": word("ui/refuse") }}
+      closeButtonProps={{ "aria-label": t("ui/refuse") }}
     >
       <Stack
         component="form"
@@ -56,17 +56,17 @@ function PromptForm({ question }: { readonly question: UserPrompt }): ReactEleme
       >
         {isKey && (
           <>
-            <Text size="sm">{word("ui/q.host-key-help")}</Text>
+            <Text size="sm">{t("ui/q.host-key-help")}</Text>
             <Code block fz="md">{`${question.address}\n${question.keyType}\n${question.fingerprint}`}</Code>
           </>
         )}
         {"attempt" in question && question.attempt > 1 && (
           <Alert color="orange" icon={<IconAlertTriangle aria-hidden />}>
-            {word("ui/q.wrong", { attempt: question.attempt })}
+            {t("ui/q.wrong", { attempt: question.attempt })}
           </Alert>
         )}
         {question.kind === "engine-password" && (
-          <Text size="sm">{word("ui/q.engine-password-help", { engine: question.engine })}</Text>
+          <Text size="sm">{t("ui/q.engine-password-help", { engine: question.engine })}</Text>
         )}
         <HostBanner question={question} />
         {!isKey &&
@@ -85,7 +85,7 @@ function PromptForm({ question }: { readonly question: UserPrompt }): ReactEleme
           ))}
         {question.kind === "password" && (
           <Checkbox
-            label={word("ui/q.for-all-hosts", { user: question.user })}
+            label={t("ui/q.for-all-hosts", { user: question.user })}
             checked={isForAllHosts}
             onChange={(event) => setForAllHosts(event.currentTarget.checked)}
           />
@@ -94,9 +94,9 @@ function PromptForm({ question }: { readonly question: UserPrompt }): ReactEleme
         <Group>
           {/* Focus the reject button, so that a stray key press cannot accept an unknown host key. */}
           <Button variant="default" onClick={() => answer({ kind: "refuse" })} data-autofocus={isKey || undefined}>
-            {word("ui/refuse")}
+            {t("ui/refuse")}
           </Button>
-          <Button type="submit">{word(isKey ? "ui/accept" : "ui/answer")}</Button>
+          <Button type="submit">{t(isKey ? "ui/accept" : "ui/answer")}</Button>
         </Group>
       </Stack>
     </Modal>
@@ -111,16 +111,16 @@ function SaveSecretCheckbox({
   readonly isToKeep: boolean;
   readonly choose: (isToKeep: boolean) => void;
 }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [storage, setStorage] = useState<KeyStorageState | null>(null);
   useEffect(() => {
     void unwrapReply(request("secrets:read", undefined)).then((found) => setStorage(found?.storage ?? null));
   }, []);
   if (storage === null) return null;
-  if (storage.kind === "none") return <Text size="sm">{word(`store/secrets-${storage.why}`)}</Text>;
+  if (storage.kind === "none") return <Text size="sm">{t(`store/secrets-${storage.why}`)}</Text>;
   return (
     <Checkbox
-      label={word("ui/q.keep", { backend: storage.backend })}
+      label={t("ui/q.keep", { backend: storage.backend })}
       checked={isToKeep}
       onChange={(event) => choose(event.currentTarget.checked)}
     />
@@ -129,14 +129,14 @@ function SaveSecretCheckbox({
 
 /** Shows the banner and instructions that the host sent with its prompt, labelled as coming from the host. */
 function HostBanner({ question }: { readonly question: UserPrompt }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   if (question.kind !== "password" && question.kind !== "prompts") return null;
   const instructions = question.kind === "prompts" ? [question.title, question.instruction] : [];
   const bannerText = [question.banner ?? "", ...instructions].filter((text) => text !== "").join("\n");
   if (bannerText === "") return null;
   return (
     <>
-      <Text size="sm">{word("ui/q.banner")}</Text>
+      <Text size="sm">{t("ui/q.banner")}</Text>
       <Code block mah={200} style={{ overflow: "auto", whiteSpace: "pre-wrap" }}>
         {escapeInvisibleChars(bannerText)}
       </Code>

@@ -13,23 +13,23 @@ const periods = [1, 7, 30, "last"] as const;
  * clusters.
  */
 export function ReportMenu({ clusterId }: { readonly clusterId: string | null }): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const [days, setDays] = useState<(typeof periods)[number]>(periods[0]);
   const [isAnonymous, setAnonymous] = useState(false);
   const [hasEvidence, setEvidence] = useState(false);
   const formatPeriod = (one: (typeof periods)[number]): string =>
     one === "last"
-      ? word("ui/report-since-last")
+      ? t("ui/report-since-last")
       : getNumberFormat(language, { style: "unit", unit: "day", unitDisplay: "long" }).format(one);
   return (
     <Menu>
       <Menu.Target>
         <Button variant="default" leftSection={<IconFileText size={14} aria-hidden />}>
-          {word("ui/report")}
+          {t("ui/report")}
         </Button>
       </Menu.Target>
       <Menu.Dropdown>
-        <Menu.Label>{word("ui/report-period")}</Menu.Label>
+        <Menu.Label>{t("ui/report-period")}</Menu.Label>
         {periods.map((one) => (
           <Menu.Item
             key={one}
@@ -48,10 +48,10 @@ export function ReportMenu({ clusterId }: { readonly clusterId: string | null })
           aria-checked={isAnonymous}
           closeMenuOnClick={false}
           rightSection={isAnonymous ? <IconCheck size={14} aria-hidden /> : null}
-          title={word("ui/report-anonymous.help")}
+          title={t("ui/report-anonymous.help")}
           onClick={() => setAnonymous(!isAnonymous)}
         >
-          {word("ui/report-anonymous")}
+          {t("ui/report-anonymous")}
         </Menu.Item>
         {clusterId !== null && (
           <Menu.Item
@@ -61,13 +61,13 @@ export function ReportMenu({ clusterId }: { readonly clusterId: string | null })
             rightSection={hasEvidence ? <IconCheck size={14} aria-hidden /> : null}
             onClick={() => setEvidence(!hasEvidence)}
           >
-            {word("ui/report-evidence")}
+            {t("ui/report-evidence")}
           </Menu.Item>
         )}
         <Menu.Divider />
         {reportFormatSchema.options.map((format) => (
           <Menu.Item key={format} onClick={() => void saveReport(clusterId, format, days, isAnonymous, hasEvidence)}>
-            {word(`ui/export-${format}`)}
+            {t(`ui/export-${format}`)}
           </Menu.Item>
         ))}
       </Menu.Dropdown>

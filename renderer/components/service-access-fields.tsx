@@ -13,23 +13,23 @@ interface Props {
  * when needed.
  */
 export function ServiceAccessFields({ value, change }: Props): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <details>
-      <summary>{word("ui/service")}</summary>
+      <summary>{t("ui/service")}</summary>
       <TextInput
-        label={word("ui/service.user")}
+        label={t("ui/service.user")}
         value={value.user}
         onChange={(event) => change({ ...value, user: event.currentTarget.value })}
       />
       <Group grow>
         <TextInput
-          label={word("ui/service.cert")}
+          label={t("ui/service.cert")}
           value={value.certFile}
           onChange={(event) => change({ ...value, certFile: event.currentTarget.value })}
         />
         <TextInput
-          label={word("ui/service.key")}
+          label={t("ui/service.key")}
           value={value.keyFile}
           onChange={(event) => change({ ...value, keyFile: event.currentTarget.value })}
         />

@@ -18,7 +18,7 @@ const maxOptions = 100;
 
 /** A button that plans a recovery, with a searchable list of targets. Blocked targets are listed with the reason. */
 export function TargetPicker({ offer, suggested, isBlocked = false, plan }: TargetPickerProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { title, targetName } = useActionLabels();
   const [picked, pick] = useState<string | null>(null);
   const { action, targets } = offer;
@@ -42,8 +42,8 @@ export function TargetPicker({ offer, suggested, isBlocked = false, plan }: Targ
           searchable
           allowDeselect={false}
           limit={maxOptions}
-          aria-label={word("ui/target-of", { action })}
-          nothingFoundMessage={word("ui/find.nothing")}
+          aria-label={t("ui/target-of", { action })}
+          nothingFoundMessage={t("ui/find.nothing")}
           comboboxProps={{ width: 340, position: "bottom-end", keepMounted: false }}
           data={options}
           value={target}
@@ -68,7 +68,7 @@ export function TargetPicker({ offer, suggested, isBlocked = false, plan }: Targ
         title={title({ action, target })}
         onClick={() => plan({ action, target })}
       >
-        {word("ui/plan-it")}
+        {t("ui/plan-it")}
       </Button>
     </span>
   );

@@ -30,14 +30,14 @@ export function Timestamp({
 
 /** Shows when a cluster was last polled, highlighted as a warning once the data is stale. */
 export function DataAge({ takenAt, staleAfterMs }: PollFreshness): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const text = useClock((now) => {
-    if (takenAt === null) return word("ui/never");
-    if (isInFuture(takenAt, now)) return word("ui/stale-clock");
+    if (takenAt === null) return t("ui/never");
+    if (isInFuture(takenAt, now)) return t("ui/stale-clock");
     const ageMs = Math.floor(Math.max(0, now - takenAt) / 1_000) * 1_000;
     if (isStale({ takenAt, staleAfterMs }, now))
-      return word("ui/stale", { age: formatUnit(ageMs, "duration", language) });
-    return ageMs < 1_000 ? word("ui/just-now") : word("ui/ago", { age: formatUnit(ageMs, "duration", language) });
+      return t("ui/stale", { age: formatUnit(ageMs, "duration", language) });
+    return ageMs < 1_000 ? t("ui/just-now") : t("ui/ago", { age: formatUnit(ageMs, "duration", language) });
   });
   const old = useClock((now) => takenAt !== null && isStale({ takenAt, staleAfterMs }, now));
   return <span className={old ? "tag stale" : "dim small nowrap"}>{text}</span>;

@@ -14,16 +14,16 @@ export function TransportSelect({
   readonly isFirst: boolean;
   readonly change: (value: Transport) => void;
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <NativeSelect
-      label={word("ui/transport")}
-      description={word(`ui/transport.${value}-help`)}
+      label={t("ui/transport")}
+      description={t(`ui/transport.${value}-help`)}
       inputWrapperOrder={["label", "input", "description"]}
       data-autofocus={isFirst || undefined}
       value={value}
       onChange={(event) => change(transportSchema.parse(event.currentTarget.value))}
-      data={transports.map((one) => ({ value: one, label: word(`ui/transport.${one}`) }))}
+      data={transports.map((one) => ({ value: one, label: t(`ui/transport.${one}`) }))}
     />
   );
 }

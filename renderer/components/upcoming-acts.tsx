@@ -27,24 +27,24 @@ function PendingRecoveryAlert({
   readonly clusterId: string;
   readonly upcoming: ScheduledRecovery;
 }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { title } = useActionLabels();
   const name = useStore((state) => state.fleet?.get(clusterId)?.name ?? "");
   return (
-    <Alert color="orange" title={`${name}${word("ui/colon")}${title(upcoming)}`}>
+    <Alert color="orange" title={`${name}${t("ui/colon")}${title(upcoming)}`}>
       <p>
         {upcoming.heldBy === null ? (
           <Countdown startsAt={upcoming.startsAt} />
         ) : (
           <>
-            {word("ui/by-itself.waits")} {said(upcoming.heldBy)}
+            {t("ui/by-itself.waits")} {said(upcoming.heldBy)}
           </>
         )}
       </p>
       <span className="row wraps" style={{ marginTop: 8 }}>
-        <Button onClick={() => void unwrapReply(request("automatic:stop", { clusterId }))}>{word("ui/by-itself.stop")}</Button>
+        <Button onClick={() => void unwrapReply(request("automatic:stop", { clusterId }))}>{t("ui/by-itself.stop")}</Button>
         <Button variant="default" onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery" })}>
-          {word("ui/by-itself.look")}
+          {t("ui/by-itself.look")}
         </Button>
       </span>
     </Alert>
@@ -53,12 +53,12 @@ function PendingRecoveryAlert({
 
 /** Counts down to an automatic recovery, which starts at the first poll after the countdown ends. */
 function Countdown({ startsAt }: { readonly startsAt: number }): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const text = useClock((now) => {
     const leftMs = Math.ceil((startsAt - now) / 1_000) * 1_000;
     return leftMs > 0
-      ? word("ui/by-itself.in", { left: formatUnit(leftMs, "duration", language) })
-      : word("ui/by-itself.now");
+      ? t("ui/by-itself.in", { left: formatUnit(leftMs, "duration", language) })
+      : t("ui/by-itself.now");
   });
   return <>{text}</>;
 }

@@ -22,7 +22,7 @@ interface VerdictBannerProps {
  * no recovery.
  */
 export function VerdictBanner({ verdict, assessment }: VerdictBannerProps): ReactElement {
-  const { word, said, has } = useTranslator();
+  const { t, said, has } = useTranslator();
   const { title } = useActionLabels();
   const isStale = useIsStale(assessment);
   const isNow = useViewedTime().atMs === undefined;
@@ -34,14 +34,14 @@ export function VerdictBanner({ verdict, assessment }: VerdictBannerProps): Reac
   const kinds = others.filter((one, at) => others.findIndex(({ code }) => code === one.code) === at);
   const shown = kinds.slice(0, maxOtherFindings);
   return (
-    <section className="incident verdict" data-level={level} aria-label={word("ui/now")}>
+    <section className="incident verdict" data-level={level} aria-label={t("ui/now")}>
       {level === "ok" ? (
         <IconCircleCheck className="sign" size={22} aria-hidden />
       ) : (
         <LevelIcon level={level} size={22} />
       )}
       <div>
-        <h2>{isOutdated ? word("ui/verdict.stale") : said(getVerdictHeadline(verdict, has))}</h2>
+        <h2>{isOutdated ? t("ui/verdict.stale") : said(getVerdictHeadline(verdict, has))}</h2>
         {!isOutdated && <p>{verdict.details.map(said).join(" ")}</p>}
         {shown.map((finding) => (
           <p key={finding.code} className="cut" title={said(getFindingMessage(finding, has))}>
@@ -49,7 +49,7 @@ export function VerdictBanner({ verdict, assessment }: VerdictBannerProps): Reac
           </p>
         ))}
         {others.length > shown.length && (
-          <p className="dim small">{word("ui/verdict.more", { count: others.length - shown.length })}</p>
+          <p className="dim small">{t("ui/verdict.more", { count: others.length - shown.length })}</p>
         )}
       </div>
       {wanted !== null && (

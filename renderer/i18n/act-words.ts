@@ -13,11 +13,11 @@ export interface ActionLabels {
 }
 
 export function useActionLabels(): ActionLabels {
-  const { word, has } = useTranslator();
+  const { t, has } = useTranslator();
   return {
     title: ({ action, target }) =>
-      has(`${action}.on`) ? word(`${action}.on`, { target }) : word("ui/run-of", { action, target }),
-    effect: ({ action, target }) => (has(`${action}.effect`) ? word(`${action}.effect`, { target }) : ""),
-    targetName: (target) => (/^all(?: masters| that are dead)?$/.test(target) ? word("ui/target-all") : target),
+      has(`${action}.on`) ? t(`${action}.on`, { target }) : t("ui/run-of", { action, target }),
+    effect: ({ action, target }) => (has(`${action}.effect`) ? t(`${action}.effect`, { target }) : ""),
+    targetName: (target) => (/^all(?: masters| that are dead)?$/.test(target) ? t("ui/target-all") : target),
   };
 }

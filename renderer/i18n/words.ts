@@ -12,7 +12,7 @@ const rendererCatalogues: Readonly<Record<Language, Catalogue>> = { en, "zh-CN":
 
 export interface Translator {
   readonly language: Language;
-  readonly word: (code: string, facts?: Readonly<Record<string, MessageParam>>) => string;
+  readonly t: (code: string, facts?: Readonly<Record<string, MessageParam>>) => string;
   readonly said: (one: Message) => string;
   /** Formats a known metric value. A value that is a message code, such as a role, is translated. */
   readonly known: (figure: ObservedMetric & { state: "known" }) => string;
@@ -37,21 +37,21 @@ export function useTranslatorFromStore(): Translator {
   return getCachedTranslator(ofCore, language);
 }
 
-let cachedTranslator: { readonly ofCore: Catalogue; readonly words: Translator } | null = null;
+let cachedTranslator: { readonly ofCore: Catalogue; readonly translator: Translator } | null = null;
 
 /** Returns a cached translator, so that the message catalogues are not merged again on every render. */
 function getCachedTranslator(ofCore: Catalogue, language: Language): Translator {
-  if (cachedTranslator?.ofCore !== ofCore || cachedTranslator.words.language !== language)
-    cachedTranslator = { ofCore, words: createTranslator(ofCore, language) };
-  return cachedTranslator.words;
+  if (cachedTranslator?.ofCore !== ofCore || cachedTranslator.translator.language !== language)
+    cachedTranslator = { ofCore, translator: createTranslator(ofCore, language) };
+  return cachedTranslator.translator;
 }
 
 function createTranslator(ofCore: Catalogue, language: Language): Translator {
   const catalogue: Catalogue = { ...ofCore, ...rendererCatalogues[language] };
-  const word: Translator["word"] = (code, facts = {}) => escapeInvisibleChars(formatMessage(catalogue, language, { code, facts: { ...facts } }));
+  const t: Translator["t"] = (code, facts = {}) => escapeInvisibleChars(formatMessage(catalogue, language, { code, facts: { ...facts } }));
   return {
     language,
-    word,
+    t,
     said: (one) => escapeInvisibleChars(formatMessage(catalogue, language, one)),
     known: (figure) =>
       escapeInvisibleChars(

@@ -38,7 +38,7 @@ interface SearchResult {
  * `opened` counter changes.
  */
 export function SearchDialog({ opened }: { readonly opened: number }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [text, setText] = useState("");
   useEffect(() => {
     spotlight.open();
@@ -46,8 +46,8 @@ export function SearchDialog({ opened }: { readonly opened: number }): ReactElem
   return (
     <Spotlight.Root query={text} onQueryChange={setText} shortcut={null} size={600} yOffset={96} radius={8}>
       <Spotlight.Search
-        placeholder={word("ui/find-or-do")}
-        aria-label={word("ui/find-or-do")}
+        placeholder={t("ui/find-or-do")}
+        aria-label={t("ui/find-or-do")}
         leftSection={<IconSearch size={18} aria-hidden />}
       />
       <Spotlight.ActionsList>
@@ -59,18 +59,18 @@ export function SearchDialog({ opened }: { readonly opened: number }): ReactElem
 
 /** Lists the search results. Mounted only while the dialog is open, to avoid computing results otherwise. */
 function SearchResults({ text }: { readonly text: string }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const acts = useActionResults();
   const places = useNavigationResults();
   const findings = useFindingResults();
   const filterResults = (hits: readonly SearchResult[]): readonly SearchResult[] =>
     hits.filter(({ label, about, keywords = "" }) => matchesSearch(text, [label, about, keywords])).slice(0, maxResultsPerGroup);
   const groups = [
-    { title: word("ui/find.do"), hits: filterResults(acts) },
-    { title: word("ui/find.go"), hits: filterResults(places) },
-    { title: word("ui/findings"), hits: text === "" ? [] : filterResults(findings) },
+    { title: t("ui/find.do"), hits: filterResults(acts) },
+    { title: t("ui/find.go"), hits: filterResults(places) },
+    { title: t("ui/findings"), hits: text === "" ? [] : filterResults(findings) },
   ].filter(({ hits }) => hits.length > 0);
-  if (groups.length === 0) return <Spotlight.Empty>{word("ui/find.nothing")}</Spotlight.Empty>;
+  if (groups.length === 0) return <Spotlight.Empty>{t("ui/find.nothing")}</Spotlight.Empty>;
   return (
     <>
       {groups.map(({ title, hits }) => (
@@ -117,7 +117,7 @@ function useFindingResults(): readonly SearchResult[] {
 }
 
 function useActionResults(): readonly SearchResult[] {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { title } = useActionLabels();
   return useCurrentFleet().flatMap(({ clusterId, name, act }) =>
     act === null
@@ -126,7 +126,7 @@ function useActionResults(): readonly SearchResult[] {
           {
             id: `act ${clusterId}`,
             label: `${title(act)}…`,
-            about: word("ui/find.act-of", { name }),
+            about: t("ui/find.act-of", { name }),
             sign: <IconArrowsExchange size={16} aria-hidden />,
             go: () => navigate({ kind: "cluster", clusterId, page: "recovery", wanted: act }),
           },
@@ -135,7 +135,7 @@ function useActionResults(): readonly SearchResult[] {
 }
 
 function useNavigationResults(): readonly SearchResult[] {
-  const { word, said, has } = useTranslator();
+  const { t, said, has } = useTranslator();
   const fleet = useCurrentFleet();
   const nowMs = useNow();
   const place = useStore((state) => state.place);
@@ -152,9 +152,9 @@ function useNavigationResults(): readonly SearchResult[] {
       const status = applyStaleness(cluster.status ?? unknownStatus, cluster, nowMs);
       return {
         id: `${page} ${cluster.clusterId}`,
-        label: word("ui/find.tab-of", { tab: `ui/page-of.${page}`, name: cluster.name }),
+        label: t("ui/find.tab-of", { tab: `ui/page-of.${page}`, name: cluster.name }),
         about: "",
-        keywords: word(`ui/find.words.${page}`),
+        keywords: t(`ui/find.words.${page}`),
         sign: aspect === undefined ? <IconFileSearch size={16} aria-hidden /> : <LevelIcon level={status[aspect]} />,
         go: () => navigate({ kind: "cluster", clusterId: cluster.clusterId, page }),
       };
@@ -164,7 +164,7 @@ function useNavigationResults(): readonly SearchResult[] {
   const isOpen = ({ id }: SearchResult): boolean => place.kind === "cluster" && id.endsWith(` ${place.clusterId}`);
   const reports = fleet.map(({ clusterId, name }): SearchResult => ({
     id: `report ${clusterId}`,
-    label: word("ui/find.report-of", { name }),
+    label: t("ui/find.report-of", { name }),
     about: "",
     sign: <IconFileText size={16} aria-hidden />,
     go: () => void saveReport(clusterId, "html"),
@@ -173,7 +173,7 @@ function useNavigationResults(): readonly SearchResult[] {
     nodes.map((node): SearchResult => ({
       id: `host ${clusterId} ${node}`,
       label: node,
-      about: word("ui/find.host-of", { name }),
+      about: t("ui/find.host-of", { name }),
       sign: <IconServer2 size={16} aria-hidden />,
       go: () => navigate({ kind: "cluster", clusterId, page: "servers" }),
     })),
@@ -181,22 +181,22 @@ function useNavigationResults(): readonly SearchResult[] {
   const nodes = [...new Set(fleet.flatMap((one) => one.nodes))];
   const stops = nodes.map((node): SearchResult => ({
     id: `stop ${node}`,
-    label: word("ui/stop-host.of", { node }),
+    label: t("ui/stop-host.of", { node }),
     about: "",
-    keywords: word("ui/maintenance"),
+    keywords: t("ui/maintenance"),
     sign: <IconPower size={16} aria-hidden />,
     go: () => navigate({ kind: "host", node }),
   }));
   const allHosts: SearchResult = {
     id: "hosts",
-    label: word("ui/hosts.all"),
+    label: t("ui/hosts.all"),
     about: "",
     sign: <IconServer2 size={16} aria-hidden />,
     go: () => navigate({ kind: "hosts" }),
   };
   const settings: SearchResult = {
     id: "settings",
-    label: word("ui/settings"),
+    label: t("ui/settings"),
     about: "",
     sign: <IconSettings size={16} aria-hidden />,
     go: () => navigate({ kind: "settings" }),

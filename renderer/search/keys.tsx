@@ -36,7 +36,7 @@ const shortcutHelp = [
 
 /** Registers the global keyboard shortcuts and renders the dialog that lists them. */
 export function KeyboardShortcuts(): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { isFinderLoaded, isHelpOpen, opened } = useShortcutState();
   useEffect(() => {
     const handleKeyDown = (event: KeyboardEvent): void => {
@@ -55,9 +55,9 @@ export function KeyboardShortcuts(): ReactElement {
       <Modal
         opened={isHelpOpen}
         onClose={() => useShortcutState.setState({ isHelpOpen: false })}
-        title={word("ui/keys")}
+        title={t("ui/keys")}
         size="sm"
-        closeButtonProps={{ "aria-label": word("ui/close") }}
+        closeButtonProps={{ "aria-label": t("ui/close") }}
       >
         <ul className="events named">
           {shortcutHelp.map(([keys, code]) => (
@@ -65,7 +65,7 @@ export function KeyboardShortcuts(): ReactElement {
               <span className="nowrap">
                 <kbd>{keys}</kbd>
               </span>
-              <span>{word(code)}</span>
+              <span>{t(code)}</span>
             </li>
           ))}
         </ul>

@@ -116,8 +116,8 @@ it("charts, maps, lists and the target picker respond to the user", async () => 
   await withGallery(async (page, address) => {
     await page.setViewportSize({ width: 1280, height: 800 });
     const open = async (clusterId: string, tab: Tab): Promise<void> => {
-      const wish = { language: "en", colours: "light", clusterIds: [clusterId], run: null };
-      await page.goto(buildFrameUrl(address, wish, { kind: "cluster", clusterId, page: tab }));
+      const planRequest = { language: "en", colours: "light", clusterIds: [clusterId], run: null };
+      await page.goto(buildFrameUrl(address, planRequest, { kind: "cluster", clusterId, page: tab }));
       await page.getByRole("tabpanel").locator("section").first().waitFor();
     };
     await open("postgresql/healthy", "overview");

@@ -195,10 +195,10 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
           interval: 1_000,
         })
         .toEqual(actions);
-      const wish = { node, hostPlanId, reason: "a test", forMs: 3_600_000 };
-      await expect(console.ask("maintenance:approve", { ...wish, typed: "" })).rejects.toThrow("not-confirmed");
-      expect(await console.ask("maintenance:approve", { ...wish, typed: node })).toBeNull();
-      await expect(console.ask("maintenance:approve", { ...wish, typed: node })).rejects.toThrow("plan-gone");
+      const planRequest = { node, hostPlanId, reason: "a test", forMs: 3_600_000 };
+      await expect(console.ask("maintenance:approve", { ...planRequest, typed: "" })).rejects.toThrow("not-confirmed");
+      expect(await console.ask("maintenance:approve", { ...planRequest, typed: node })).toBeNull();
+      await expect(console.ask("maintenance:approve", { ...planRequest, typed: node })).rejects.toThrow("plan-gone");
     }
     await carriedOut("away", "etcd/move-leader", "patroni/switchover");
     const [begun] = await console.ask("maintenance:list", undefined);

@@ -24,9 +24,9 @@ export function assessRefusing(
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
   return engine.open((opened) => {
     const members = replay(opened, name).map((one) => {
-      if (one.site.member !== member) return one;
-      const reason = createMessage(code, { service: opened.id, node: one.site.node, problem });
-      const probes = opened.probes(one.site);
+      if (one.memberConfig.member !== member) return one;
+      const reason = createMessage(code, { service: opened.id, node: one.memberConfig.node, problem });
+      const probes = opened.probes(one.memberConfig);
       const readings = Object.entries(one.readings).map(([probe, reading]: [string, Reading<unknown>]) => {
         const isWire = ["postgres", "redis"].includes(probes[probe]?.ask.kind ?? "");
         return [probe, isWire ? { kind: "failed", reason, evidence: reading.evidence } : reading] as const;

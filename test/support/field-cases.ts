@@ -17,30 +17,30 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
       ...replay(opened, name, (raw, ...rest) => (raw.trim() === "" ? raw : alter(raw, ...rest))),
     ];
     const change = (who: RegExp, edit: (member: Parsed) => object) => {
-      members = members.map((one) => (who.test(one.site.member) ? { ...one, ...edit(one) } : one));
+      members = members.map((one) => (who.test(one.memberConfig.member) ? { ...one, ...edit(one) } : one));
       return api;
     };
     const describe = (one: Parsed, probe: string) => ({
       ...Object.values<Parsed>(one.readings)[0].evidence,
-      id: `${one.site.member}/${probe}`,
+      id: `${one.memberConfig.member}/${probe}`,
     });
     const api = {
       keep: (who: RegExp) => {
-        members = members.filter(({ site }) => who.test(site.member));
+        members = members.filter(({ memberConfig }) => who.test(memberConfig.member));
         return api;
       },
       set: (who: RegExp, settings: object) =>
-        change(who, ({ site }) => ({ site: { ...site, settings: { ...site.settings, ...settings } } })),
+        change(who, ({ memberConfig }) => ({ memberConfig: { ...memberConfig, settings: { ...memberConfig.settings, ...settings } } })),
       /** Drops the readings that the member's present settings do not ask for. */
       forget: (who: RegExp) =>
-        change(who, ({ site, readings }) => ({
-          readings: Object.fromEntries(Object.entries(readings).filter(([probe]) => probe in opened.probes(site))),
+        change(who, ({ memberConfig, readings }) => ({
+          readings: Object.fromEntries(Object.entries(readings).filter(([probe]) => probe in opened.probes(memberConfig))),
         })),
       answer: (who: RegExp, probe: string, raw: string) =>
         change(who, (one) => ({
           readings: {
             ...one.readings,
-            [probe]: parseProbeResponse(opened.probes(one.site)[probe], raw, () => describe(one, probe)),
+            [probe]: parseProbeResponse(opened.probes(one.memberConfig)[probe], raw, () => describe(one, probe)),
           },
         })),
       fail: (who: RegExp, probes: readonly string[], code: Parsed, facts = {}) =>
@@ -55,9 +55,9 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
         }),
       /** The member's process is gone and its ports refuse connections. */
       kill: (who: RegExp) => {
-        for (const { site } of members.filter((one) => who.test(one.site.member))) {
-          const own = new RegExp(`^${site.member}$`);
-          const calls = Object.entries<Parsed>(opened.probes(site)).filter(
+        for (const { memberConfig } of members.filter((one) => who.test(one.memberConfig.member))) {
+          const own = new RegExp(`^${memberConfig.member}$`);
+          const calls = Object.entries<Parsed>(opened.probes(memberConfig)).filter(
             ([, { ask }]) =>
               !["read", "run"].includes(ask.kind) && (ask.service !== "ZooKeeper" || engine.id === "zookeeper"),
           );
@@ -67,7 +67,7 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
             "ssh/dial-refused",
             { problem: "Connection refused" },
           );
-          if ("liveness" in opened.probes(site))
+          if ("liveness" in opened.probes(memberConfig))
             api.answer(own, "liveness", engine.id.startsWith("redis") ? "absent\n" : "uptime 100.00 100.00\n");
         }
         return api;
@@ -81,7 +81,7 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
           members = before;
         }
       },
-      names: (): string[] => members.map(({ site }) => site.member),
+      names: (): string[] => members.map(({ memberConfig }) => memberConfig.member),
       assess: (): Assessment => assessMembers(opened, name, members),
       plan: (action: string, target: string) =>
         opened.recoveries.find((one: Parsed) => one.action === action).plan(opened.snapshot(members), target),

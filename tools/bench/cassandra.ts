@@ -108,19 +108,19 @@ function buildMembers({ settings, probes }: CassandraEngine): Members {
       ["peers", JSON.stringify(peers.filter((_, at) => at !== node))],
     ]);
     const member = `n${node}`;
-    const site: CassandraMemberConfig = buildMemberConfig(
+    const memberConfig: CassandraMemberConfig = buildMemberConfig(
       { settings },
       { member, node: member, settings: { address: `${address(node)}:7000`, nodetool: "/usr/bin/nodetool" } },
     );
     const reachability = { state: "reachable", roundTripMs: 1, certifiedUntil: null } as const;
     const readings = Object.fromEntries(
-      Object.entries(probes(site)).map(([name, probe]) => [
+      Object.entries(probes(memberConfig)).map(([name, probe]) => [
         name,
         parseProbeResponse(probe, texts.get(name) ?? "[]", (outcome) => ({
           ...{ id: `${member}/${name}`, node: member, ask: "", outcome, takenAt: 0, tookMs: 0, rawBytes: 0 },
         })),
       ]),
     );
-    return { site, reachability, readings: readings as Members[number]["readings"] };
+    return { memberConfig, reachability, readings: readings as Members[number]["readings"] };
   });
 }

@@ -52,9 +52,9 @@ export async function benchHdfs(times: number): Promise<void> {
 const dataNodeNames = Array.from({ length: dataNodeCount }, (_, at) => `d${at}`);
 
 function findMemberConfig(members: Members, member: string): HdfsMemberConfig {
-  const found = members.find(({ site }) => site.member === member);
+  const found = members.find(({ memberConfig }) => memberConfig.member === member);
   if (found === undefined) throw new Error(`${member} is not in the recording`);
-  return found.site;
+  return found.memberConfig;
 }
 
 /** Returns the recorded NameNode response with its three DataNodes replaced by `dataNodeCount` generated ones. */
@@ -77,20 +77,20 @@ function buildLargeResponse(): string {
 
 /** Returns the recorded NameNodes and JournalNodes, plus one DataNode for each generated name. */
 function buildMembers(recorded: Members, view: unknown): Members {
-  const [dataNode] = recorded.filter(({ site }) => site.member === "h3:datanode");
+  const [dataNode] = recorded.filter(({ memberConfig }) => memberConfig.member === "h3:datanode");
   if (dataNode?.readings.dataNode?.kind !== "value") throw new Error("the recording has a DataNode that answers");
   const answer = dataNode.readings.dataNode;
   return [
     ...recorded
-      .filter(({ site }) => !site.member.endsWith(":datanode"))
+      .filter(({ memberConfig }) => !memberConfig.member.endsWith(":datanode"))
       .map((one): Members[number] =>
-        one.site.member === "h1:namenode"
+        one.memberConfig.member === "h1:namenode"
           ? { ...one, readings: { ...one.readings, nameNode: { ...answer, value: view } } as typeof one.readings }
           : one,
       ),
     ...dataNodeNames.map((node): Members[number] => ({
       ...dataNode,
-      site: { ...dataNode.site, node, member: `${node}:datanode` },
+      memberConfig: { ...dataNode.memberConfig, node, member: `${node}:datanode` },
       readings: { ...dataNode.readings, dataNode: { ...answer, value: { ...answer.value, name: `${node}:9866` } } },
     })),
   ];

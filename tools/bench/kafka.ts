@@ -94,7 +94,7 @@ function buildMembers({ settings, probes }: Kafka, answers: ProbeResponses, take
   return [...brokers, ...controllers].map((nodeId) => {
     const isBroker = nodeId <= brokerCount;
     const member = `${isBroker ? "k" : "q"}${nodeId}`;
-    const site: KafkaMemberConfig = buildMemberConfig(
+    const memberConfig: KafkaMemberConfig = buildMemberConfig(
       { settings },
       {
         member,
@@ -108,7 +108,7 @@ function buildMembers({ settings, probes }: Kafka, answers: ProbeResponses, take
         },
       },
     );
-    const readings = Object.entries(probes(site)).map(([name, probe]) => {
+    const readings = Object.entries(probes(memberConfig)).map(([name, probe]) => {
       const raw = answers.of(nodeId, name);
       const evidence = (outcome: "value" | "not-there" | "failed") => ({
         ...{ id: `${member}/${name}`, node: member, ask: name, outcome, takenAt, tookMs: 0 },
@@ -122,7 +122,7 @@ function buildMembers({ settings, probes }: Kafka, answers: ProbeResponses, take
       return [name, raw === null ? missingReading : parseProbeResponse(probe, raw, evidence)] as const;
     });
     const reachability = { state: "reachable", roundTripMs: 1, certifiedUntil: null } as const;
-    return { site, reachability, readings: Object.fromEntries(readings) as Members[number]["readings"] };
+    return { memberConfig, reachability, readings: Object.fromEntries(readings) as Members[number]["readings"] };
   });
 }
 

@@ -30,9 +30,9 @@ export async function benchYarn(times: number): Promise<void> {
  */
 function buildMembers(recorded: Members): Members {
   const hosts = Array.from({ length: nodeManagerCount }, (_, at) => `w${at}`);
-  const nodeManager = recorded.find(({ site }) => site.member === "y3:nodemanager");
+  const nodeManager = recorded.find(({ memberConfig }) => memberConfig.member === "y3:nodemanager");
   if (nodeManager === undefined) throw new Error("the recording has a NodeManager");
-  const { site } = nodeManager;
+  const { memberConfig } = nodeManager;
   return [
     ...recorded.flatMap((one): Members => {
       const answer = one.readings.resourceManager;
@@ -45,7 +45,7 @@ function buildMembers(recorded: Members): Members {
     }),
     ...hosts.map((node) => ({
       ...nodeManager,
-      site: { node, member: `${node}:nodemanager`, settings: { ...site.settings, name: `${node}:8042` } },
+      memberConfig: { node, member: `${node}:nodemanager`, settings: { ...memberConfig.settings, name: `${node}:8042` } },
     })),
   ];
 }

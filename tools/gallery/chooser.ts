@@ -38,7 +38,7 @@ function showPreview(): void {
     page !== undefined
       ? { kind: "cluster", clusterId, page }
       : { kind: chosen.page === "settings" ? "settings" : "fleet" };
-  const wish: GalleryOptions = {
+  const galleryOptions: GalleryOptions = {
     clusterIds:
       chosen.fleet === "none"
         ? []
@@ -50,7 +50,7 @@ function showPreview(): void {
     language: chosen.language === "zh-CN" ? "zh-CN" : "en",
   };
   history.replaceState(null, "", `?${new URLSearchParams(chosen).toString()}`);
-  const frameParams = new URLSearchParams({ wish: JSON.stringify(wish), place: JSON.stringify(place) });
+  const frameParams = new URLSearchParams({ options: JSON.stringify(galleryOptions), place: JSON.stringify(place) });
   view!.src = `frame.html?${frameParams.toString()}`;
 }
 

@@ -3,7 +3,7 @@ import type { GalleryOptions } from "./recorded-core";
 
 /** Runs the real UI with a fake IPC bridge whose responses come from recordings. */
 const urlParams = new URLSearchParams(location.search);
-const wish = JSON.parse(urlParams.get("wish") ?? "{}") as GalleryOptions;
+const galleryOptions = JSON.parse(urlParams.get("options") ?? "{}") as GalleryOptions;
 
 /** Responses that a benchmark sets to override the recorded ones, keyed by request name. */
 const given: Record<string, unknown> = {};
@@ -12,7 +12,7 @@ async function request(name: string, taken: unknown): Promise<unknown> {
   if (name in given) return { ok: true, value: given[name] };
   const response = await fetch(`/recorded/${encodeURIComponent(name)}`, {
     method: "POST",
-    body: JSON.stringify({ taken, wish }),
+    body: JSON.stringify({ taken, galleryOptions }),
   });
   return response.json();
 }

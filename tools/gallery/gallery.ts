@@ -36,9 +36,9 @@ function getScreenshotPath({ name }: ScreenshotSpec): string {
 }
 
 async function takeScreenshot(page: Page, address: string, picture: ScreenshotSpec, path: string): Promise<void> {
-  const { wish, place, width, height, act } = picture;
+  const { galleryOptions, place, width, height, act } = picture;
   await page.setViewportSize({ width, height });
-  await page.goto(buildFrameUrl(address, wish, place));
+  await page.goto(buildFrameUrl(address, galleryOptions, place));
   await page.locator("[data-drawn]").waitFor({ state: "attached", timeout: 120_000 });
   await act?.(page);
   // Wait for lazy loading: charts request their history once they are mounted, and views load when they are opened.

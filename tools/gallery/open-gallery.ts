@@ -34,7 +34,7 @@ export async function withGallery(
 }
 
 /** Returns the URL of the gallery frame for the given options and route. */
-export function buildFrameUrl(address: string, wish: unknown, place: unknown): string {
-  const urlParams = new URLSearchParams({ wish: JSON.stringify(wish), place: JSON.stringify(place) });
+export function buildFrameUrl(address: string, galleryOptions: unknown, place: unknown): string {
+  const urlParams = new URLSearchParams({ options: JSON.stringify(galleryOptions), place: JSON.stringify(place) });
   return `${address}frame.html?${urlParams.toString()}`;
 }

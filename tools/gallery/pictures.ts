@@ -9,7 +9,7 @@ export const tourScreenshotPrefix = "tour-";
 
 export interface ScreenshotSpec {
   readonly name: string;
-  readonly wish: GalleryOptions;
+  readonly galleryOptions: GalleryOptions;
   readonly place: Route;
   readonly width: number;
   readonly height: number;
@@ -43,7 +43,7 @@ const tourScreenshots: readonly ScreenshotSpec[] = (
   ] as const
 ).map(([name, place, run]) => ({
   name: `${tourScreenshotPrefix}${name}`,
-  wish: {
+  galleryOptions: {
     language: "en",
     colours: "light",
     clusterIds: listFleetClusterIds("clusterId" in place ? place.clusterId : primaryKilledCase, false),
@@ -69,7 +69,7 @@ const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appea
     more: Partial<ScreenshotSpec & { run: GalleryOptions["run"] }> = {},
   ): ScreenshotSpec => ({
     name: `${name}-${ending}`,
-    wish: { ...appearance, clusterIds: listFleetClusterIds(clusterId, false), run: more.run ?? null },
+    galleryOptions: { ...appearance, clusterIds: listFleetClusterIds(clusterId, false), run: more.run ?? null },
     place,
     width: more.width ?? 1280,
     height: more.height ?? 800,
@@ -81,12 +81,12 @@ const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appea
   return [
     defineScreenshot("fleet", primaryKilledCase, fleet),
     defineScreenshot("fleet-wide", primaryKilledCase, fleet, { width: 1920, height: 1080 }),
-    { ...defineScreenshot("fleet-whole", primaryKilledCase, fleet), wish: { ...appearance, clusterIds: listFleetClusterIds(primaryKilledCase, true), run: null } },
-    { ...defineScreenshot("fleet-empty", primaryKilledCase, fleet), wish: { ...appearance, clusterIds: [], run: null } },
+    { ...defineScreenshot("fleet-whole", primaryKilledCase, fleet), galleryOptions: { ...appearance, clusterIds: listFleetClusterIds(primaryKilledCase, true), run: null } },
+    { ...defineScreenshot("fleet-empty", primaryKilledCase, fleet), galleryOptions: { ...appearance, clusterIds: [], run: null } },
     ...(["loading", "stale"] as const).flatMap((state) =>
       [fleet, { ...recovery, page: "overview" as const }].map((place): ScreenshotSpec => {
         const picture = defineScreenshot(`${state}-${place.kind}`, primaryKilledCase, place);
-        return { ...picture, wish: { ...picture.wish, read: state === "loading" ? "not-yet" : "long-ago" } };
+        return { ...picture, galleryOptions: { ...picture.galleryOptions, read: state === "loading" ? "not-yet" : "long-ago" } };
       }),
     ),
     defineScreenshot("partly-read", unreachableNodeCase, { kind: "cluster", clusterId: unreachableNodeCase, page: "overview" }),
@@ -164,11 +164,11 @@ const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appea
       ...defineScreenshot("by-itself", primaryKilledCase, recovery, {
         act: (page) => page.locator("summary", { hasText: /^(Automatic|自动)/ }).click(),
       }),
-      wish: { ...appearance, clusterIds: listFleetClusterIds(primaryKilledCase, false), run: null, isUpcoming: true },
+      galleryOptions: { ...appearance, clusterIds: listFleetClusterIds(primaryKilledCase, false), run: null, isUpcoming: true },
     },
     {
       ...defineScreenshot("host-maintained", primaryKilledCase, { kind: "host", node: "pg-1" }),
-      wish: { ...appearance, clusterIds: [primaryKilledCase, healthyCase], run: null, isUpcoming: true },
+      galleryOptions: { ...appearance, clusterIds: [primaryKilledCase, healthyCase], run: null, isUpcoming: true },
     },
     ...runs.map((run) => defineScreenshot(`recovery-${run}`, primaryKilledCase, recovery, { run })),
     ...listRecordedClusterIds().flatMap((clusterId) =>

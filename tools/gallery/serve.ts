@@ -66,19 +66,19 @@ function serveRecordedRequest(name: string, httpRequest: IncomingMessage, respon
   const chunks: Buffer[] = [];
   httpRequest.on("data", (chunk: Buffer) => chunks.push(chunk));
   httpRequest.on("end", () => {
-    const { taken, wish } = JSON.parse(Buffer.concat(chunks).toString() || "{}") as { taken?: unknown; wish: GalleryOptions };
-    void buildReply(decodeURIComponent(name), taken, wish).then((reply) =>
+    const { taken, galleryOptions } = JSON.parse(Buffer.concat(chunks).toString() || "{}") as { taken?: unknown; galleryOptions: GalleryOptions };
+    void buildReply(decodeURIComponent(name), taken, galleryOptions).then((reply) =>
       // Replace the temporary directories of the recorded test servers with a realistic path.
       response.end(JSON.stringify(reply).replaceAll(/\/tmp\/keel-\w+/g, "/var/lib/postgresql")),
     );
   });
 }
 
-async function buildReply(name: string, taken: unknown, wish: GalleryOptions): Promise<unknown> {
+async function buildReply(name: string, taken: unknown, galleryOptions: GalleryOptions): Promise<unknown> {
   if (name === "cases") return listRecordedClusterIds();
   const answer = recordedHandlers[name as RequestName] as ((argument: unknown, wished: GalleryOptions) => unknown) | undefined;
   if (answer === undefined)
     return { ok: false, kind: "unavailable", sentence: { code: `The gallery has no answer to ${name}.`, facts: {} } };
   const argument = requests[name as RequestName].takes.parse(taken);
-  return { ok: true, value: await answer(argument, wish) };
+  return { ok: true, value: await answer(argument, galleryOptions) };
 }

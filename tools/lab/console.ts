@@ -110,8 +110,8 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
   }
 
   async function plan(action: string, target: string, command?: string): Promise<PlanResponse> {
-    const wish = { clusterId, action, target, ...(command !== undefined && { command }) };
-    return againAfterStandstill(() => ask("recovery:plan", wish));
+    const planRequest = { clusterId, action, target, ...(command !== undefined && { command }) };
+    return againAfterStandstill(() => ask("recovery:plan", planRequest));
   }
 
   /** On a busy machine this process stands still for seconds, and refuses; the app then reads anew by itself. */

@@ -125,7 +125,7 @@ export function replay<F extends SettingFields, P extends Probes>(
   const hasPrevious = readSections(engine.id, name).has(`${previousPrefix}case`);
   const before = hasPrevious ? replayPoll(engine, name, previousPrefix, asRecorded) : [];
   return replayPoll(engine, name, "", alter).map((now) => {
-    const previous = before.find(({ site }) => site.node === now.site.node && site.member === now.site.member);
+    const previous = before.find(({ memberConfig }) => memberConfig.node === now.memberConfig.node && memberConfig.member === now.memberConfig.member);
     return previous === undefined ? now : { ...now, previous: previous.readings };
   });
 }
@@ -138,8 +138,8 @@ function replayPoll<F extends SettingFields, P extends Probes>(
 ): readonly MemberReadings<F, P>[] {
   const recorded = readCase(engine.id, caseName, prefix);
   return recorded.members.map(({ member, reachability, probes }) => {
-    const site = buildMemberConfig(engine, member);
-    const readings = Object.entries(engine.probes(site)).map(([name, probe]): readonly [string, Reading<unknown>] => {
+    const memberConfig = buildMemberConfig(engine, member);
+    const readings = Object.entries(engine.probes(memberConfig)).map(([name, probe]): readonly [string, Reading<unknown>] => {
       const taken = probes[name];
       if (taken === undefined) return [name, notAsked(member.node, member.member, name)];
       const raw =
@@ -162,7 +162,7 @@ function replayPoll<F extends SettingFields, P extends Probes>(
           : { kind: "failed", reason: taken.reason, evidence: evidence("failed") },
       ];
     });
-    return { site, reachability, readings: Object.fromEntries(readings) as Readings<P> };
+    return { memberConfig, reachability, readings: Object.fromEntries(readings) as Readings<P> };
   });
 }
 

@@ -55,7 +55,7 @@ export function assessMembers<F extends SettingFields, P extends Probes, S>(
         name,
         engine: engine.id,
         nodes: [],
-        members: members.map(({ site }) => ({ member: site.member, node: site.node, settings: {} })),
+        members: members.map(({ memberConfig }) => ({ member: memberConfig.member, node: memberConfig.node, settings: {} })),
         addedAt: 0,
       },
       engine,

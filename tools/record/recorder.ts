@@ -103,17 +103,17 @@ async function look(
       engine: engine.id,
       ...about,
       recordedAt: new Date().toISOString(),
-      members: seen.map(({ site, reachability, readings }) => {
+      members: seen.map(({ memberConfig, reachability, readings }) => {
         const probes = Object.entries(readings as Readonly<Record<string, Reading<unknown>>>).map(
           ([probe, reading]) => {
             const { id, takenAt, tookMs, rawBytes } = reading.evidence;
             const answered = reading.kind !== "failed" || rawBytes > 0;
-            if (answered) raws.set(`${site.member} ${probe}`, taken.get(id)?.raw ?? "");
+            if (answered) raws.set(`${memberConfig.member} ${probe}`, taken.get(id)?.raw ?? "");
             return [probe, { takenAt, tookMs, ...(!answered && { reason: reading.reason }) }] as const;
           },
         );
-        const member = members.find((one) => one.member === site.member);
-        if (member === undefined) throw new Error(`there is no member ${site.member}`);
+        const member = members.find((one) => one.member === memberConfig.member);
+        if (member === undefined) throw new Error(`there is no member ${memberConfig.member}`);
         return { member, reachability, probes: Object.fromEntries(probes) };
       }),
     };

@@ -26,7 +26,7 @@ export interface AutoRecoveryDeps {
   /** Converts any error into a user-facing message. */
   readonly spoken: (error: unknown) => Message;
   /** Returns the reason for starting the recovery, which is recorded in the journal. */
-  readonly reasonOf: (wish: AutoRecoveryRequest) => string;
+  readonly reasonOf: (planRequest: AutoRecoveryRequest) => string;
   readonly upcoming: (clusterId: string, upcoming: ScheduledRecovery | null) => void;
   /**
    * Notifies the user that a recovery is about to start, has been postponed or has finished. An urgent notification is
@@ -72,7 +72,7 @@ const suppressAfterCancelMs = 24 * 3_600_000;
 const maxRecordsShown = 50;
 
 interface TrackedRecovery {
-  readonly wish: AutoRecoveryRequest;
+  readonly planRequest: AutoRecoveryRequest;
   startsAt: number;
   heldBy: Message | null;
   /**
@@ -117,8 +117,8 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
   const getUpcoming = (clusterId: string): ScheduledRecovery | null => {
     const tracked = trackedByCluster.get(clusterId);
     if (tracked === undefined || tracked.end !== null) return null;
-    const { wish, startsAt, heldBy } = tracked;
-    return { action: wish.action, target: wish.target, mode: wish.mode, startsAt, heldBy };
+    const { planRequest, startsAt, heldBy } = tracked;
+    return { action: planRequest.action, target: planRequest.target, mode: planRequest.mode, startsAt, heldBy };
   };
   const emitUpcoming = (clusterId: string): void => deps.upcoming(clusterId, getUpcoming(clusterId));
 
@@ -126,7 +126,7 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
     trackedByCluster.delete(cluster.clusterId);
     skippedByCluster.delete(cluster.clusterId);
     emitUpcoming(cluster.clusterId);
-    logDecision(cluster, tracked.wish, "over", null);
+    logDecision(cluster, tracked.planRequest, "over", null);
   }
 
   /**
@@ -138,11 +138,11 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
     return last?.what === "stopped" && clock.nowMs() - last.at < suppressAfterCancelMs;
   }
 
-  function startTracking(cluster: Cluster, wish: AutoRecoveryRequest): TrackedRecovery {
-    const isRefused = wasCancelled(cluster, wish);
-    if (!isRefused) logDecision(cluster, wish, "announced", null);
+  function startTracking(cluster: Cluster, planRequest: AutoRecoveryRequest): TrackedRecovery {
+    const isRefused = wasCancelled(cluster, planRequest);
+    if (!isRefused) logDecision(cluster, planRequest, "announced", null);
     const tracked: TrackedRecovery = {
-      ...{ wish, startsAt: 0, heldBy: null, refusals: 0, isBusy: false, runId: null, isMissed: false },
+      ...{ planRequest, startsAt: 0, heldBy: null, refusals: 0, isBusy: false, runId: null, isMissed: false },
       noticeAfter: "look",
       end: isRefused ? "refused" : null,
     };
@@ -151,10 +151,10 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
   }
 
   function startCountdown(cluster: Cluster, tracked: TrackedRecovery): void {
-    const afterMs = tracked.wish.kind === "fence" ? fenceCountdownMs : countdownMs;
+    const afterMs = tracked.planRequest.kind === "fence" ? fenceCountdownMs : countdownMs;
     Object.assign(tracked, { startsAt: clock.nowMs() + afterMs, heldBy: null, noticeAfter: null });
-    if (tracked.wish.mode === "on")
-      deps.call(cluster, [createMessage("request/by-itself-soon", { ...getActionParams(tracked.wish), afterMs })], false);
+    if (tracked.planRequest.mode === "on")
+      deps.call(cluster, [createMessage("request/by-itself-soon", { ...getActionParams(tracked.planRequest), afterMs })], false);
     emitUpcoming(cluster.clusterId);
   }
 
@@ -163,17 +163,17 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
     if (tracked.end !== null) return;
     // Notify the user of the delay, because they were told that the recovery was about to start and may have stopped
     // watching.
-    if (tracked.noticeAfter === null && tracked.wish.mode === "on")
-      deps.call(cluster, [createMessage("request/by-itself-waits", getActionParams(tracked.wish)), reason], false);
+    if (tracked.noticeAfter === null && tracked.planRequest.mode === "on")
+      deps.call(cluster, [createMessage("request/by-itself-waits", getActionParams(tracked.planRequest)), reason], false);
     tracked.noticeAfter = at;
     if (JSON.stringify(reason) === JSON.stringify(tracked.heldBy)) return;
     tracked.heldBy = reason;
     emitUpcoming(cluster.clusterId);
-    logDecision(cluster, tracked.wish, at === "look" ? "held" : "refused", reason);
+    logDecision(cluster, tracked.planRequest, at === "look" ? "held" : "refused", reason);
   }
 
-  function markSkipped(clusterId: string, wish: AutoRecoveryRequest): void {
-    skippedByCluster.set(clusterId, [...(skippedByCluster.get(clusterId) ?? []), wish]);
+  function markSkipped(clusterId: string, planRequest: AutoRecoveryRequest): void {
+    skippedByCluster.set(clusterId, [...(skippedByCluster.get(clusterId) ?? []), planRequest]);
   }
 
   /**
@@ -190,18 +190,18 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
 
   /** Plans the recovery in the same way as a manual one, then starts it. A dry run stops after planning. */
   async function planAndStart(cluster: Cluster, tracked: TrackedRecovery, stopped: readonly string[]): Promise<void> {
-    const { wish } = tracked;
+    const { planRequest } = tracked;
     const { clusterId } = cluster;
     const refuse = (reason: Message): void => postpone(cluster, tracked, "plan", reason);
     tracked.startsAt = clock.nowMs() + baseRetryDelayMs * 2 ** Math.min(tracked.refusals, maxBackoffDoublings);
     tracked.refusals += 1;
-    const deliberateStop = wish.kind === "fence" ? null : await checkDeliberateStop(cluster, stopped);
+    const deliberateStop = planRequest.kind === "fence" ? null : await checkDeliberateStop(cluster, stopped);
     if (deliberateStop !== null) return refuse(deliberateStop);
-    const answer = await runner.plan(cluster, wish.action, wish.target);
+    const answer = await runner.plan(cluster, planRequest.action, planRequest.target);
     if (answer.state === "refused") return refuse(answer.objections[0] ?? createMessage("recovery/nothing-to-do"));
     const manualOnlyReason = runner.whyNotByItself(answer.plan);
     if (manualOnlyReason !== null) {
-      markSkipped(clusterId, wish);
+      markSkipped(clusterId, planRequest);
       return refuse(manualOnlyReason);
     }
     if (tracked.noticeAfter === "plan") return startCountdown(cluster, tracked);
@@ -211,43 +211,43 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
      */
     const canStillStart = (): boolean => {
       const savedCluster = deps.clusterOf(clusterId);
-      const isAllowed = savedCluster?.automatic?.[wish.kind] === wish.mode && !deps.isOff() && !deps.isMaintained(savedCluster);
+      const isAllowed = savedCluster?.automatic?.[planRequest.kind] === planRequest.mode && !deps.isOff() && !deps.isMaintained(savedCluster);
       return isAllowed && tracked.end === null && trackedByCluster.get(clusterId) === tracked;
     };
     if (!canStillStart()) return;
-    if (wish.mode === "on") {
+    if (planRequest.mode === "on") {
       try {
-        const { runId } = await runner.approveByItself(answer.plan, deps.reasonOf(wish), canStillStart);
+        const { runId } = await runner.approveByItself(answer.plan, deps.reasonOf(planRequest), canStillStart);
         tracked.runId = runId;
-        activeRuns.set(runId, wish);
+        activeRuns.set(runId, planRequest);
       } catch (error) {
         return refuse(deps.spoken(error));
       }
     }
     tracked.end = "acted";
     emitUpcoming(clusterId);
-    logDecision(cluster, wish, wish.mode === "on" ? "began" : "would", null);
+    logDecision(cluster, planRequest, planRequest.mode === "on" ? "began" : "would", null);
   }
 
   /**
    * Updates a tracked recovery from a new assessment, and drops it once the problem has cleared. A failed poll clears
    * neither the recovery nor the user's cancellation.
    */
-  function updateTracked(cluster: Cluster, assessment: Assessment, wish: AutoRecoveryRequest | null, tracked: TrackedRecovery): void {
-    if (wish !== null && isSameRecovery(tracked.wish, wish)) {
+  function updateTracked(cluster: Cluster, assessment: Assessment, planRequest: AutoRecoveryRequest | null, tracked: TrackedRecovery): void {
+    if (planRequest !== null && isSameRecovery(tracked.planRequest, planRequest)) {
       tracked.isMissed = false;
       // The recovery succeeded, but the problem has occurred again.
-      if (tracked.end === "acted" && wish.finding.firstSeenAt > tracked.wish.finding.firstSeenAt) stopTracking(cluster, tracked);
+      if (tracked.end === "acted" && planRequest.finding.firstSeenAt > tracked.planRequest.finding.firstSeenAt) stopTracking(cluster, tracked);
       return;
     }
-    if (tracked.end === "refused" && (deps.isOff() || wish?.action === tracked.wish.action)) return;
+    if (tracked.end === "refused" && (deps.isOff() || planRequest?.action === tracked.planRequest.action)) return;
     if (deps.isOff()) return stopTracking(cluster, tracked);
-    if (wish !== null) {
+    if (planRequest !== null) {
       trackedByCluster.delete(cluster.clusterId);
       return emitUpcoming(cluster.clusterId);
     }
-    if (tracked.end === null && cluster.automatic?.[tracked.wish.kind] !== tracked.wish.mode) return stopTracking(cluster, tracked);
-    if (!isProblemCleared(assessment, tracked.wish)) {
+    if (tracked.end === null && cluster.automatic?.[tracked.planRequest.kind] !== tracked.planRequest.mode) return stopTracking(cluster, tracked);
+    if (!isProblemCleared(assessment, tracked.planRequest)) {
       const isLapsed = tracked.noticeAfter === null && clock.nowMs() > tracked.startsAt + countdownExpiryMs;
       return isLapsed ? postpone(cluster, tracked, "look", createMessage("recovery/held.in-doubt")) : undefined;
     }
@@ -262,16 +262,16 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
       skippedByCluster.delete(clusterId);
     const isSkipped = (action: string, target: string): boolean =>
       (skippedByCluster.get(clusterId) ?? []).some((one) => one.action === action && one.target === target);
-    const wish = deps.isOff() ? null : chooseAutoRecovery(assessment, automatic ?? {}, isSkipped);
+    const planRequest = deps.isOff() ? null : chooseAutoRecovery(assessment, automatic ?? {}, isSkipped);
     const before = trackedByCluster.get(clusterId);
     if (before?.isBusy === true) return;
-    if (before !== undefined) updateTracked(cluster, assessment, wish, before);
-    if (wish === null) return;
-    const tracked = trackedByCluster.get(clusterId) ?? startTracking(cluster, wish);
+    if (before !== undefined) updateTracked(cluster, assessment, planRequest, before);
+    if (planRequest === null) return;
+    const tracked = trackedByCluster.get(clusterId) ?? startTracking(cluster, planRequest);
     if (tracked.end !== null) return;
     const nowMs = clock.nowMs();
     const around = { assessment, fleet: deps.fleet(), runs: runner.runs(clusterId), nowMs };
-    const held = findAutoRecoveryBlocker(wish, { ...around, ready: ready.get(clusterId) ?? null });
+    const held = findAutoRecoveryBlocker(planRequest, { ...around, ready: ready.get(clusterId) ?? null });
     if (held !== null) return postpone(cluster, tracked, "look", held);
     // The recovery is no longer blocked, so restart the countdown to give the user time to cancel.
     if (tracked.noticeAfter === "look") return startCountdown(cluster, tracked);
@@ -302,11 +302,11 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
     },
     told: (run) => {
       const cluster = deps.clusterOf(run.clusterId);
-      const wish = activeRuns.get(run.runId);
-      if (run.endedAt === null || wish === undefined || cluster === null) return;
+      const planRequest = activeRuns.get(run.runId);
+      if (run.endedAt === null || planRequest === undefined || cluster === null) return;
       activeRuns.delete(run.runId);
       const isDone = run.state === "done";
-      if (!isDone) markSkipped(run.clusterId, wish);
+      if (!isDone) markSkipped(run.clusterId, planRequest);
       const code = isDone ? "request/by-itself-done" : "request/by-itself-not-done";
       deps.call(cluster, [createMessage(code, getActionParams(run))], !isDone);
     },
@@ -325,7 +325,7 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
       if (tracked.runId !== null && activeRuns.has(tracked.runId)) runner.stop(tracked.runId);
       tracked.end = "refused";
       emitUpcoming(clusterId);
-      logDecision(cluster, tracked.wish, "stopped", null);
+      logDecision(cluster, tracked.planRequest, "stopped", null);
     },
     upcoming: () =>
       Object.fromEntries(

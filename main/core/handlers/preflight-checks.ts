@@ -33,7 +33,7 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
   const simulator = createSimulator(engine, members);
   const { now } = simulator;
   const declared = engine.preflight?.outages?.(simulator) ?? [];
-  const names = members.map(({ site }) => site.member);
+  const names = members.map(({ memberConfig }) => memberConfig.member);
   const outages = [...declared, ...listStartOutages(engine.recoveries, simulator, names.slice(0, maxTrials), declared)];
   const roleObjections: readonly string[] = engine.preflight?.roleObjections ?? [];
   // Whether an unknown version blocks a recovery depends on the target, so that case is left to planning.
@@ -110,15 +110,15 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
   members: readonly MemberReadings<F, P>[],
 ): OutageSimulator<S> {
   const simulate = (names: readonly string[], change: (member: MemberReadings<F, P>) => MemberReadings<F, P>): S =>
-    engine.snapshot(members.map((member) => (names.includes(member.site.member) ? change(member) : member)));
+    engine.snapshot(members.map((member) => (names.includes(member.memberConfig.member) ? change(member) : member)));
   return {
     now: engine.snapshot(members),
     kill: (names, liveness) =>
       simulate(names, (member) => {
-        const probes: Probes = engine.probes(member.site);
+        const probes: Probes = engine.probes(member.memberConfig);
         const reason = createMessage("ssh/dial-refused", {
-          node: member.site.node,
-          target: member.site.member,
+          node: member.memberConfig.node,
+          target: member.memberConfig.member,
           problem: "Connection refused",
         });
         return mapReadings(member, (name, reading) => {
@@ -132,7 +132,7 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
       }),
     disconnect: (names) =>
       simulate(names, (member) => {
-        const reason = createMessage("discover/scenario.host-down", { member: member.site.member });
+        const reason = createMessage("discover/scenario.host-down", { member: member.memberConfig.member });
         const failed = mapReadings(member, (_name, { evidence }) => ({ kind: "failed", reason, evidence }));
         return { ...failed, reachability: { state: "unreachable", reason, since: 0 } };
       }),

@@ -146,7 +146,7 @@ export function computeConfirmedUnavailableShare(snapshot: CassandraSnapshot, ke
 }
 
 export function isPossiblyPartitioned({ node, state }: RingMember): boolean {
-  return state !== "up" && (node === null || isUnknownState(node.standing));
+  return state !== "up" && (node === null || isUnknownState(node.memberState));
 }
 
 function computeUnservedShare(

@@ -9,8 +9,8 @@ export function isRemoved({ nodes }: CassandraSnapshot, node: CassandraNode): bo
   // A node that did not respond during discovery may be known only by its configured host name, which cannot be
   // compared with peer addresses.
   if (isServing(node) || !/^(?:[\d.]+|[\da-f]*:[\da-f:]+):\d+$/.test(node.address)) return false;
-  const peerLists = nodes.flatMap(({ standing, readings: { peers } }) =>
-    isServing({ standing }) && peers.kind === "value" ? [peers.value] : [],
+  const peerLists = nodes.flatMap(({ memberState, readings: { peers } }) =>
+    isServing({ memberState }) && peers.kind === "value" ? [peers.value] : [],
   );
   const listing = peerLists.filter((peers) => peers.some(({ address }) => address === node.address));
   return listing.length * 2 < peerLists.length;

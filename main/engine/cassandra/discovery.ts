@@ -114,9 +114,9 @@ async function discoverProcess(access: NodeAccess, ask: DiscoveryContext, proces
   const clusterName = configured.setting("cluster_name") ?? "cassandra";
   try {
     return await tryPlaintextThenTls(ask, async (tls) => {
-      const site = { settings: { ...settings, tls } };
-      const own = parseLocal(await ask.call(buildCqlCall(site, localStatement)));
-      const others = parsePeers(await ask.call(buildCqlCall(site, peersStatement)));
+      const memberConfig = { settings: { ...settings, tls } };
+      const own = parseLocal(await ask.call(buildCqlCall(memberConfig, localStatement)));
+      const others = parsePeers(await ask.call(buildCqlCall(memberConfig, peersStatement)));
       return {
         members: [
           {
@@ -124,7 +124,7 @@ async function discoverProcess(access: NodeAccess, ask: DiscoveryContext, proces
             // matched.
             clusterKeys: [own, ...others].flatMap(({ hostId, address }) => [hostId, address]),
             clusterName: own.clusterName,
-            member: { node: access.node, settings: { ...site.settings, address: own.address } },
+            member: { node: access.node, settings: { ...memberConfig.settings, address: own.address } },
           },
         ],
         peers: others.map(({ clientAddress, address }) => ({ names: listHostNames(clientAddress, address) })),

@@ -44,7 +44,7 @@ export const cassandraHealthRules: readonly Rule[] = [
     explains: nodeFindingCodes,
     find: (snapshot) => {
       const { nodes } = snapshot;
-      if (nodes.some((node) => isServing(node) || node.standing.kind === "withdrawn") || areLoginsUnavailable(snapshot))
+      if (nodes.some((node) => isServing(node) || node.memberState.kind === "withdrawn") || areLoginsUnavailable(snapshot))
         return [];
       const unknownNodes = listUnknownMembers(nodes);
       const seen: TentativeDetection = {
@@ -123,16 +123,16 @@ export const cassandraHealthRules: readonly Rule[] = [
     return isAmongThem ? null : { facts: { others: joinNodeNames(others) } };
   }),
   defineNodeRule("cassandra/NodeStopped", "degraded", (node, snapshot) =>
-    node.standing.kind === "stopped" && !isRemoved(snapshot, node) ? { of: "liveness" } : null,
+    node.memberState.kind === "stopped" && !isRemoved(snapshot, node) ? { of: "liveness" } : null,
   ),
   defineNodeRule("cassandra/NodeRemoved", "watch", (node, snapshot) =>
-    node.standing.kind === "stopped" && isRemoved(snapshot, node) ? { of: "liveness" } : null,
+    node.memberState.kind === "stopped" && isRemoved(snapshot, node) ? { of: "liveness" } : null,
   ),
-  defineNodeRule("cassandra/NodeHung", "degraded", ({ standing }) =>
-    standing.kind === "hung" ? { facts: { pid: standing.pid }, of: "liveness" } : null,
+  defineNodeRule("cassandra/NodeHung", "degraded", ({ memberState }) =>
+    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
   ),
-  defineNodeRule("cassandra/GossipStopped", "degraded", ({ standing }) =>
-    standing.kind === "withdrawn" ? { of: "local" } : null,
+  defineNodeRule("cassandra/GossipStopped", "degraded", ({ memberState }) =>
+    memberState.kind === "withdrawn" ? { of: "local" } : null,
   ),
   {
     code: "cassandra/NodeNotHeard",
@@ -157,7 +157,7 @@ export const cassandraHealthRules: readonly Rule[] = [
         subject: toMemberSubject(node),
         facts: { member: node.member },
         evidence: [node.local.evidence.id],
-        cannotTell: "reason" in node.standing ? node.standing.reason : createMessage("probe/not-told"),
+        cannotTell: "reason" in node.memberState ? node.memberState.reason : createMessage("probe/not-told"),
       })),
   },
   createPartialReadRule("cassandra/NodePartlyRead", ({ nodes }) =>

@@ -17,22 +17,22 @@ export function listCassandraMembers(snapshot: CassandraSnapshot): readonly Engi
   }));
 }
 
-export function getRoleMetric({ standing, local, liveness }: CassandraNode): ObservedMetric {
-  switch (standing.kind) {
+export function getRoleMetric({ memberState, local, liveness }: CassandraNode): ObservedMetric {
+  switch (memberState.kind) {
     case "normal":
     case "joining":
     case "leaving":
     case "moving":
     case "left":
     case "withdrawn":
-      return createKnownMetric(`cassandra/role.${standing.kind}`, "text", local.evidence.id);
+      return createKnownMetric(`cassandra/role.${memberState.kind}`, "text", local.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`cassandra/role.${standing.kind}`, "text", liveness.evidence.id);
+      return createKnownMetric(`cassandra/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
-      return createMissingMetric(standing.reason, local.evidence.id);
+      return createMissingMetric(memberState.reason, local.evidence.id);
   }
 }
 

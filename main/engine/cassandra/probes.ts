@@ -82,13 +82,13 @@ function shouldReadRepairHistory({ local, peers, outbound }: Readings<CassandraP
   return before.length < historyReadersPerDataCentre;
 }
 
-export function createCassandraProbes(site: CassandraMemberConfig): CassandraProbes {
+export function createCassandraProbes(memberConfig: CassandraMemberConfig): CassandraProbes {
   const createTableProbe = <T>(statement: string, parse: (text: string) => T, everyMs = 0): Probe<T> => ({
-    ask: buildCqlCall(site, statement),
+    ask: buildCqlCall(memberConfig, statement),
     parse,
     everyMs,
   });
-  const { control, port } = site.settings;
+  const { control, port } = memberConfig.settings;
   const process = { name: "java", words: ["org.apache.cassandra.service.CassandraDaemon"], control };
   return {
     local: createTableProbe(localStatement, parseLocal),
@@ -106,7 +106,7 @@ export function createCassandraProbes(site: CassandraMemberConfig): CassandraPro
       "SELECT JSON name, active_tasks, active_tasks_limit, pending_tasks, blocked_tasks_all_time, completed_tasks FROM system_views.thread_pools",
       parsePools,
     ),
-    hintFiles: createHintFilesProbe(site),
+    hintFiles: createHintFilesProbe(memberConfig),
     hints: createTableProbe("SELECT JSON host_id, address, port, files, oldest FROM system_views.pending_hints", parseHints),
     tasks: createTableProbe(
       "SELECT JSON keyspace_name, table_name, kind, progress, total FROM system_views.sstable_tasks",
@@ -141,11 +141,11 @@ export function createCassandraProbes(site: CassandraMemberConfig): CassandraPro
       parseOptions,
       verySlowPollIntervalMs,
     ),
-    jvm: createJvmProbe(site),
+    jvm: createJvmProbe(memberConfig),
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
     activity: createActivityProbe(process, port),
     keeper: createServiceManagerProbe(control),
-    storage: createStorageProbe(site),
-    cleanups: createCleanupsProbe(site),
+    storage: createStorageProbe(memberConfig),
+    cleanups: createCleanupsProbe(memberConfig),
   };
 }

@@ -22,11 +22,11 @@ type RespondingState = "normal" | "joining" | "leaving" | "moving" | "left" | "w
 export type CassandraNodeState = { readonly kind: RespondingState } | NotServingState;
 
 export interface CassandraNode {
-  readonly site: CassandraMemberConfig;
+  readonly memberConfig: CassandraMemberConfig;
   readonly member: string;
   readonly node: string;
   readonly reachability: Reachability;
-  readonly standing: CassandraNodeState;
+  readonly memberState: CassandraNodeState;
   readonly readings: NodeReadings["readings"];
   readonly previous: NodeReadings["previous"];
   readonly liveness: NodeReadings["readings"]["liveness"];
@@ -123,14 +123,14 @@ function mergeNodeOptions(nodes: readonly CassandraNode[]): NodeOptions | null {
   return first === undefined ? null : { ...first, hasLogins: told.some(({ hasLogins }) => hasLogins) };
 }
 
-function buildNode({ site, reachability, readings: told, previous }: NodeReadings, members: readonly NodeReadings[]): CassandraNode {
+function buildNode({ memberConfig, reachability, readings: told, previous }: NodeReadings, members: readonly NodeReadings[]): CassandraNode {
   // Prefer the hint files if this login can read them, because they are more complete than the virtual table.
   const readings = { ...told, hints: told.hintFiles.kind === "value" ? told.hintFiles : told.hints };
-  const address = readings.local.kind === "value" ? readings.local.value.address : site.settings.address;
+  const address = readings.local.kind === "value" ? readings.local.value.address : memberConfig.settings.address;
   return {
-    site,
-    member: site.member,
-    node: site.node,
+    memberConfig,
+    member: memberConfig.member,
+    node: memberConfig.node,
     reachability,
     readings,
     previous,
@@ -138,7 +138,7 @@ function buildNode({ site, reachability, readings: told, previous }: NodeReading
     local: readings.local,
     keeper: readings.keeper,
     address,
-    standing: computeNodeState(site.member, address, readings, previous, members),
+    memberState: computeNodeState(memberConfig.member, address, readings, previous, members),
     views: computePeerStatuses(address, readings, previous),
     keepsRestarting: isCrashLooping(previous?.liveness, readings.liveness),
   };
@@ -167,15 +167,15 @@ function computeNodeState(
     const hasPeers = gossip.kind === "value" && gossip.value.length > 1;
     return { kind: status === "shutdown" && hasPeers ? "withdrawn" : (parseRingChange(status) ?? "normal") };
   }
-  const receivers = members.filter(({ site, readings, previous: before }) => {
+  const receivers = members.filter(({ memberConfig, readings, previous: before }) => {
     const [now, then] = [findGossipState(address, readings.gossip), findGossipState(address, before?.gossip)];
-    return site.member !== member && now !== null && then !== null && hasHeartbeatAdvanced(then, now);
+    return memberConfig.member !== member && now !== null && then !== null && hasHeartbeatAdvanced(then, now);
   });
   return classifyNotServing("cassandra", member, local.reason, {
     liveness,
     activity,
     activityBefore: previous?.activity,
-    receivers: receivers.map(({ site }) => site.member),
+    receivers: receivers.map(({ memberConfig }) => memberConfig.member),
   });
 }
 
@@ -222,13 +222,13 @@ function computePeerStatus(node: CassandraNode | null, missed: number, heard: nu
   return heard >= missed ? "up" : "down";
 }
 
-export function isServing({ standing }: Pick<CassandraNode, "standing">): boolean {
-  return ["normal", "joining", "leaving", "moving"].includes(standing.kind);
+export function isServing({ memberState }: Pick<CassandraNode, "memberState">): boolean {
+  return ["normal", "joining", "leaving", "moving"].includes(memberState.kind);
 }
 
 /** Returns true if the node's host shows it stopped or hung, or the node itself reports that gossip is stopped. */
 export function isConfirmedDown(node: CassandraNode | null): boolean {
-  return node !== null && ["stopped", "hung", "withdrawn"].includes(node.standing.kind);
+  return node !== null && ["stopped", "hung", "withdrawn"].includes(node.memberState.kind);
 }
 
 export function findNode({ nodes }: CassandraSnapshot, member: string): CassandraNode | null {

@@ -15,5 +15,5 @@ export const cassandraVersions: VersionSupport<CassandraSnapshot> = {
     ),
   isVersionIndependent: (action, target, snapshot) =>
     ["cassandra/restart-node", "cassandra/end-hung-node"].includes(action) &&
-    ["stopped", "hung"].includes(findNode(snapshot, target)?.standing.kind ?? ""),
+    ["stopped", "hung"].includes(findNode(snapshot, target)?.memberState.kind ?? ""),
 };

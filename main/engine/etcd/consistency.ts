@@ -73,7 +73,7 @@ const revisionTolerance = 100;
  */
 export function findRevisionMismatch(snapshot: EtcdSnapshot): { readonly odd: readonly string[] } | null {
   const reported = listRespondingMembers(snapshot);
-  const areConsistent = ({ standing: { status: one } }: RespondingMember, { standing: { status: other } }: RespondingMember): boolean => {
+  const areConsistent = ({ memberState: { status: one } }: RespondingMember, { memberState: { status: other } }: RespondingMember): boolean => {
     const applied = one.appliedIndex - other.appliedIndex;
     return Math.abs(applied - (one.revision - other.revision)) <= Math.abs(applied) + revisionTolerance;
   };
@@ -128,10 +128,10 @@ function buildRaftTable(snapshot: EtcdSnapshot): DetailTableData {
   const leader = findEtcdLeader(snapshot);
   return buildDetailTable({
     name: "etcd/table.raft",
-    rows: listRespondingMembers(snapshot).map(({ member, standing, status }) => ({
+    rows: listRespondingMembers(snapshot).map(({ member, memberState, status }) => ({
       subject: member,
       from: status.evidence.id,
-      of: standing.status,
+      of: memberState.status,
     })),
     columns: [
       ["etcd/column.index", "count", ({ index }) => index],
@@ -140,7 +140,7 @@ function buildRaftTable(snapshot: EtcdSnapshot): DetailTableData {
         "count",
         // The leader was read at a slightly different time, so clamp the lag at zero.
         ({ index }) =>
-          leader === null ? createMessage("etcd/knows-no-leader") : Math.max(0, leader.standing.status.index - index),
+          leader === null ? createMessage("etcd/knows-no-leader") : Math.max(0, leader.memberState.status.index - index),
       ],
       ["etcd/column.unapplied", "count", ({ index, appliedIndex }) => index - appliedIndex],
       ["etcd/column.revision", "count", ({ revision }) => revision],
@@ -156,7 +156,7 @@ function buildAlarmTable(snapshot: EtcdSnapshot): DetailTableData {
     name: "etcd/table.alarms",
     rows: listAlarms(snapshot).map((of) => ({ subject: getMemberNameById(snapshot, of.memberId), from: evidence[0] ?? "", of })),
     columns: [["etcd/column.alarm", "text", ({ kind }) => kind]],
-    complete: listRespondingMembers(snapshot).some(({ standing }) => standing.kind !== "leaderless"),
+    complete: listRespondingMembers(snapshot).some(({ memberState }) => memberState.kind !== "leaderless"),
     evidence,
   });
 }

@@ -107,13 +107,13 @@ export interface DirectoryProbes {
   readonly rights: Probe<RenamePermission>;
 }
 
-export function createDirectoryProbes(site: EtcdMemberConfig): DirectoryProbes {
-  const directory = getEtcdDataDirectory(site);
+export function createDirectoryProbes(memberConfig: EtcdMemberConfig): DirectoryProbes {
+  const directory = getEtcdDataDirectory(memberConfig);
   if (directory === "") {
     const unknown: Probe<never> = {
       ask: { kind: "read", script: ":" },
       parse: () => {
-        throw new ValueUnavailableError(createMessage("etcd/directory-unknown", { member: site.member }));
+        throw new ValueUnavailableError(createMessage("etcd/directory-unknown", { member: memberConfig.member }));
       },
     };
     return { directory: unknown, room: unknown, rights: unknown };
@@ -129,7 +129,7 @@ export function createDirectoryProbes(site: EtcdMemberConfig): DirectoryProbes {
     rights: {
       ask: {
         kind: "run",
-        command: { argv: ["/bin/sh", "-c", permissionsScript, "sh", parent, directory, site.settings.account] },
+        command: { argv: ["/bin/sh", "-c", permissionsScript, "sh", parent, directory, memberConfig.settings.account] },
       },
       parse: parseRenamePermission,
       everyMs: processEveryMs,

@@ -150,11 +150,11 @@ function findControl(process: HostProcess): ServiceControl {
 async function discoverMember(access: NodeAccess, ask: DiscoveryContext, process: HostProcess): Promise<HostDiscoveryResult> {
   const { configured, problems } = await readProcessConfig(access, process);
   const settings = buildMemberSettings(ask, process, configured, access.node);
-  const site: EtcdMemberConfig = { member: "", node: access.node, settings };
+  const memberConfig: EtcdMemberConfig = { member: "", node: access.node, settings };
   const cluster = configured.setting("initial-cluster") ?? "";
   const member = { node: access.node, settings };
   try {
-    const login = getEtcdLogin(site);
+    const login = getEtcdLogin(memberConfig);
     const status = parseStatus(await ask.call({ ...buildGatewayCall(login, "/v3/maintenance/status"), reads: true }));
     const listed = parseMembers(await ask.call({ ...buildGatewayCall(login, "/v3/cluster/member/list"), reads: true }));
     const own = listed.find(({ id }) => id === status.memberId);

@@ -17,21 +17,21 @@ export function listEtcdMembers({ members }: EtcdSnapshot): readonly EngineMembe
   }));
 }
 
-export function getMemberRole({ standing, status, liveness }: EtcdMember): ObservedMetric {
-  switch (standing.kind) {
+export function getMemberRole({ memberState, status, liveness }: EtcdMember): ObservedMetric {
+  switch (memberState.kind) {
     case "leader":
     case "follower":
     case "learner":
     case "leaderless":
     case "elsewhere":
-      return createKnownMetric(`etcd/role.${standing.kind}`, "text", status.evidence.id);
+      return createKnownMetric(`etcd/role.${memberState.kind}`, "text", status.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`etcd/role.${standing.kind}`, "text", liveness.evidence.id);
+      return createKnownMetric(`etcd/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
-      return createMissingMetric(standing.reason, status.evidence.id);
+      return createMissingMetric(memberState.reason, status.evidence.id);
   }
 }
 

@@ -8,13 +8,13 @@ export const etcdPreflight: PreflightSupport<EtcdSnapshot> = {
   outages: (simulator) =>
     listRespondingMembers(simulator.now)
       .filter(({ member }) => member !== findEtcdLeader(simulator.now)?.member)
-      .map(({ member, standing }) => {
+      .map(({ member, memberState }) => {
         const killed = simulator.kill([member]);
         const members = killed.members.map((other) => ({
           ...other,
           metrics: alterReading(other.metrics, (metrics) => ({
             ...metrics,
-            links: new Map([...metrics.links, [standing.status.memberId, { isUp: false, breaks: 1 }]]),
+            links: new Map([...metrics.links, [memberState.status.memberId, { isUp: false, breaks: 1 }]]),
           })),
         }));
         return {

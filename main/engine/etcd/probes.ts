@@ -260,15 +260,15 @@ export const electionsEveryMs = 450_000;
 /** Hashing scans all keys, which takes seconds on a database of several gigabytes. */
 const hashEveryMs = 30 * 60_000;
 
-export function createEtcdProbes(site: EtcdMemberConfig): EtcdProbes {
-  const login = getEtcdLogin(site);
+export function createEtcdProbes(memberConfig: EtcdMemberConfig): EtcdProbes {
+  const login = getEtcdLogin(memberConfig);
   const post = <T>(path: string, parse: (text: string) => T, body = {}): Probe<T> => ({
     ask: { ...buildGatewayCall(login, path, body), reads: true },
     parse,
     deadlineMs: 3_000,
   });
-  const metricsRequest = { kind: "http", login: getMetricsLogin(site), method: "GET", path: "/metrics" } as const;
-  const process = { name: "etcd", words: [], control: site.settings.control };
+  const metricsRequest = { kind: "http", login: getMetricsLogin(memberConfig), method: "GET", path: "/metrics" } as const;
+  const process = { name: "etcd", words: [], control: memberConfig.settings.control };
   return {
     status: post("/v3/maintenance/status", parseStatus),
     members: post("/v3/cluster/member/list", parseMembers),
@@ -299,7 +299,7 @@ export function createEtcdProbes(site: EtcdMemberConfig): EtcdProbes {
       isNeeded: ({ keyHash }) => keyHash?.kind === "not-there",
     },
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
-    activity: createActivityProbe(process, site.settings.port),
-    ...createDirectoryProbes(site),
+    activity: createActivityProbe(process, memberConfig.settings.port),
+    ...createDirectoryProbes(memberConfig),
   };
 }

@@ -49,9 +49,9 @@ export function getEtcdDataDirectory({ settings }: EtcdMemberConfig): string {
  * Returns the WAL directory if it is outside the data directory. Returns null if it is inside and would be renamed
  * along with it.
  */
-export function findExternalWalDirectory(site: EtcdMemberConfig): string | null {
-  const wal = site.settings.walDirectory.replace(/\/+$/, "");
-  const data = site.settings.dataDirectory.replace(/\/+$/, "");
+export function findExternalWalDirectory(memberConfig: EtcdMemberConfig): string | null {
+  const wal = memberConfig.settings.walDirectory.replace(/\/+$/, "");
+  const data = memberConfig.settings.dataDirectory.replace(/\/+$/, "");
   const isInside = wal === data || (wal.startsWith(`${data}/`) && !wal.includes("/.."));
   return wal === "" || isInside ? null : wal;
 }
@@ -67,10 +67,10 @@ export function getEtcdLogin({ settings }: EtcdMemberConfig): HttpLogin {
   };
 }
 
-export function getMetricsLogin(site: EtcdMemberConfig): HttpLogin {
-  const { host, metricsPort } = site.settings;
+export function getMetricsLogin(memberConfig: EtcdMemberConfig): HttpLogin {
+  const { host, metricsPort } = memberConfig.settings;
   return metricsPort === 0
-    ? getEtcdLogin(site)
+    ? getEtcdLogin(memberConfig)
     : { service: "etcd", target: { kind: "tcp", host, port: metricsPort }, tls: null };
 }
 

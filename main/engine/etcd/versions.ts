@@ -11,5 +11,5 @@ export const etcdVersions: VersionSupport<EtcdSnapshot> = {
         : [],
     ),
   isVersionIndependent: (action, target, snapshot) =>
-    action === "etcd/restart-member" && ["stopped", "hung"].includes(findEtcdMember(snapshot, target)?.standing.kind ?? ""),
+    action === "etcd/restart-member" && ["stopped", "hung"].includes(findEtcdMember(snapshot, target)?.memberState.kind ?? ""),
 };

@@ -31,7 +31,7 @@ function findOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
   const unresponsive = collectNames(({ isDead, silentMs }) => isDead || silentMs >= heartbeatWarningMs);
   const decommissioned = collectNames(({ state }) => state === "Decommissioned");
   const discounted = collectNames((one) => areReplicasDiscounted(snapshot, one));
-  const down = snapshot.dataNodes.filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung");
+  const down = snapshot.dataNodes.filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung");
   const all = [...new Set([...unresponsive, ...down.map(({ member }) => member)])].filter((one) => !decommissioned.has(one));
   return { all, counted: all.filter((one) => !discounted.has(one)) };
 }
@@ -44,19 +44,19 @@ function findOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
 function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state }: ListedDataNode): boolean {
   const [active, view] = [findActiveNameNode(snapshot), getFileSystemView(snapshot)];
   if (active === null || view === null || !isDead || state.includes("Maintenance")) return false;
-  return view.blocks.lowRedundancy > 0 || silentMs > 2 * active.site.settings.deadAfterMs;
+  return view.blocks.lowRedundancy > 0 || silentMs > 2 * active.memberConfig.settings.deadAfterMs;
 }
 
 /** DataNodes that the active NameNode lists as live and whose hosts do not show them to be stopped or hung. */
 export function listServingDataNodes(snapshot: HdfsSnapshot): readonly ListedDataNode[] {
   const isDown = (one: ListedDataNode): boolean =>
-    ["stopped", "hung"].includes(snapshot.byMember.get(findDataNodeMember(snapshot, one) ?? "")?.standing.kind ?? "");
+    ["stopped", "hung"].includes(snapshot.byMember.get(findDataNodeMember(snapshot, one) ?? "")?.memberState.kind ?? "");
   return (getFileSystemView(snapshot)?.dataNodes ?? []).filter((one) => !one.isDead && !isDown(one));
 }
 
 /** The cluster ID in a stopped DataNode's directories, if none of them belongs to the active NameNode's cluster. */
-export function findForeignClusterId(snapshot: HdfsSnapshot, { standing, storedIds }: DataNode): string | null {
+export function findForeignClusterId(snapshot: HdfsSnapshot, { memberState, storedIds }: DataNode): string | null {
   const clusterId = getFileSystemView(snapshot)?.clusterId;
-  if (clusterId === undefined || standing.kind !== "stopped" || storedIds?.kind !== "value") return null;
+  if (clusterId === undefined || memberState.kind !== "stopped" || storedIds?.kind !== "value") return null;
   return storedIds.value.includes(clusterId) ? null : (storedIds.value[0] ?? null);
 }

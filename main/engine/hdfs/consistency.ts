@@ -81,7 +81,7 @@ function compareLockViews(snapshot: HdfsSnapshot): Consistency["witnesses"] {
   const describeHolder = (id: unknown): string | Message =>
     id === ""
       ? createMessage("hdfs/lock-free")
-      : (snapshot.nameNodes.find(({ site }) => site.settings.nameNodeId === id)?.member ?? String(id));
+      : (snapshot.nameNodes.find(({ memberConfig }) => memberConfig.settings.nameNodeId === id)?.member ?? String(id));
   const read = snapshot.controllers.flatMap(({ member, servers }) => {
     const server = servers.find(({ lock }) => lock.kind === "value") ?? servers[0];
     return server === undefined ? [] : [{ member, says: extractMetric(server.lock, "text", describeHolder) }];
@@ -119,7 +119,7 @@ function getReportedActive({ nameNodes }: HdfsSnapshot, { answer }: DataNode): R
     // A DataNode keeps reporting the last known state of a NameNode that has stopped responding.
     const active = view.nameNodes.filter(({ state, silentMs }) => state === "active" && silentMs < heartbeatWarningMs);
     if (active.length === 0) return createMessage("hdfs/knows-no-active");
-    return active.map(({ address }) => nameNodes.find(({ site }) => isNameNodeAddress(site, address))?.member ?? address).join(", ");
+    return active.map(({ address }) => nameNodes.find(({ memberConfig }) => isNameNodeAddress(memberConfig, address))?.member ?? address).join(", ");
   });
 }
 

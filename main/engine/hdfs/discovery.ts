@@ -281,11 +281,11 @@ interface ReportedPeers {
  * Queries a NameNode for its DataNodes, or a DataNode for its own name. A daemon that does not respond is still added
  * to the cluster.
  */
-async function queryPeers(ask: DiscoveryContext, site: HdfsMemberConfig): Promise<ReportedPeers> {
-  const kind = getDaemonKind(site);
+async function queryPeers(ask: DiscoveryContext, memberConfig: HdfsMemberConfig): Promise<ReportedPeers> {
+  const kind = getDaemonKind(memberConfig);
   if (kind !== "namenode" && kind !== "datanode") return { peers: [], problems: [] };
   try {
-    const answer = await ask.call(buildJmxRequest(buildWebLogin(site)));
+    const answer = await ask.call(buildJmxRequest(buildWebLogin(memberConfig)));
     if (kind === "datanode") return { name: parseDataNode(answer).name, peers: [], problems: [] };
     const peers = parseNameNode(answer).dataNodes.map((one) =>
       [one.name, one.address].map((text) => parseAddress(text, 0).host),

@@ -117,14 +117,14 @@ export const usesSsh = ({ methods }: FencingConfig): boolean => methods.some(isS
  */
 export function checkKeyAuthorized(
   { methods, publicKeys }: FencingConfig,
-  { fencing, site }: { readonly fencing: Reading<FencingConfig>; readonly site: HdfsMemberConfig },
+  { fencing, memberConfig }: { readonly fencing: Reading<FencingConfig>; readonly memberConfig: HdfsMemberConfig },
 ): boolean | Message {
   if (fencing.kind !== "value") return fencing.reason;
   // A method may name another user, as in `sshfence(root:22)`.
   const sshUsers = methods.flatMap((method) => /^sshfence\(([^:)]+)/.exec(method)?.[1] ?? []);
-  const account = sshUsers.find((one) => one !== site.settings.account) ?? site.settings.account;
-  const unread = createMessage("hdfs/authorized-keys-unread", { account, node: site.node });
-  if (account !== site.settings.account) return unread;
+  const account = sshUsers.find((one) => one !== memberConfig.settings.account) ?? memberConfig.settings.account;
+  const unread = createMessage("hdfs/authorized-keys-unread", { account, node: memberConfig.node });
+  if (account !== memberConfig.settings.account) return unread;
   const { keys, areAll } = fencing.value.authorized;
   if (publicKeys.some((key) => key !== null && keys.includes(key))) return true;
   if (publicKeys.length === 0 || publicKeys.includes(null)) return createMessage("hdfs/public-key-unread");

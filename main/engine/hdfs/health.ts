@@ -168,9 +168,9 @@ const rules: readonly HdfsRule[] = [
   createDataNodeRule("hdfs/DataNodeDead", "degraded", ({ isDead, state, silentMs }, isDown) =>
     isDead && !isDown && !isSafeToShutDown(state) ? { silentMs } : null,
   ),
-  createDataNodeRule("hdfs/DataNodeSilent", "watch", ({ isDead, silentMs, state }, isDown, { site }) =>
+  createDataNodeRule("hdfs/DataNodeSilent", "watch", ({ isDead, silentMs, state }, isDown, { memberConfig }) =>
     !isDead && !isDown && silentMs >= heartbeatWarningMs && !isSafeToShutDown(state)
-      ? { silentMs, leftMs: Math.max(0, site.settings.deadAfterMs - silentMs) }
+      ? { silentMs, leftMs: Math.max(0, memberConfig.settings.deadAfterMs - silentMs) }
       : null,
   ),
   createDataNodeRule("hdfs/DataNodeInMaintenance", "watch", ({ state }) => (state === inMaintenance ? {} : null)),
@@ -191,22 +191,22 @@ const rules: readonly HdfsRule[] = [
     daemon.kind === "namenode" && hasNoImage(daemon) ? { of: "liveness" } : null,
   ),
   each("hdfs/NameNodeStopped", "degraded", (daemon, snapshot) => {
-    if (daemon.kind !== "namenode" || daemon.standing.kind !== "stopped" || hasNoImage(daemon)) return null;
+    if (daemon.kind !== "namenode" || daemon.memberState.kind !== "stopped" || hasNoImage(daemon)) return null;
     const active = joinMemberNames(listActiveNameNodes(snapshot));
     const serving = active === "" ? "hdfs/none-seen-active" : "hdfs/active-now";
     return { of: "liveness", facts: { active, serving: hasSingleNameNode(snapshot) ? "hdfs/only-namenode" : serving } };
   }),
-  each("hdfs/FailoverControllerStopped", "degraded", ({ kind, standing }, snapshot) =>
+  each("hdfs/FailoverControllerStopped", "degraded", ({ kind, memberState }, snapshot) =>
     // A failover controller refuses to start if automatic failover is disabled.
-    kind === "zkfc" && standing.kind === "stopped" && isAutoFailoverEnabled(snapshot) !== false ? { of: "liveness" } : null,
+    kind === "zkfc" && memberState.kind === "stopped" && isAutoFailoverEnabled(snapshot) !== false ? { of: "liveness" } : null,
   ),
-  each("hdfs/JournalNodeStopped", "degraded", ({ kind, standing }) =>
-    kind === "journalnode" && standing.kind === "stopped" ? { of: "liveness" } : null,
+  each("hdfs/JournalNodeStopped", "degraded", ({ kind, memberState }) =>
+    kind === "journalnode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
   each("hdfs/JournalEmpty", "degraded", (daemon) => (daemon.kind === "journalnode" && isJournalUnformatted(daemon) ? {} : null)),
   each("hdfs/DataNodeStopped", "degraded", (daemon, snapshot) => {
-    const { kind, standing, member } = daemon;
-    if (kind !== "datanode" || standing.kind !== "stopped" || findForeignClusterId(snapshot, daemon) !== null)
+    const { kind, memberState, member } = daemon;
+    if (kind !== "datanode" || memberState.kind !== "stopped" || findForeignClusterId(snapshot, daemon) !== null)
       return null;
     const isIntentional = getFileSystemView(snapshot)?.dataNodes.some(
       (one) => isSafeToShutDown(one.state) && findDataNodeMember(snapshot, one) === member,
@@ -215,9 +215,9 @@ const rules: readonly HdfsRule[] = [
   }),
   hung,
   each("hdfs/StillStarting", "degraded", (daemon) => {
-    const { standing, kind, liveness } = daemon;
+    const { memberState, kind, liveness } = daemon;
     const ageMs = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.ageMs : null;
-    if (standing.kind !== "starting" || ageMs === null) return null;
+    if (memberState.kind !== "starting" || ageMs === null) return null;
     if (kind === "journalnode" && isJournalUnformatted(daemon)) return null;
     // A starting NameNode cannot take over until it has loaded its entire fsimage.
     if (kind === "namenode") return { facts: { ageMs }, level: "watch" };
@@ -233,7 +233,7 @@ const rules: readonly HdfsRule[] = [
     "hdfs",
     ({ nameNodes }) => nameNodes,
     // Without high availability no verdict depends on the failover settings.
-    ({ site, fencing, readiness }) => (site.settings.nameNodeId === "" ? [] : [fencing, readiness]),
+    ({ memberConfig, fencing, readiness }) => (memberConfig.settings.nameNodeId === "" ? [] : [fencing, readiness]),
   ),
   ...serviceRules,
   handlersBusyRule,

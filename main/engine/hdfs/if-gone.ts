@@ -31,7 +31,7 @@ export function assessHdfsFailureImpact(snapshot: HdfsSnapshot, failedMembers: R
     "hdfs",
     {
       leader: active.member,
-      copies: snapshot.nameNodes.filter(({ standing }) => standing.kind === "standby").map(({ member }) => member),
+      copies: snapshot.nameNodes.filter(({ memberState }) => memberState.kind === "standby").map(({ member }) => member),
       heirs: (outcome === null ? unblocked : heirs).map(({ member }) => member),
       mayMiss: isTakeoverUncertain(snapshot),
     },
@@ -42,7 +42,7 @@ export function assessHdfsFailureImpact(snapshot: HdfsSnapshot, failedMembers: R
       ? [{ member: active.member, level: "critical", outcome: createMessage("hdfs/gone.only-namenode") } as const]
       : nameNodeImpacts),
     ...snapshot.daemons
-      .filter(({ kind, standing }) => kind === "secondarynamenode" && standing.kind === "running")
+      .filter(({ kind, memberState }) => kind === "secondarynamenode" && memberState.kind === "running")
       .map(({ member }) => ({ member, level: "ok", outcome: createMessage("hdfs/gone.no-checkpoints") }) as const),
     ...assessControllerLoss(snapshot, nameNodeImpacts),
     ...assessJournalNodeLoss(snapshot, failedMembers),
@@ -62,7 +62,7 @@ function findTakeoverBlocker(snapshot: HdfsSnapshot, heir: NameNode, active: Nam
 
 /** A failed DataNode's blocks are re-replicated only if enough DataNodes with enough free space remain. */
 function assessDataNodeLoss(snapshot: HdfsSnapshot, view: NameNodeView, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
-  const running = snapshot.dataNodes.filter(({ standing }) => standing.kind === "running").map(({ member }) => member);
+  const running = snapshot.dataNodes.filter(({ memberState }) => memberState.kind === "running").map(({ member }) => member);
   const [replicas, replication] = [estimateMinReplicas(snapshot, view), getDefaultReplication(snapshot)];
   const countLostWith = createLossCounter(running, failedMembers);
   const offline = new Set(getOfflineDataNodes(snapshot).all);
@@ -91,7 +91,7 @@ function assessControllerLoss(snapshot: HdfsSnapshot, nameNodeImpacts: readonly 
   return snapshot.nameNodes.flatMap((one) => {
     const controller = findFailoverController(snapshot, one);
     const impact = nameNodeImpacts.find(({ member }) => member === one.member);
-    if (impact === undefined || controller?.standing.kind !== "running") return [];
+    if (impact === undefined || controller?.memberState.kind !== "running") return [];
     const alone = { level: "ok", outcome: createMessage("hdfs/gone.no-successor", { leader: one.member }) } as const;
     return [{ ...impact, ...(impact.level === "critical" && alone), member: controller.member }];
   });

@@ -20,8 +20,8 @@ const lostAfterMs = 2 * heartbeatWarningMs;
 export function findLostNameNode(snapshot: HdfsSnapshot): LostNameNode | null {
   const { nameNodes, dataNodes } = snapshot;
   const read = ["standby", "observer", "starting", "stopped"];
-  const [nameNode, ...others] = nameNodes.filter(({ standing }) => !read.includes(standing.kind));
-  if (nameNode?.standing.kind !== "unseen" || nameNode.reachability.state === "reachable") return null;
+  const [nameNode, ...others] = nameNodes.filter(({ memberState }) => !read.includes(memberState.kind));
+  if (nameNode?.memberState.kind !== "unseen" || nameNode.reachability.state === "reachable") return null;
   if (others.length > 0 || listActiveNameNodes(snapshot).length > 0) return null;
   const silentMs = Math.min(...dataNodes.map((one) => getLastContactMs(one, nameNode)));
   // Ignores DataNodes that reach no NameNode at all, because they may be partitioned themselves.
@@ -36,7 +36,7 @@ export function findLostNameNode(snapshot: HdfsSnapshot): LostNameNode | null {
 /**
  * Returns the time since the NameNode last responded to this DataNode, or Infinity if the DataNode does not report it.
  */
-function getLastContactMs({ answer }: DataNode, { site }: NameNode): number {
+function getLastContactMs({ answer }: DataNode, { memberConfig }: NameNode): number {
   const heartbeats = answer.kind === "value" ? answer.value.nameNodes : [];
-  return heartbeats.find(({ address }) => isNameNodeAddress(site, address))?.silentMs ?? Infinity;
+  return heartbeats.find(({ address }) => isNameNodeAddress(memberConfig, address))?.silentMs ?? Infinity;
 }

@@ -30,7 +30,7 @@ export function listHdfsMembers(snapshot: HdfsSnapshot): readonly EngineMember[]
   return daemons.map((daemon) => ({
     member: daemon.member,
     node: daemon.node,
-    role: (daemon.standing.kind === "running" ? decommissioned.get(daemon.member) : null) ?? buildRoleMetric("hdfs", daemon),
+    role: (daemon.memberState.kind === "running" ? decommissioned.get(daemon.member) : null) ?? buildRoleMetric("hdfs", daemon),
     figures: buildDaemonMetrics(daemon, nameNodes),
   }));
 }
@@ -117,10 +117,10 @@ function buildNameNodeMetrics(nameNode: NameNode, all: readonly NameNode[]): rea
   ];
 }
 
-function computeHandlerUsage({ fencing, site }: NameNode, { ports }: NameNodeView): number | Message {
+function computeHandlerUsage({ fencing, memberConfig }: NameNode, { ports }: NameNodeView): number | Message {
   if (fencing.kind !== "value") return fencing.reason;
   const { handlers } = fencing.value;
-  const handled = ports.find(({ port }) => port === site.settings.port)?.handled ?? null;
+  const handled = ports.find(({ port }) => port === memberConfig.settings.port)?.handled ?? null;
   return handled === null || handlers === null ? createMessage("probe/not-told") : handled / handlers;
 }
 

@@ -11,7 +11,7 @@ export function listUnmonitoredNameNodes({ nameNodes, dataNodes }: HdfsSnapshot,
   if (others.size <= nameNodes.length) return [];
   return [...others].filter(
     (address) =>
-      !nameNodes.some(({ site }) => isNameNodeAddress(site, address)) &&
+      !nameNodes.some(({ memberConfig }) => isNameNodeAddress(memberConfig, address)) &&
       // Before Hadoop 3.3.5, DataNodes do not report which NameNode is active, so any of them may be.
       (!isActive ||
         !heartbeats.some((one) => one.address === address) ||
@@ -22,8 +22,8 @@ export function listUnmonitoredNameNodes({ nameNodes, dataNodes }: HdfsSnapshot,
 /** Lists the daemons that the cluster's configuration or members refer to but that are not in the inventory. */
 export function listUnmonitoredDaemons(snapshot: HdfsSnapshot): readonly { readonly kind: DaemonKind; readonly name: string }[] {
   const { nameNodes, journalNodes } = snapshot;
-  const journals = new Set(nameNodes.flatMap(({ site }) => site.settings.journalNodes.split(",")));
-  const known = new Set(["", ...journalNodes.map(({ site }) => site.settings.name)]);
+  const journals = new Set(nameNodes.flatMap(({ memberConfig }) => memberConfig.settings.journalNodes.split(",")));
+  const known = new Set(["", ...journalNodes.map(({ memberConfig }) => memberConfig.settings.name)]);
   const unknownJournals =
     journalNodes.length < countJournalNodes(snapshot) ? [...journals].filter((name) => !known.has(name)) : [];
   const uncontrolled = nameNodes.filter(

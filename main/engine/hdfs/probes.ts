@@ -87,9 +87,9 @@ export function parseImagePresence(text: string): boolean {
 export const dataNodeProtocol = "org.apache.hadoop.hdfs.protocol.ClientDatanodeProtocol";
 
 /** Reads a DataNode's balancer bandwidth limit. The response looks like `{"1":104857600}`. */
-function createBandwidthProbe(site: HdfsMemberConfig): Probe<number> {
+function createBandwidthProbe(memberConfig: HdfsMemberConfig): Probe<number> {
   return {
-    ask: { kind: "hadoop", login: buildRpcLogin(site), protocol: dataNodeProtocol, method: "getBalancerBandwidth" },
+    ask: { kind: "hadoop", login: buildRpcLogin(memberConfig), protocol: dataNodeProtocol, method: "getBalancerBandwidth" },
     parse: (text) => parseJsonObject("the balancer's bandwidth", text).count("1"),
     asked: "for-recoveries",
   };
@@ -127,18 +127,18 @@ export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
 /** A NameNode's JMX response grows by about 500 bytes per DataNode. */
 const maxJmxBytes = 16 << 20;
 
-export function createHdfsProbes(site: HdfsMemberConfig): HdfsProbes {
-  const kind = getDaemonKind(site);
-  const process = { name: "java", words: [mainClasses[kind]], control: site.settings.control };
+export function createHdfsProbes(memberConfig: HdfsMemberConfig): HdfsProbes {
+  const kind = getDaemonKind(memberConfig);
+  const process = { name: "java", words: [mainClasses[kind]], control: memberConfig.settings.control };
   const createJmxProbe = <T>(parse: (text: string) => T): Probe<T> => ({
-    ask: buildJmxRequest(buildWebLogin(site)),
+    ask: buildJmxRequest(buildWebLogin(memberConfig)),
     parse,
     deadlineMs: 5_000,
     maxBytes: maxJmxBytes,
   });
   const shared = {
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
-    activity: createActivityProbe(process, site.settings.port),
+    activity: createActivityProbe(process, memberConfig.settings.port),
   } as const;
   switch (kind) {
     case "namenode":
@@ -147,40 +147,40 @@ export function createHdfsProbes(site: HdfsMemberConfig): HdfsProbes {
         nameNode: createJmxProbe(parseNameNode),
         // These RPCs are skipped with Kerberos, because only a program on a cluster host can present a ticket. They are
         // also skipped for a non-HA NameNode (one without an ID), which rejects them.
-        ...(!site.settings.kerberos &&
-          site.settings.nameNodeId !== "" && {
-            readiness: createHaServiceProbe(site, "getServiceStatus", parseReadiness),
-            health: createHaServiceProbe(site, "monitorHealth", () => true),
+        ...(!memberConfig.settings.kerberos &&
+          memberConfig.settings.nameNodeId !== "" && {
+            readiness: createHaServiceProbe(memberConfig, "getServiceStatus", parseReadiness),
+            health: createHaServiceProbe(memberConfig, "monitorHealth", () => true),
           }),
-        keeper: createServiceManagerProbe(site.settings.control),
-        ...(site.settings.excludeFile !== "" && {
-          excluded: { ...createExcludeFileProbe("hdfs", site.settings.excludeFile), asked: "for-recoveries" as const },
+        keeper: createServiceManagerProbe(memberConfig.settings.control),
+        ...(memberConfig.settings.excludeFile !== "" && {
+          excluded: { ...createExcludeFileProbe("hdfs", memberConfig.settings.excludeFile), asked: "for-recoveries" as const },
         }),
-        fencing: createFencingProbe(site),
+        fencing: createFencingProbe(memberConfig),
         balancer: balancerProbe,
-        ...(site.settings.nameDirectories !== "" && { image: createImageProbe(site), freeBytes: createFreeSpaceProbe(site) }),
+        ...(memberConfig.settings.nameDirectories !== "" && { image: createImageProbe(memberConfig), freeBytes: createFreeSpaceProbe(memberConfig) }),
       };
     case "zkfc":
       return {
         ...shared,
         controller: {
-          ask: { kind: "http", login: buildWebLogin(site), method: "GET", path: "/" },
+          ask: { kind: "http", login: buildWebLogin(memberConfig), method: "GET", path: "/" },
           parse: parseControllerResponse,
           deadlineMs: 5_000,
         },
-        zooKeepers: createConnectionsProbe("hdfs", site.settings.zooKeeperPort),
-        ...createElectionProbes(site),
+        zooKeepers: createConnectionsProbe("hdfs", memberConfig.settings.zooKeeperPort),
+        ...createElectionProbes(memberConfig),
       };
     case "secondarynamenode":
       return { ...shared, secondary: createJmxProbe(parseSecondaryNameNode) };
     case "journalnode":
-      return { ...shared, journal: createJmxProbe(parseJournal(getJournalId(site))) };
+      return { ...shared, journal: createJmxProbe(parseJournal(getJournalId(memberConfig))) };
     case "datanode":
       return {
         ...shared,
-        dataNode: createJmxProbe((text) => omitOtherNameservices(parseDataNode(text), site)),
-        ...(site.settings.dataDirectories !== "" && { storedIds: createStoredIdsProbe(site) }),
-        ...(!site.settings.kerberos && { bandwidth: createBandwidthProbe(site) }),
+        dataNode: createJmxProbe((text) => omitOtherNameservices(parseDataNode(text), memberConfig)),
+        ...(memberConfig.settings.dataDirectories !== "" && { storedIds: createStoredIdsProbe(memberConfig) }),
+        ...(!memberConfig.settings.kerberos && { bandwidth: createBandwidthProbe(memberConfig) }),
       };
   }
 }
@@ -195,9 +195,9 @@ function omitOtherNameservices(view: DataNodeView, { settings }: HdfsMemberConfi
   };
 }
 
-function createHaServiceProbe<T>(site: HdfsMemberConfig, method: string, parse: (text: string) => T): Probe<T> {
+function createHaServiceProbe<T>(memberConfig: HdfsMemberConfig, method: string, parse: (text: string) => T): Probe<T> {
   return {
-    ask: { kind: "hadoop", login: buildRpcLogin(site), protocol: "org.apache.hadoop.ha.HAServiceProtocol", method },
+    ask: { kind: "hadoop", login: buildRpcLogin(memberConfig), protocol: "org.apache.hadoop.ha.HAServiceProtocol", method },
     parse,
     deadlineMs: 5_000,
   };

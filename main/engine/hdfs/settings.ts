@@ -89,16 +89,16 @@ export function getJournalId({ settings: { journal, nameservice } }: HdfsMemberC
   return journal === "" ? nameservice : journal;
 }
 
-export function buildWebLogin(site: HdfsMemberConfig): HttpLogin {
-  const { host, httpPort, port } = site.settings;
+export function buildWebLogin(memberConfig: HdfsMemberConfig): HttpLogin {
+  const { host, httpPort, port } = memberConfig.settings;
   return {
-    service: serviceNames[getDaemonKind(site)],
+    service: serviceNames[getDaemonKind(memberConfig)],
     target: { kind: "tcp", host, port: httpPort === 0 ? port : httpPort },
-    tls: getTlsOptions(site.settings),
+    tls: getTlsOptions(memberConfig.settings),
   };
 }
 
-export function buildRpcLogin(site: HdfsMemberConfig): HadoopLogin {
-  const { host, port, account } = site.settings;
-  return { service: serviceNames[getDaemonKind(site)], target: { kind: "tcp", host, port }, user: account };
+export function buildRpcLogin(memberConfig: HdfsMemberConfig): HadoopLogin {
+  const { host, port, account } = memberConfig.settings;
+  return { service: serviceNames[getDaemonKind(memberConfig)], target: { kind: "tcp", host, port }, user: account };
 }

@@ -83,8 +83,8 @@ export function buildHdfsSnapshot(members: readonly Readings[]): HdfsSnapshot {
     daemons,
     byMember: new Map(daemons.map((one) => [one.member, one])),
     byListedName: new Map(
-      dataNodes.map(({ answer, site, member }) => [
-        answer.kind === "value" ? answer.value.name : site.settings.name,
+      dataNodes.map(({ answer, memberConfig, member }) => [
+        answer.kind === "value" ? answer.value.name : memberConfig.settings.name,
         member,
       ]),
     ),
@@ -96,7 +96,7 @@ export function buildHdfsSnapshot(members: readonly Readings[]): HdfsSnapshot {
 }
 
 function buildDaemon(read: Readings, all: readonly Readings[]): HdfsDaemon {
-  const { site, reachability, readings, previous } = read;
+  const { memberConfig, reachability, readings, previous } = read;
   const { nameNode, controller, journal, dataNode, liveness, activity, keeper, fencing, balancer } = readings;
   const { readiness = null, health = null, excluded = null, image = null } = readings;
   const { zooKeepers = null, bandwidth = null, freeBytes = null, storedIds = null, secondary } = readings;
@@ -104,11 +104,11 @@ function buildDaemon(read: Readings, all: readonly Readings[]): HdfsDaemon {
   const state = readReportedRole(answer) ?? (readiness?.kind === "value" ? readiness.value.state : null);
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: listAnsweredDataNodes(read, all) };
   const daemon = {
-    site,
-    member: site.member,
-    node: site.node,
+    memberConfig,
+    member: memberConfig.member,
+    node: memberConfig.node,
     reachability,
-    standing: getDaemonState("hdfs", site.member, answer, state, witnesses),
+    memberState: getDaemonState("hdfs", memberConfig.member, answer, state, witnesses),
     liveness,
     keepsRestarting: isCrashLooping(previous?.liveness, liveness),
   };
@@ -135,7 +135,7 @@ function buildDaemon(read: Readings, all: readonly Readings[]): HdfsDaemon {
     answer,
     zooKeepers,
     zooKeepersBefore: previous?.zooKeepers ?? null,
-    servers: listElectionServers(site, readings),
+    servers: listElectionServers(memberConfig, readings),
   };
 }
 
@@ -148,15 +148,15 @@ export function isNameNodeAddress({ settings }: HdfsMemberConfig, address: strin
 }
 
 /** Lists the DataNodes that report a heartbeat response from this NameNode since the previous poll. */
-function listAnsweredDataNodes({ site, previous }: Readings, all: readonly Readings[]): readonly string[] {
+function listAnsweredDataNodes({ memberConfig, previous }: Readings, all: readonly Readings[]): readonly string[] {
   const sinceMs = previous?.liveness.evidence.takenAt;
-  if (getDaemonKind(site) !== "namenode" || sinceMs === undefined) return [];
-  return all.flatMap(({ site: other, readings: { dataNode } }) => {
+  if (getDaemonKind(memberConfig) !== "namenode" || sinceMs === undefined) return [];
+  return all.flatMap(({ memberConfig: other, readings: { dataNode } }) => {
     if (dataNode?.kind !== "value") return [];
     const { takenAt } = dataNode.evidence;
     const wasAnswered = dataNode.value.nameNodes.some(
       // The DataNode reports whole seconds, so the response may be up to a second older.
-      ({ address, silentMs }) => isNameNodeAddress(site, address) && takenAt - silentMs - 1_000 > sinceMs,
+      ({ address, silentMs }) => isNameNodeAddress(memberConfig, address) && takenAt - silentMs - 1_000 > sinceMs,
     );
     return wasAnswered ? [other.member] : [];
   });
@@ -171,12 +171,12 @@ export function findNameNode({ nameNodes }: HdfsSnapshot, member: string): NameN
 }
 
 /** Returns true if the NameNode is stopped and has no fsimage to start from, for example after a disk loss. */
-export function hasNoImage({ standing, image }: NameNode): boolean {
-  return standing.kind === "stopped" && image?.kind === "value" && !image.value;
+export function hasNoImage({ memberState, image }: NameNode): boolean {
+  return memberState.kind === "stopped" && image?.kind === "value" && !image.value;
 }
 
 export function listActiveNameNodes({ nameNodes }: HdfsSnapshot): readonly NameNode[] {
-  return nameNodes.filter(({ standing }) => standing.kind === "active");
+  return nameNodes.filter(({ memberState }) => memberState.kind === "active");
 }
 
 /** Returns the active NameNode, or null if there is none or more than one. */
@@ -193,12 +193,12 @@ export function getFileSystemView(snapshot: HdfsSnapshot): NameNodeView | null {
 
 /** Returns true if the cluster has no high availability. Only the NameNodes of an HA nameservice have IDs. */
 export function hasSingleNameNode({ nameNodes }: HdfsSnapshot): boolean {
-  return nameNodes.length === 1 && nameNodes[0]?.site.settings.nameNodeId === "";
+  return nameNodes.length === 1 && nameNodes[0]?.memberConfig.settings.nameNodeId === "";
 }
 
 /** Returns the default replication factor. */
 export function getDefaultReplication(snapshot: HdfsSnapshot): number {
-  return (findActiveNameNode(snapshot) ?? snapshot.daemons[0])?.site.settings.replication ?? 0;
+  return (findActiveNameNode(snapshot) ?? snapshot.daemons[0])?.memberConfig.settings.replication ?? 0;
 }
 
 /** Returns the failover controller that runs on the NameNode's host. */
@@ -209,7 +209,7 @@ export function findFailoverController({ controllers }: HdfsSnapshot, nameNode: 
 /** Counts the configured JournalNodes, including those that discovery did not find. */
 export function countJournalNodes({ nameNodes, journalNodes }: HdfsSnapshot): number {
   const configured = nameNodes.map(
-    ({ site }) => site.settings.journalNodes.split(",").filter((one) => one !== "").length,
+    ({ memberConfig }) => memberConfig.settings.journalNodes.split(",").filter((one) => one !== "").length,
   );
   return Math.max(journalNodes.length, ...configured);
 }
@@ -225,7 +225,7 @@ export function isJournalUnformatted({ answer }: JournalNode): boolean {
  */
 export function listFailedJournalNodes({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
   return journalNodes.filter(
-    (one) => one.standing.kind === "stopped" || one.standing.kind === "hung" || isJournalUnformatted(one),
+    (one) => one.memberState.kind === "stopped" || one.memberState.kind === "hung" || isJournalUnformatted(one),
   );
 }
 
@@ -276,11 +276,11 @@ const maxStandbyLagMs = 10 * 60_000;
 /** Returns the lag of a standby or observer that has stopped loading edits; null if it is keeping up. */
 export function findStandbyLag(
   snapshot: HdfsSnapshot,
-  { standing, answer }: NameNode,
+  { memberState, answer }: NameNode,
 ): { readonly count: number; readonly ageMs: number } | null {
   const view = getFileSystemView(snapshot);
   // The edit log is not rolled in safe mode.
-  if (view?.safeMode !== "" || !["standby", "observer"].includes(standing.kind) || answer.kind !== "value") return null;
+  if (view?.safeMode !== "" || !["standby", "observer"].includes(memberState.kind) || answer.kind !== "value") return null;
   const [count, ageMs] = [view.transaction - answer.value.transaction, answer.value.sinceFollowedMs];
   // A lag of one is normal, because starting the open segment is itself a transaction.
   return count > 1 && ageMs > maxStandbyLagMs ? { count, ageMs } : null;
@@ -288,9 +288,9 @@ export function findStandbyLag(
 
 /** Lists the reasons why a NameNode cannot take over now; empty if it is ready. */
 export function listReadinessBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Message[] {
-  const { member, standing, answer, readiness, health } = nameNode;
+  const { member, memberState, answer, readiness, health } = nameNode;
   const reasons: Message[] = [];
-  if (standing.kind !== "standby") reasons.push(createMessage("hdfs/not-standby", { member }));
+  if (memberState.kind !== "standby") reasons.push(createMessage("hdfs/not-standby", { member }));
   if (answer.kind === "value" && answer.value.safeMode !== "") reasons.push(createMessage("hdfs/in-safe-mode", { member }));
   if (readiness?.kind === "value" && readiness.value.notReady !== null)
     reasons.push(createMessage("hdfs/says-not-ready", { member, said: readiness.value.notReady }));
@@ -328,7 +328,7 @@ export function findContactLoss({ dataNodes }: HdfsSnapshot, one: NameNode, othe
   ] as const)
     for (const { node, answer } of dataNodes) {
       const reports = node === by.node && answer.kind === "value" ? answer.value.nameNodes : [];
-      const silentMs = reports.find(({ address }) => isNameNodeAddress(of.site, address))?.silentMs ?? 0;
+      const silentMs = reports.find(({ address }) => isNameNodeAddress(of.memberConfig, address))?.silentMs ?? 0;
       if (silentMs >= heartbeatWarningMs) return { by: by.member, of: of.member, silentMs };
     }
   return null;

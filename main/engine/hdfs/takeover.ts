@@ -14,14 +14,14 @@ const electedAfterMs = 30_000;
  * Returns true if the failover controller is running but has no ZooKeeper session, so its NameNode cannot take over.
  */
 export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: FailoverController): boolean {
-  const { node, standing, zooKeepers, zooKeepersBefore, servers } = controller;
-  if (standing.kind !== "running") return false;
+  const { node, memberState, zooKeepers, zooKeepersBefore, servers } = controller;
+  if (memberState.kind !== "running") return false;
   // A slow link also makes servers appear unreachable, so the host must additionally have no ZooKeeper connection.
   const hasNone = zooKeepers?.kind === "value" && zooKeepers.value.length === 0;
   const isLost = ({ state }: ElectionServer): boolean => state === "out" || (state === "unreached" && hasNone);
   if ((servers.length > 0 && servers.every(isLost)) || listServersWithoutQuorum([controller]).length > 0) return true;
   const nameNode = nameNodes.find((one) => one.node === node);
-  const isServing = nameNode?.standing.kind === "active" || nameNode?.standing.kind === "standby";
+  const isServing = nameNode?.memberState.kind === "active" || nameNode?.memberState.kind === "standby";
   if (!isServing || getHealthCheckError(nameNode.health) !== null) return false;
   const { liveness } = nameNode;
   const isPastStartup =
@@ -72,9 +72,9 @@ export function reliesOnSshFence({ fencing }: NameNode): boolean {
 /**
  * Returns true if ZooKeeper, as seen from the candidate's host, would lose quorum when the other NameNode's host fails.
  */
-export function wouldLoseZooKeeperQuorum(snapshot: HdfsSnapshot, candidate: NameNode, { node, site }: NameNode): boolean {
+export function wouldLoseZooKeeperQuorum(snapshot: HdfsSnapshot, candidate: NameNode, { node, memberConfig }: NameNode): boolean {
   const servers = findFailoverController(snapshot, candidate)?.servers ?? [];
-  const hosts = [node, parseAddress(site.settings.name, 0).host].map(toShortHostName);
+  const hosts = [node, parseAddress(memberConfig.settings.name, 0).host].map(toShortHostName);
   const isOnFailedHost = ({ name }: ElectionServer): boolean => hosts.includes(toShortHostName(parseAddress(name, 0).host));
   const left = servers.filter((one) => !isOnFailedHost(one) && one.state !== "out" && one.state !== "unreached");
   return servers.some(isOnFailedHost) && left.length * 2 <= servers.length;

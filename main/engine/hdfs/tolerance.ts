@@ -35,8 +35,8 @@ function assessNameNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
 
 /** Returns true if a reading needed to determine whether a standby can take over is missing. */
 export function isTakeoverUncertain({ nameNodes: all, controllers }: HdfsSnapshot): boolean {
-  const isPartlyRead = ({ standing, fencing, readiness }: NameNode): boolean =>
-    standing.kind === "standby" && [fencing, readiness].some((one) => one !== null && one.kind !== "value");
+  const isPartlyRead = ({ memberState, fencing, readiness }: NameNode): boolean =>
+    memberState.kind === "standby" && [fencing, readiness].some((one) => one !== null && one.kind !== "value");
   return listUnknownMembers([...all, ...controllers]).length > 0 || all.some(isPartlyRead);
 }
 
@@ -44,7 +44,7 @@ export function isTakeoverUncertain({ nameNodes: all, controllers }: HdfsSnapsho
 export function canTakeOverAutomatically(snapshot: HdfsSnapshot, nameNode: NameNode): boolean {
   const { fencing } = nameNode;
   const controller = findFailoverController(snapshot, nameNode);
-  const isControlled = controller?.standing.kind === "running" && !lacksZooKeeperSession(snapshot, controller);
+  const isControlled = controller?.memberState.kind === "running" && !lacksZooKeeperSession(snapshot, controller);
   const isAutomatic = fencing.kind === "value" && fencing.value.isAutomatic;
   return (
     isAutomatic &&

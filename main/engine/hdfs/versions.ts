@@ -10,5 +10,5 @@ export const hdfsVersions: VersionSupport<HdfsSnapshot> = {
         : [{ member, product: "Hadoop", version: answer.value.version, evidence: answer.evidence.id }],
     ),
   isVersionIndependent: (action, target, snapshot) =>
-    action === "hdfs/restart-daemon" && ["stopped", "hung"].includes(findDaemon(snapshot, target)?.standing.kind ?? ""),
+    action === "hdfs/restart-daemon" && ["stopped", "hung"].includes(findDaemon(snapshot, target)?.memberState.kind ?? ""),
 };

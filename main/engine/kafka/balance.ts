@@ -14,7 +14,7 @@ import { planRebalance } from "./spread";
 const tolerance = 1.2;
 
 export function assessKafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] {
-  const brokers = snapshot.servers.filter(({ site }) => site.settings.isBroker);
+  const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   const plans = previewRebalance(snapshot);
   const leaders = (server: KafkaServer): ObservedMetric => getPartitionCountMetric(snapshot, server, "leaders");
   const replicas = (server: KafkaServer): ObservedMetric => getPartitionCountMetric(snapshot, server, "replicas");

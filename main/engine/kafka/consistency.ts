@@ -15,7 +15,7 @@ const maxListedGroups = 200;
 const maxListedTransactions = 200;
 
 export function assessKafkaConsistency(snapshot: KafkaSnapshot): Consistency {
-  const brokers = snapshot.servers.filter(({ site }) => site.settings.isBroker);
+  const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   return {
     witnesses: [
       ...compareLeaderViews(snapshot),
@@ -73,15 +73,15 @@ function buildPartitionTable(snapshot: KafkaSnapshot): DetailTableData {
 /** Returns true if every broker has returned all the given readings. Readings from a fenced broker do not count. */
 function isReportedByAllBrokers(snapshot: KafkaSnapshot, getReadings: (server: KafkaServer) => readonly Reading<unknown>[]): boolean {
   const hasReported = (one: KafkaServer): boolean =>
-    one.standing.kind !== "fenced" && getReadings(one).every(({ kind }) => kind === "value");
-  const brokers = snapshot.servers.filter(({ site }) => site.settings.isBroker);
+    one.memberState.kind !== "fenced" && getReadings(one).every(({ kind }) => kind === "value");
+  const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   return listUnmonitoredBrokers(snapshot).length === 0 && brokers.every(hasReported);
 }
 
 /** Builds the consumer group table, like `kafka-consumer-groups --describe` but summed over each group's partitions. */
 function buildGroupTable(snapshot: KafkaSnapshot): DetailTableData {
   const { groups, servers } = snapshot;
-  const brokers = servers.filter(({ site }) => site.settings.isBroker);
+  const brokers = servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   return buildDetailTable({
     name: "kafka/table.groups",
     rows: groups.slice(0, maxListedGroups).map((of) => ({ subject: of.name, from: of.evidence, of })),
@@ -119,7 +119,7 @@ function createProgressGetter(pick: (group: ConsumerGroup, progress: GroupProgre
 /** Builds the table of open transactions that block `read_committed` consumers. */
 function buildTransactionTable(snapshot: KafkaSnapshot): DetailTableData {
   const { transactions, servers } = snapshot;
-  const brokers = servers.filter(({ site }) => site.settings.isBroker);
+  const brokers = servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   // List only long-running transactions, because a busy cluster always has some that have just started.
   const lasting = transactions.filter(({ isLasting }) => isLasting);
   return buildDetailTable({
@@ -129,12 +129,12 @@ function buildTransactionTable(snapshot: KafkaSnapshot): DetailTableData {
       [
         "kafka/column.transaction",
         "text",
-        ({ standing }) =>
-          standing.kind === "open"
-            ? standing.name
-            : standing.kind === "hanging"
+        ({ memberState }) =>
+          memberState.kind === "open"
+            ? memberState.name
+            : memberState.kind === "hanging"
               ? markNotApplicable(createMessage("kafka/no-coordinator"))
-              : standing.reason,
+              : memberState.reason,
       ],
       ["kafka/column.idle", "duration", ({ idleMs }) => idleMs],
       ["kafka/column.heldBack", "count", ({ heldBack }) => heldBack ?? createMessage("kafka/offsets-untold")],
@@ -152,7 +152,7 @@ function buildTransactionTable(snapshot: KafkaSnapshot): DetailTableData {
 
 /** Builds the table of each broker's log directories, including the number of replicas lost in failed directories. */
 function buildDirectoryTable(snapshot: KafkaSnapshot): DetailTableData {
-  const brokers = snapshot.servers.filter(({ site }) => site.settings.isBroker);
+  const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   const all = brokers.flatMap((server) =>
     (server.directories.kind === "value" ? server.directories.value : []).map((directory) => ({ server, directory })),
   );

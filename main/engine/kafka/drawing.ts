@@ -28,12 +28,12 @@ function buildQuorumLinks(snapshot: KafkaSnapshot): ReplicationLink[] {
   const evidence = leader.quorum.kind === "value" ? leader.quorum.evidence.id : fetched;
   return controllers
     .filter((one) => one !== leader)
-    .map(({ member, nodeId, standing }) => {
+    .map(({ member, nodeId, memberState }) => {
       const behindMs = snapshot.quorum?.voters.find(({ id }) => id === nodeId)?.behindMs ?? null;
       return {
         from: leader.member,
         to: member,
-        state: standing.kind === "stopped" ? "cut" : close.has(member) ? "flows" : "unknown",
+        state: memberState.kind === "stopped" ? "cut" : close.has(member) ? "flows" : "unknown",
         lag: behindMs === null ? null : createKnownMetric(behindMs, "duration", evidence),
       };
     });

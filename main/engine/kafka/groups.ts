@@ -61,11 +61,11 @@ export function listConsumerGroups(members: readonly Member[]): readonly Consume
   const ends = mergeEndOffsets(members.map(({ readings }) => readings));
   const endsBefore = mergeEndOffsets(members.flatMap(({ previous }) => previous ?? []));
   return members
-    .flatMap(({ site, readings, previous }) =>
+    .flatMap(({ memberConfig, readings, previous }) =>
       (getValue(readings.groups) ?? []).map(({ name, state }): ConsumerGroup => ({
         name,
         state,
-        keptBy: site.member,
+        keptBy: memberConfig.member,
         committed: getValue(readings.committed)?.get(name) ?? null,
         waiting: computeLag(getValue(readings.committed)?.get(name) ?? null, ends),
         since: previous === undefined ? null : computeProgressInterval({ name, state }, readings, previous, ends, endsBefore),

@@ -66,7 +66,7 @@ export const kafkaHealthRules: readonly Rule[] = [
         snapshot.quorum !== null &&
         (voters.length === 0 || voters.filter(({ id }) => !snapshot.gone.has(id)).length * 2 > voters.length);
       if (hasMajority || controllers.length === 0) return [];
-      const gone = controllers.filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung");
+      const gone = controllers.filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung");
       const seen = {
         subject: cluster,
         facts: { controllers: controllers.length, gone: joinServerNames(gone) },
@@ -125,9 +125,9 @@ export const kafkaHealthRules: readonly Rule[] = [
   definePartitionRule("kafka/PartitionsAtMinimum", "degraded", ({ partitions }) =>
     partitions.filter((one) => one.lacking.length > 0 && !isOffline(one) && one.inSync.length === one.least),
   ),
-  defineServerRule("kafka/HasLastCopies", "degraded", ({ nodeId, standing }, { offline }) => {
+  defineServerRule("kafka/HasLastCopies", "degraded", ({ nodeId, memberState }, { offline }) => {
     // If the broker is serving, the replicas were in a failed log directory, which is reported as a separate finding.
-    if (standing.kind === "broker" || standing.kind === "combined") return null;
+    if (memberState.kind === "broker" || memberState.kind === "combined") return null;
     const own = offline.filter(({ eligible }) => eligible.includes(nodeId));
     return own.length === 0 ? null : { facts: summarizePartitions(own) };
   }),
@@ -140,33 +140,33 @@ export const kafkaHealthRules: readonly Rule[] = [
     const found = listNonPreferredLeaders(snapshot);
     return found.length > maxNonPreferredShare * snapshot.partitions.length ? found : [];
   }),
-  defineServerRule("kafka/ServerStopped", "degraded", ({ standing }) => (standing.kind === "stopped" ? { of: "liveness" } : null)),
-  defineServerRule("kafka/ServerHung", "degraded", ({ standing }) =>
-    standing.kind === "hung" && "pid" in standing ? { facts: { pid: standing.pid }, of: "liveness" } : null,
+  defineServerRule("kafka/ServerStopped", "degraded", ({ memberState }) => (memberState.kind === "stopped" ? { of: "liveness" } : null)),
+  defineServerRule("kafka/ServerHung", "degraded", ({ memberState }) =>
+    memberState.kind === "hung" && "pid" in memberState ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
   ),
-  defineServerRule("kafka/BrokerFenced", "degraded", ({ standing }) => (standing.kind === "fenced" ? {} : null)),
+  defineServerRule("kafka/BrokerFenced", "degraded", ({ memberState }) => (memberState.kind === "fenced" ? {} : null)),
   {
     code: "kafka/ServerNotRead",
     level: "unknown",
     find: ({ servers }) =>
-      listUnknownMembers(servers).map(({ member, standing, served }) => ({
+      listUnknownMembers(servers).map(({ member, memberState, served }) => ({
         subject: { kind: "member", member },
         facts: { member },
         evidence: [served.evidence.id],
-        cannotTell: "reason" in standing ? standing.reason : createMessage("kafka/partitions-untold"),
+        cannotTell: "reason" in memberState ? memberState.reason : createMessage("kafka/partitions-untold"),
       })),
   },
   createPartialReadRule("kafka/ServerPartlyRead", ({ servers }) =>
     servers
-      .filter(({ standing }) => ["broker", "combined", "fenced"].includes(standing.kind))
-      .map(({ member, site, layout, directories, configs, moving, groupReadings, openWrites }) => ({
+      .filter(({ memberState }) => ["broker", "combined", "fenced"].includes(memberState.kind))
+      .map(({ member, memberConfig, layout, directories, configs, moving, groupReadings, openWrites }) => ({
         member,
         readings: [
           layout,
           directories,
           configs,
           // In ZooKeeper mode only the controller reports reassignments.
-          ...(site.settings.usesZooKeeper ? [] : [moving]),
+          ...(memberConfig.settings.usesZooKeeper ? [] : [moving]),
           ...groupReadings,
           // If this request got no response, the end offsets request got none either, and that is already reported.
           ...(openWrites.kind === "not-there" ? [openWrites] : []),
@@ -202,9 +202,9 @@ export const kafkaHealthRules: readonly Rule[] = [
     const { path, freeBytes, used } = fullest;
     return { facts: { path, freeBytes }, level: used < diskDegradedShare ? "watch" : "degraded", of: "directories" };
   }),
-  defineServerRule("kafka/BrokerEmpty", "watch", ({ standing, nodeId }, snapshot) => {
+  defineServerRule("kafka/BrokerEmpty", "watch", ({ memberState, nodeId }, snapshot) => {
     const { layout, partitions } = snapshot;
-    const serves = standing.kind === "broker" || standing.kind === "combined";
+    const serves = memberState.kind === "broker" || memberState.kind === "combined";
     // Skip a new cluster, which has too few partitions to give every broker one.
     if (!serves || layout === null || partitions.length < layout.brokers.length) return null;
     return getPartitionCounts(snapshot, nodeId).replicas === 0 ? {} : null;

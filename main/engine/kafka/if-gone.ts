@@ -27,7 +27,7 @@ export function assessKafkaFailureImpact(snapshot: KafkaSnapshot, alsoDown: Read
       : snapshot.servers.flatMap((one) => assessBrokerLoss(one, lost.get(one.nodeId), unsure.has(one.nodeId), describeImpact));
   const spared = new Set(brokerImpacts.filter(({ level }) => level === "ok").map(({ member }) => member));
   const isSpared = (name: string): boolean =>
-    spared.has(name) || findServer(snapshot, name)?.site.settings.isBroker !== true;
+    spared.has(name) || findServer(snapshot, name)?.memberConfig.settings.isBroker !== true;
   const controllers = assessQuorumFailureImpact("kafka", kafkaVoting, snapshot, alsoDown).filter(
     ({ member, level }) => level === "critical" || isSpared(member),
   );
@@ -88,12 +88,12 @@ function countRemaining(ids: readonly number[], gone: number, alsoDown: Readonly
 }
 
 function assessBrokerLoss(
-  { member, standing }: KafkaServer,
+  { member, memberState }: KafkaServer,
   lost: AffectedPartitions<EvaluatedPartition> | undefined,
   isUnsure: boolean,
   describeImpact: ImpactDescriber,
 ): readonly FailureImpact[] {
-  if (lost === undefined || (standing.kind !== "broker" && standing.kind !== "combined")) return [];
+  if (lost === undefined || (memberState.kind !== "broker" && memberState.kind !== "combined")) return [];
   const { offline, readOnly, withoutCopy } = lost;
   const hit = [...offline, ...readOnly, ...withoutCopy];
   if (hit.length === 0) return isUnsure ? [] : [{ member, level: "ok", outcome: createMessage("kafka/gone.others") }];
@@ -119,7 +119,7 @@ function createImpactDescriber(snapshot: KafkaSnapshot): ImpactDescriber {
   const isRead =
     listUnmonitoredBrokers(snapshot).length === 0 &&
     servers
-      .filter(({ site, standing }) => site.settings.isBroker && standing.kind !== "stopped")
+      .filter(({ memberConfig, memberState }) => memberConfig.settings.isBroker && memberState.kind !== "stopped")
       .every(({ groupReadings }) => groupReadings.every(({ kind }) => kind === "value"));
   let readers: ReadonlyMap<string, readonly string[]> | undefined;
   return (partitions) => {

@@ -35,10 +35,10 @@ export function listKafkaMembers(snapshot: KafkaSnapshot): readonly EngineMember
   }));
 }
 
-function getRoleMetric({ quorum, layout }: KafkaSnapshot, { site, standing, nodeId, served, liveness }: KafkaServer): ObservedMetric {
-  switch (standing.kind) {
+function getRoleMetric({ quorum, layout }: KafkaSnapshot, { memberConfig, memberState, nodeId, served, liveness }: KafkaServer): ObservedMetric {
+  switch (memberState.kind) {
     case "broker": {
-      const controls = quorum === null && layout?.from.site === site;
+      const controls = quorum === null && layout?.from.memberConfig === memberConfig;
       return createKnownMetric(`kafka/role.${controls ? "combined-leader" : "broker"}`, "text", served.evidence.id);
     }
     case "fenced":
@@ -53,24 +53,24 @@ function getRoleMetric({ quorum, layout }: KafkaSnapshot, { site, standing, node
       );
     case "stopped":
     case "hung":
-      return createKnownMetric(`kafka/role.${standing.kind}`, "text", liveness.evidence.id);
+      return createKnownMetric(`kafka/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
-      return createMissingMetric(standing.reason, served.evidence.id);
+      return createMissingMetric(memberState.reason, served.evidence.id);
   }
 }
 
 /** Returns one of a broker's partition counts, such as leaders or replicas, from the cluster metadata. */
-export function getPartitionCountMetric(snapshot: KafkaSnapshot, { site, served, nodeId }: KafkaServer, what: keyof BrokerPartitionCounts): ObservedMetric {
+export function getPartitionCountMetric(snapshot: KafkaSnapshot, { memberConfig, served, nodeId }: KafkaServer, what: keyof BrokerPartitionCounts): ObservedMetric {
   const { id } = served.evidence;
-  if (!site.settings.isBroker) return { state: "none", reason: createMessage("kafka/no-broker"), evidence: id };
+  if (!memberConfig.settings.isBroker) return { state: "none", reason: createMessage("kafka/no-broker"), evidence: id };
   if (snapshot.layout === null) return createMissingMetric(createMessage("kafka/partitions-untold"), id);
   return createKnownMetric(getPartitionCounts(snapshot, nodeId)[what], "count", snapshot.layout.from.layout.evidence.id);
 }
 
-export function getDataSizeMetric({ directories, site }: KafkaServer): ObservedMetric {
-  return site.settings.isBroker
+export function getDataSizeMetric({ directories, memberConfig }: KafkaServer): ObservedMetric {
+  return memberConfig.settings.isBroker
     ? extractMetric(directories, "bytes", (all) =>
         all.length === 0
           ? markNotApplicable(createMessage("kafka/no-broker"))
@@ -79,8 +79,8 @@ export function getDataSizeMetric({ directories, site }: KafkaServer): ObservedM
     : { state: "none", reason: createMessage("kafka/no-broker"), evidence: directories.evidence.id };
 }
 
-export function getMessageRateMetric({ site, ends, messagesPerSecond }: KafkaServer): ObservedMetric {
-  return site.settings.isBroker
+export function getMessageRateMetric({ memberConfig, ends, messagesPerSecond }: KafkaServer): ObservedMetric {
+  return memberConfig.settings.isBroker
     ? extractMetric(ends, "per-second", () => messagesPerSecond ?? createMessage("kafka/needs-two-readings"))
     : createNotApplicableMetric(createMessage("kafka/no-broker"), ends.evidence.id);
 }

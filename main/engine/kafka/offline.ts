@@ -34,7 +34,7 @@ export function listLeaderlessPartitions(
 ): readonly OfflinePartition[] {
   const offline = partitions.filter(({ leader }) => leader < 0);
   if (offline.length === 0) return [];
-  const byId = new Map(members.map(({ site, readings }) => [site.settings.nodeId, readings]));
+  const byId = new Map(members.map(({ memberConfig, readings }) => [memberConfig.settings.nodeId, readings]));
   const eligibleReports = collectValues([...inService].map((id) => byId.get(id)?.eligible));
   const ends = findKnownEndOffsets(members, new Set(offline.map(formatPartitionName)));
   return offline.map((partition) => {

@@ -43,9 +43,9 @@ for d do
  printf 'directory %s cluster=%s node=%s mount=%s %s\\n' "$holds" "$cluster" "$node" "$mount" "$d"
 done`.trim();
 
-export function createDiskInspectionProbe(site: KafkaMemberConfig): Probe<readonly DirectoryOnDisk[]> {
-  const { account } = site.settings;
-  const paths = getLogDirectoryPaths(site);
+export function createDiskInspectionProbe(memberConfig: KafkaMemberConfig): Probe<readonly DirectoryOnDisk[]> {
+  const { account } = memberConfig.settings;
+  const paths = getLogDirectoryPaths(memberConfig);
   return {
     ask: { kind: "run", command: { argv: ["/bin/sh", "-c", inspectDirectoriesScript, "sh", ...paths], runAs: account } },
     parse: parseDirectoriesOnDisk,

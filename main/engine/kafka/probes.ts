@@ -151,16 +151,16 @@ function ask<T>(call: KafkaCall, parse: (text: string) => T): Probe<T> {
 }
 
 /** Returns a factory for broker-only probes that run at most once every `everyMs`. */
-function createBrokerProbeFactory(site: KafkaMemberConfig, everyMs = 0) {
+function createBrokerProbeFactory(memberConfig: KafkaMemberConfig, everyMs = 0) {
   return <T>(call: Parameters<typeof buildKafkaCall>[1], parse: (text: string) => T): Probe<T> =>
-    site.settings.isBroker ? { ...ask(buildKafkaCall(site, call), parse), everyMs } : createInapplicableProbe("kafka/no-broker");
+    memberConfig.settings.isBroker ? { ...ask(buildKafkaCall(memberConfig, call), parse), everyMs } : createInapplicableProbe("kafka/no-broker");
 }
 
-export function createKafkaProbes(site: KafkaMemberConfig): KafkaProbes {
-  const { isBroker, usesZooKeeper, nodeId, configFile, control, port } = site.settings;
-  const createBrokerProbe = createBrokerProbeFactory(site);
+export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes {
+  const { isBroker, usesZooKeeper, nodeId, configFile, control, port } = memberConfig.settings;
+  const createBrokerProbe = createBrokerProbeFactory(memberConfig);
   const process = { name: "java", words: ["kafka.Kafka", configFile].filter((one) => one !== ""), control };
-  const cluster = buildKafkaCall(site, { request: "DescribeCluster", body: { endpointType: isBroker ? 1 : 2 } });
+  const cluster = buildKafkaCall(memberConfig, { request: "DescribeCluster", body: { endpointType: isBroker ? 1 : 2 } });
   return {
     served: ask(cluster, (text) => parseClusterDescription(text, usesZooKeeper)),
     layout: createBrokerProbe(
@@ -168,17 +168,17 @@ export function createKafkaProbes(site: KafkaMemberConfig): KafkaProbes {
       parseLayout,
     ),
     moving: createBrokerProbe({ request: "ListPartitionReassignments", body: { topics: null } }, parseReassignments),
-    configs: createConfigsProbe(site),
+    configs: createConfigsProbe(memberConfig),
     misadvertised: {
-      ...createBrokerProbeFactory(site, settingsIntervalMs)(buildBrokerConfigRequest(nodeId, listenerSettings), parseMisadvertisedListeners),
+      ...createBrokerProbeFactory(memberConfig, settingsIntervalMs)(buildBrokerConfigRequest(nodeId, listenerSettings), parseMisadvertisedListeners),
       asked: "in-cycles",
     },
-    ...createZooKeeperProbes(site),
+    ...createZooKeeperProbes(memberConfig),
     rates: createBrokerProbe(buildBrokerConfigRequest(nodeId, throttleRateSettings), parseThrottleRates),
     directories: createBrokerProbe({ request: "DescribeLogDirs", body: { topics: null } }, parseLogDirectories),
-    ...createClientProbes(site),
-    ...createOfflineProbes(site),
-    ...createControllerProbes(site),
+    ...createClientProbes(memberConfig),
+    ...createOfflineProbes(memberConfig),
+    ...createControllerProbes(memberConfig),
     quorumByBroker: {
       ...createBrokerProbe(describeQuorumRequest, parseQuorum),
       // Query only a broker that has just had a response from a controller, because any other would time out. Two
@@ -187,10 +187,10 @@ export function createKafkaProbes(site: KafkaMemberConfig): KafkaProbes {
         !usesZooKeeper && moving.kind === "value" && layout.kind === "value" && isAmongFirstBrokers(2, layout.value, nodeId),
     },
     versions: {
-      ...ask(buildKafkaCall(site, { request: "ApiVersions", body: clientIdentity }), parseVersions),
+      ...ask(buildKafkaCall(memberConfig, { request: "ApiVersions", body: clientIdentity }), parseVersions),
       everyMs: settingsIntervalMs,
     },
-    onDisk: isBroker ? { ...createDiskInspectionProbe(site), isNeeded: hasFailedDirectory } : createInapplicableProbe("kafka/no-broker"),
+    onDisk: isBroker ? { ...createDiskInspectionProbe(memberConfig), isNeeded: hasFailedDirectory } : createInapplicableProbe("kafka/no-broker"),
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
     usage: createUsageProbe(process),
     activity: createActivityProbe(process, port),
@@ -202,19 +202,19 @@ export function createKafkaProbes(site: KafkaMemberConfig): KafkaProbes {
  * Creates the topic settings probe, which is skipped while ZooKeeper is down. A broker reads these settings from
  * ZooKeeper, so each request would block one of its few request threads.
  */
-function createConfigsProbe(site: KafkaMemberConfig): Probe<TopicConfigs> {
-  const probe = createBrokerProbeFactory(site, settingsIntervalMs)(
+function createConfigsProbe(memberConfig: KafkaMemberConfig): Probe<TopicConfigs> {
+  const probe = createBrokerProbeFactory(memberConfig, settingsIntervalMs)(
     { request: "DescribeConfigs", body: {}, ofEvery: { topic: topicSettings } },
     parseConfigs,
   );
-  if (!site.settings.usesZooKeeper) return probe;
-  return { ...probe, isNeeded: (others) => findZooKeeperOutage(listZooKeeperViews(site, others)) === null };
+  if (!memberConfig.settings.usesZooKeeper) return probe;
+  return { ...probe, isNeeded: (others) => findZooKeeperOutage(listZooKeeperViews(memberConfig, others)) === null };
 }
 
 /** Creates the probes for consumer groups and transactions. */
-function createClientProbes(site: KafkaMemberConfig) {
-  const { nodeId } = site.settings;
-  const createSlowProbe = createBrokerProbeFactory(site, groupsIntervalMs);
+function createClientProbes(memberConfig: KafkaMemberConfig) {
+  const { nodeId } = memberConfig.settings;
+  const createSlowProbe = createBrokerProbeFactory(memberConfig, groupsIntervalMs);
   const ofEvery = <T>(request: KafkaCall["request"], list: KafkaItemSelector, parse: (text: string) => T): Probe<T> =>
     createSlowProbe({ request, body: {}, ofEvery: list }, parse);
   return {
@@ -233,14 +233,14 @@ function createClientProbes(site: KafkaMemberConfig) {
 }
 
 /** Creates the probes for leaderless partitions. They send no Kafka requests while every partition has a leader. */
-function createOfflineProbes(site: KafkaMemberConfig): Pick<KafkaProbes, "eligible" | "ownEnds" | "checkpoint"> {
-  const { nodeId } = site.settings;
+function createOfflineProbes(memberConfig: KafkaMemberConfig): Pick<KafkaProbes, "eligible" | "ownEnds" | "checkpoint"> {
+  const { nodeId } = memberConfig.settings;
   const createOfflineProbe = <T>(
     request: KafkaCall["request"],
     parse: (text: string) => T,
     isNeeded: (reportedLayout: ClusterLayout) => boolean,
   ): Probe<T> => ({
-    ...createBrokerProbeFactory(site, settingsIntervalMs)({ request, body: {}, ofEvery: { partition: "offline" } }, parse),
+    ...createBrokerProbeFactory(memberConfig, settingsIntervalMs)({ request, body: {}, ofEvery: { partition: "offline" } }, parse),
     isNeeded: ({ layout }: Readings<KafkaProbes>) => layout.kind === "value" && isNeeded(layout.value),
   });
   return {
@@ -254,25 +254,25 @@ function createOfflineProbes(site: KafkaMemberConfig): Pick<KafkaProbes, "eligib
       partitions.some(({ leader, replicas }) => leader < 0 && replicas.includes(nodeId)),
     ),
     checkpoint: {
-      ask: { kind: "read", script: buildCheckpointScript(getLogDirectoryPaths(site)) },
+      ask: { kind: "read", script: buildCheckpointScript(getLogDirectoryPaths(memberConfig)) },
       parse: parseCheckpoint,
       everyMs: groupsIntervalMs,
       // Read the checkpoint only on a stopped broker. A hung broker's disk may also be hung, which would block the
       // shell.
       isNeeded: ({ liveness }: Readings<KafkaProbes>) =>
-        site.settings.isBroker && liveness.kind === "value" && liveness.value.kind === "not-running",
+        memberConfig.settings.isBroker && liveness.kind === "value" && liveness.value.kind === "not-running",
     },
   };
 }
 
-function createControllerProbes(site: KafkaMemberConfig): Pick<KafkaProbes, "quorum" | "ownView"> {
-  const { controllerPort, dataDirectory } = site.settings;
+function createControllerProbes(memberConfig: KafkaMemberConfig): Pick<KafkaProbes, "quorum" | "ownView"> {
+  const { controllerPort, dataDirectory } = memberConfig.settings;
   if (controllerPort === 0)
     return { quorum: createInapplicableProbe("kafka/no-controller"), ownView: createInapplicableProbe("kafka/no-controller") };
   const state = quoteShellArgs([`${dataDirectory}/__cluster_metadata-0/quorum-state`]);
   const script = `line=; [ -r ${state} ] && read -r line <${state}; [ "$line" ] && echo "$line" || echo closed`;
   return {
-    quorum: ask(buildControllerCall(site, describeQuorumRequest), parseQuorum),
+    quorum: ask(buildControllerCall(memberConfig, describeQuorumRequest), parseQuorum),
     ownView: { ask: { kind: "read", script }, parse: parseLocalQuorumState },
   };
 }

@@ -10,7 +10,7 @@ import { listControllers, getServerName, normalMetadataLagMs, type KafkaSnapshot
 export function listPossibleLeaders(snapshot: KafkaSnapshot): readonly string[] {
   const controllers = listControllers(snapshot);
   const responding = controllers.filter(
-    ({ standing }) => standing.kind === "controller" || standing.kind === "combined",
+    ({ memberState }) => memberState.kind === "controller" || memberState.kind === "combined",
   );
   const inconclusive = responding.filter(
     ({ quorum }) => quorum.kind === "value" || quorum.reason.code !== "kafka/not-leading",

@@ -31,11 +31,11 @@ import { findZooKeeperOutage, listZooKeeperViews, type ZooKeeperView } from "./z
 export type KafkaServerState = { readonly kind: "broker" | "controller" | "combined" | "fenced" } | NotServingState;
 
 export interface KafkaServer {
-  readonly site: KafkaMemberConfig;
+  readonly memberConfig: KafkaMemberConfig;
   readonly member: string;
   readonly node: string;
   readonly reachability: Reachability;
-  readonly standing: KafkaServerState;
+  readonly memberState: KafkaServerState;
   readonly nodeId: number;
   readonly served: Reading<ClusterDescription>;
   readonly layout: Reading<ClusterLayout>;
@@ -96,7 +96,7 @@ export function buildKafkaSnapshot(members: readonly ServerReadings[]): KafkaSna
   const quorum = findLatestQuorum(members);
   const zooKeeperOutage =
     quorum === null
-      ? findZooKeeperOutage(members.flatMap(({ site, readings }) => listZooKeeperViews(site, readings)))
+      ? findZooKeeperOutage(members.flatMap(({ memberConfig, readings }) => listZooKeeperViews(memberConfig, readings)))
       : null;
   const reported =
     quorum === null
@@ -107,10 +107,10 @@ export function buildKafkaSnapshot(members: readonly ServerReadings[]): KafkaSna
   const from = servers.find(({ member }) => member === reported?.member);
   const partitions = from === undefined || reported === null ? [] : evaluatePartitions(reported.layout, from);
   const gone = new Set(
-    servers.filter(({ standing }) => ["stopped", "hung"].includes(standing.kind)).map(({ nodeId }) => nodeId),
+    servers.filter(({ memberState }) => ["stopped", "hung"].includes(memberState.kind)).map(({ nodeId }) => nodeId),
   );
   // Ignore fenced brokers, which keep reporting groups and end offsets that have since moved to other brokers.
-  const serving = members.filter(({ site }) => inService?.has(site.settings.nodeId) ?? true);
+  const serving = members.filter(({ memberConfig }) => inService?.has(memberConfig.settings.nodeId) ?? true);
   return {
     servers,
     gone,
@@ -155,10 +155,10 @@ function selectCurrentLayout(
   members: readonly ServerReadings[],
   { read }: Quorum,
 ): { readonly member: string; readonly layout: ClusterLayout } | null {
-  const reported = members.flatMap(({ site, readings: { layout } }) => {
-    const behindMs = read.get(site.settings.nodeId) ?? Infinity;
+  const reported = members.flatMap(({ memberConfig, readings: { layout } }) => {
+    const behindMs = read.get(memberConfig.settings.nodeId) ?? Infinity;
     return layout.kind === "value" && behindMs <= maxMetadataLagMs
-      ? [{ member: site.member, layout: layout.value, behindMs }]
+      ? [{ member: memberConfig.member, layout: layout.value, behindMs }]
       : [];
   });
   const upToDate = reported.filter(({ behindMs }) => behindMs <= normalMetadataLagMs).slice(0, maxComparedBrokers);
@@ -173,15 +173,15 @@ function selectCurrentLayout(
  * responding brokers agree.
  */
 function findZooKeeperModeLayout(members: readonly ServerReadings[]): ReturnType<typeof selectCurrentLayout> {
-  const brokers = members.filter(({ site }) => site.settings.usesZooKeeper);
+  const brokers = members.filter(({ memberConfig }) => memberConfig.settings.usesZooKeeper);
   const getReportedController = ({ readings: { served } }: ServerReadings): readonly string[] =>
     served.kind === "value" ? [String(served.value.leader)] : [];
   const named = findMajorityValue(brokers.flatMap(getReportedController));
-  const controller = brokers.find((one) => String(one.site.settings.nodeId) === named && getReportedController(one)[0] === named);
+  const controller = brokers.find((one) => String(one.memberConfig.settings.nodeId) === named && getReportedController(one)[0] === named);
   const layout = controller?.readings.layout;
   return controller === undefined || layout?.kind !== "value"
     ? null
-    : { member: controller.site.member, layout: layout.value };
+    : { member: controller.memberConfig.member, layout: layout.value };
 }
 
 /**
@@ -190,7 +190,7 @@ function findZooKeeperModeLayout(members: readonly ServerReadings[]): ReturnType
  */
 function findFrozenLayout(members: readonly ServerReadings[]): ReturnType<typeof selectCurrentLayout> {
   return (
-    members.flatMap(({ site: { member }, readings: { layout } }) =>
+    members.flatMap(({ memberConfig: { member }, readings: { layout } }) =>
       layout.kind === "value" ? [{ member, layout: layout.value }] : [],
     )[0] ?? null
   );
@@ -209,7 +209,7 @@ export function isControllerConfirmed({ layout, zooKeeperOutage }: KafkaSnapshot
 export function usesZooKeeper({ servers, quorum }: KafkaSnapshot): boolean {
   // Also require that there is no KRaft quorum, because a retired ZooKeeper-mode broker may remain in the inventory
   // after a migration.
-  return quorum === null && servers.some(({ site }) => site.settings.usesZooKeeper);
+  return quorum === null && servers.some(({ memberConfig }) => memberConfig.settings.usesZooKeeper);
 }
 
 function isSameLayout(one: ClusterLayout, other: ClusterLayout): boolean {
@@ -237,16 +237,16 @@ function evaluatePartitions({ partitions }: ClusterLayout, { moving, configs, ve
   });
 }
 
-function buildServer({ site, reachability, readings, previous }: ServerReadings, inService: ReadonlySet<number> | null): KafkaServer {
+function buildServer({ memberConfig, reachability, readings, previous }: ServerReadings, inService: ReadonlySet<number> | null): KafkaServer {
   return {
-    site,
-    member: site.member,
-    node: site.node,
+    memberConfig,
+    member: memberConfig.member,
+    node: memberConfig.node,
     reachability,
-    standing: computeServerState(site, readings, previous, inService),
-    nodeId: site.settings.nodeId,
+    memberState: computeServerState(memberConfig, readings, previous, inService),
+    nodeId: memberConfig.settings.nodeId,
     ...readings,
-    zooKeepers: listZooKeeperViews(site, readings),
+    zooKeepers: listZooKeeperViews(memberConfig, readings),
     wasMoving: previous?.moving.kind !== "value" || previous.moving.value.size > 0,
     groupReadings: [
       readings.groups,
@@ -315,7 +315,7 @@ export function findMissingReadingReason(
 ): Message | null {
   for (const server of servers) {
     const reading = getReading(server);
-    if (server.site.settings.isBroker && reading.kind !== "value") return reading.reason;
+    if (server.memberConfig.settings.isBroker && reading.kind !== "value") return reading.reason;
   }
   return null;
 }
@@ -326,8 +326,8 @@ export function findMissingReadingReason(
  */
 export function findAdminBroker({ servers, layout }: KafkaSnapshot): KafkaServer | null {
   // In ZooKeeper mode, only the controller accepts these requests.
-  if (layout?.from.site.settings.usesZooKeeper === true) return layout.from;
-  return servers.find(({ standing }) => standing.kind === "broker" || standing.kind === "combined") ?? null;
+  if (layout?.from.memberConfig.settings.usesZooKeeper === true) return layout.from;
+  return servers.find(({ memberState }) => memberState.kind === "broker" || memberState.kind === "combined") ?? null;
 }
 
 /**
@@ -351,7 +351,7 @@ export function listUnmonitoredServerNames(snapshot: KafkaSnapshot): readonly st
 }
 
 export function listControllers({ servers }: KafkaSnapshot): readonly KafkaServer[] {
-  return servers.filter(({ site }) => site.settings.controllerPort !== 0);
+  return servers.filter(({ memberConfig }) => memberConfig.settings.controllerPort !== 0);
 }
 
 /** Lists the partitions that are not led by their preferred replica although that replica is in sync. */

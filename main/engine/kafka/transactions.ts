@@ -29,7 +29,7 @@ export interface OpenTransaction extends PartitionTransaction {
   readonly heldBack: number | null;
   /** The consumer groups whose committed offset is exactly the transaction's first offset. */
   readonly groups: readonly string[];
-  readonly standing: TransactionState;
+  readonly memberState: TransactionState;
   readonly evidence: EvidenceId;
 }
 
@@ -43,7 +43,7 @@ type TransactionState =
   | { readonly kind: "unsettled"; readonly reason: Message };
 
 type ServerReadings = MemberReadings<typeof kafkaSettings, KafkaProbes>;
-type ClusterObservation = readonly Pick<ServerReadings, "site" | "readings">[];
+type ClusterObservation = readonly Pick<ServerReadings, "memberConfig" | "readings">[];
 
 const transactionStateTopic = "__transaction_state";
 
@@ -59,12 +59,12 @@ export function listOpenTransactions(
 ): readonly OpenTransaction[] {
   if (!members.some(({ readings: { openWrites } }) => openWrites.kind === "value" && openWrites.value.length > 0))
     return [];
-  const before = members.flatMap(({ site, previous }) =>
-    previous === undefined ? [] : [{ site, readings: previous }],
+  const before = members.flatMap(({ memberConfig, previous }) =>
+    previous === undefined ? [] : [{ memberConfig, readings: previous }],
   );
   const unknownReason = checkCoordinatorsReadable(members, inService, partitions);
   return members
-    .flatMap(({ site, readings }) =>
+    .flatMap(({ memberConfig, readings }) =>
       readings.openWrites.kind !== "value"
         ? []
         : readings.openWrites.value.map((write): OpenTransaction => {
@@ -76,12 +76,12 @@ export function listOpenTransactions(
             return {
               ...write,
               partition,
-              leader: site.member,
+              leader: memberConfig.member,
               idleMs: Math.max(0, takenAt - write.lastWrittenAt),
               isLasting,
               heldBack: end === undefined ? null : Math.max(0, end - write.startOffset),
               groups: listGroupsAtOffset(members, partition, write.startOffset),
-              standing:
+              memberState:
                 known !== null
                   ? { kind: "open", name: known }
                   : unknownReason !== null
@@ -168,14 +168,14 @@ function checkCoordinatorsReadable(
   if (partitions.some(({ topic, leader }) => topic === transactionStateTopic && leader < 0))
     return createMessage("kafka/coordinators-leaderless");
   const reportingIds = new Set(
-    members.flatMap(({ site, readings: { transactions, idleProducers } }) =>
-      transactions.kind === "value" && idleProducers.kind === "value" ? [site.settings.nodeId] : [],
+    members.flatMap(({ memberConfig, readings: { transactions, idleProducers } }) =>
+      transactions.kind === "value" && idleProducers.kind === "value" ? [memberConfig.settings.nodeId] : [],
     ),
   );
   const unread = [...inService].filter((id) => !reportingIds.has(id));
   if (unread.length === 0) return null;
   const name = (id: number): string =>
-    members.find(({ site }) => site.settings.nodeId === id)?.site.member ?? String(id);
+    members.find(({ memberConfig }) => memberConfig.settings.nodeId === id)?.memberConfig.member ?? String(id);
   return createMessage("kafka/coordinators-unread", { members: unread.map(name).join(", ") });
 }
 
@@ -198,8 +198,8 @@ export function groupHangingTransactions(
 ): ReadonlyMap<string, readonly [HangingTransaction, ...HangingTransaction[]]> {
   const hanging = new Map<string, [HangingTransaction, ...HangingTransaction[]]>();
   for (const one of transactions) {
-    if (one.standing.kind !== "hanging") continue;
-    const named = { ...one, name: one.standing.name };
+    if (one.memberState.kind !== "hanging") continue;
+    const named = { ...one, name: one.memberState.name };
     const known = hanging.get(one.partition);
     if (known === undefined) hanging.set(one.partition, [named]);
     else known.push(named);
@@ -215,9 +215,9 @@ export function listPossiblyHangingTransactions(transactions: readonly OpenTrans
   const hanging = groupHangingTransactions(transactions);
   const unconfirmed = new Map<string, readonly [OpenTransaction, Message]>();
   for (const one of transactions) {
-    const { partition, standing, isLasting } = one;
-    if (isLasting && standing.kind === "unsettled" && !hanging.has(partition) && !unconfirmed.has(partition))
-      unconfirmed.set(partition, [one, standing.reason]);
+    const { partition, memberState, isLasting } = one;
+    if (isLasting && memberState.kind === "unsettled" && !hanging.has(partition) && !unconfirmed.has(partition))
+      unconfirmed.set(partition, [one, memberState.reason]);
   }
   return [...unconfirmed.values()];
 }

@@ -33,10 +33,10 @@ function parseConnectString({ settings }: KafkaMemberConfig) {
   return { servers, root };
 }
 
-export function createZooKeeperProbes(site: KafkaMemberConfig): Probes {
-  const { servers, root } = parseConnectString(site);
+export function createZooKeeperProbes(memberConfig: KafkaMemberConfig): Probes {
+  const { servers, root } = parseConnectString(memberConfig);
   const isClaimingController = ({ served }: Readings<{ served: Probe<ClusterDescription> }>): boolean =>
-    served.kind === "value" && served.value.leader === site.settings.nodeId;
+    served.kind === "value" && served.value.leader === memberConfig.settings.nodeId;
   return Object.fromEntries(
     servers.flatMap(({ address }, at): readonly (readonly [string, Probe<unknown>])[] => [
       [`zooKeeper${at}`, createZooKeeperProbe(address)],
@@ -67,8 +67,8 @@ function parseController(text: string): number {
   return parseJsonObject(what, Buffer.from(answer.text("data"), "hex").toString("utf8")).count("brokerid");
 }
 
-export function listZooKeeperViews(site: KafkaMemberConfig, readings: Readings<Probes>): readonly ZooKeeperView[] {
-  return parseConnectString(site).servers.flatMap(({ name }, at) => {
+export function listZooKeeperViews(memberConfig: KafkaMemberConfig, readings: Readings<Probes>): readonly ZooKeeperView[] {
+  return parseConnectString(memberConfig).servers.flatMap(({ name }, at) => {
     const [answer, controller] = [readings[`zooKeeper${at}`], readings[`controller${at}`]];
     return answer ? [{ name, state: classifyZooKeeper(answer), answer, controller }] : [];
   });

@@ -22,11 +22,11 @@ export interface HostsSnapshot {
 
 export function buildHostsSnapshot(members: readonly MemberReadings<SettingFields, LinuxProbes>[]): HostsSnapshot {
   return {
-    hosts: members.map(({ site, reachability, readings, previous }) => {
+    hosts: members.map(({ memberConfig, reachability, readings, previous }) => {
       const metricsPair = pairIfSameBoot(readings.pulse, previous?.pulse);
       const kills = pairIfSameBoot(readings.kills, previous?.kills);
       return {
-        node: site.node,
+        node: memberConfig.node,
         reachability,
         pulse: readings.pulse,
         facts: readings.facts,

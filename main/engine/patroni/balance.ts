@@ -8,7 +8,7 @@ import type { PatroniSnapshot } from "./snapshot";
  */
 export function computePatroniBalance(snapshot: PatroniSnapshot): readonly Balance[] {
   const { members } = snapshot;
-  const followers = members.filter(({ standing }) => standing.kind !== "leader");
+  const followers = members.filter(({ memberState }) => memberState.kind !== "leader");
   return [
     computeBalance("patroni/balance.connections", "count", members, (member) =>
       getActivityMetric(member, ({ connectionCount }) => connectionCount),

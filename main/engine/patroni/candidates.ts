@@ -12,12 +12,12 @@ import { getLagBytes, findSoleLeader, getTimeline, type PatroniMember, type Patr
  * so for up to loop_wait it accepts a replica that is far behind.
  */
 export function listPromotionBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
-  const { member, standing, listed } = target;
-  if (standing.kind !== "replica") return [createMessage("patroni/is-not-replica", { member })];
+  const { member, memberState, listed } = target;
+  if (memberState.kind !== "replica") return [createMessage("patroni/is-not-replica", { member })];
   const reasons: Message[] = [];
   if (listed === null) reasons.push(createMessage("patroni/not-listed", { member }));
   if (listed?.isKeptFromLeading === true) reasons.push(createMessage("patroni/tagged-nofailover", { member }));
-  if (standing.status.hasWatchdogFailed) reasons.push(createMessage("patroni/watchdog-failed", { member }));
+  if (memberState.status.hasWatchdogFailed) reasons.push(createMessage("patroni/watchdog-failed", { member }));
   const pauseBlocker = findPausedReplayBlocker(target);
   if (pauseBlocker !== null) reasons.push(pauseBlocker);
   const lag = findLagBlocker(snapshot, target);
@@ -34,9 +34,9 @@ export function listPromotionBlockers(snapshot: PatroniSnapshot, target: Patroni
  * Returns a blocker if paused WAL replay would prevent promotion. Patroni 3.0 resumes replay automatically on
  * PostgreSQL 14 and newer, and promotion itself resumes replay on 13 and newer.
  */
-export function findPausedReplayBlocker({ member, standing }: PatroniMember): Message | null {
-  if (standing.kind !== "replica") return null;
-  const { isReplayPaused, serverVersion } = standing.status;
+export function findPausedReplayBlocker({ member, memberState }: PatroniMember): Message | null {
+  if (memberState.kind !== "replica") return null;
+  const { isReplayPaused, serverVersion } = memberState.status;
   return isReplayPaused && serverVersion !== null && !doesPromotionResumeReplay(serverVersion)
     ? createMessage("patroni/replay-paused-holds", { member })
     : null;
@@ -133,7 +133,7 @@ export function mayMissQuorumCommits(snapshot: PatroniSnapshot): boolean {
   const listed = listSynchronousStandbys(snapshot);
   if (!listed.some(({ role }) => role === "quorum_standby")) return false;
   const isCompared = (name: string): boolean =>
-    snapshot.members.some((one) => one.name === name && one.standing.kind === "replica");
+    snapshot.members.some((one) => one.name === name && one.memberState.kind === "replica");
   // A stopped member drops out of the list. One of the members that are not compared is the former leader.
   const names = new Set([...listed, ...snapshot.members].map(({ name }) => name));
   return [...names].filter((name) => !isCompared(name)).length - 1 >= countConfirmingStandbys(snapshot);

@@ -62,8 +62,8 @@ async function inspectPatroniProcess(
       const tried = { ...configured, tls: configured.tls || tls };
       return { settings: tried, status: parseStatus(await ask.call(buildRestRequest(toMemberConfig(tried), "GET", "/patroni"))) };
     });
-    const site = toMemberConfig(settings);
-    const view = parseCluster(await ask.call(buildRestRequest(site, "GET", "/cluster")));
+    const memberConfig = toMemberConfig(settings);
+    const view = parseCluster(await ask.call(buildRestRequest(memberConfig, "GET", "/cluster")));
     const { members } = view;
     const own = members.find((listed) => isLocalMember(listed, settings, ask.address));
     // A member that cannot reach the DCS in time, for example under load, drops out of the member list.

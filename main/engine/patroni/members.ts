@@ -26,21 +26,21 @@ export function listPatroniMembers(snapshot: PatroniSnapshot): readonly EngineMe
   }));
 }
 
-export function getRoleMetric({ standing, status, liveness }: PatroniMember): ObservedMetric {
-  switch (standing.kind) {
+export function getRoleMetric({ memberState, status, liveness }: PatroniMember): ObservedMetric {
+  switch (memberState.kind) {
     case "leader":
     case "keyless":
     case "standby-leader":
     case "replica":
     case "serverless":
-      return createKnownMetric(`patroni/role.${standing.kind}`, "text", status.evidence.id);
+      return createKnownMetric(`patroni/role.${memberState.kind}`, "text", status.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`patroni/role.${standing.kind}`, "text", liveness.evidence.id);
+      return createKnownMetric(`patroni/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
-      return createMissingMetric(standing.reason, status.evidence.id);
+      return createMissingMetric(memberState.reason, status.evidence.id);
   }
 }
 
@@ -102,7 +102,7 @@ function listMemberMetrics(member: PatroniMember, snapshot: PatroniSnapshot): re
 }
 
 function getReplayLagMetric(member: PatroniMember): ObservedMetric {
-  if (member.standing.kind === "leader") return createNotApplicableMetric(createMessage("patroni/leads"), member.status.evidence.id);
+  if (member.memberState.kind === "leader") return createNotApplicableMetric(createMessage("patroni/leads"), member.status.evidence.id);
   return extractMetric(member.status, "bytes", (status) => getReplayLagBytes(status) ?? createMessage("patroni/not-told"));
 }
 
@@ -133,7 +133,7 @@ export function getLagMetric(member: PatroniMember, snapshot: PatroniSnapshot): 
   const { id } = member.status.evidence;
   const bytes = getLagBytes(snapshot, member);
   if (bytes !== null) return createKnownMetric(bytes, "bytes", id);
-  if (member.standing.kind === "leader") return createNotApplicableMetric(createMessage("patroni/leads"), id);
+  if (member.memberState.kind === "leader") return createNotApplicableMetric(createMessage("patroni/leads"), id);
   if (member.status.kind !== "value") return createMissingMetric(member.status.reason, id);
   return createMissingMetric(createMessage(findSoleLeader(snapshot) === null ? "patroni/no-sole-leader" : "patroni/not-told"), id);
 }

@@ -34,10 +34,10 @@ export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
         isUnlocked: true,
         ...(isStreaming(now, member) && { receivedBytes: endBytes }),
       });
-      const { standing } = member;
+      const { memberState } = member;
       return {
         ...member,
-        standing: "status" in standing ? { ...standing, status: unlock(standing.status) } : standing,
+        memberState: "status" in memberState ? { ...memberState, status: unlock(memberState.status) } : memberState,
         status: alterReading(member.status, unlock),
         cluster: alterReading(member.cluster, dropLeader),
       };

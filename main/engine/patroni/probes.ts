@@ -71,13 +71,13 @@ export interface PatroniProbes extends ServerProbes, Readonly<Record<string, Pro
   readonly store: Probe<DcsHealth>;
 }
 
-export function createPatroniProbes(site: PatroniMemberConfig): PatroniProbes {
-  const { settings } = site;
-  const login = buildPostgresLogin(site);
+export function createPatroniProbes(memberConfig: PatroniMemberConfig): PatroniProbes {
+  const { settings } = memberConfig;
+  const login = buildPostgresLogin(memberConfig);
   const process = { name: settings.processName, words: ["patroni"], control: settings.control };
   const asAccount = settings.fileAccount === "" ? {} : { runAs: settings.fileAccount };
   const get = <T>(path: string, parse: (text: string) => T, everyMs = 0): Probe<T> => ({
-    ask: buildRestRequest(site, "GET", path),
+    ask: buildRestRequest(memberConfig, "GET", path),
     parse,
     everyMs,
     deadlineMs: 3_000,
@@ -108,7 +108,7 @@ export function createPatroniProbes(site: PatroniMemberConfig): PatroniProbes {
     },
     activity: createActivityProbe(process, settings.port),
     store: {
-      ask: buildDcsQuery(site),
+      ask: buildDcsQuery(memberConfig),
       parse: settings.storeHost === "" ? createSkippedParser("patroni/store-not-asked", { kind: settings.storeKind }) : parseDcsHealth,
       deadlineMs: 3_000,
     },

@@ -60,15 +60,15 @@ export function buildRestLogin({ settings }: PatroniMemberConfig): HttpLogin {
 
 /** Builds a request to a member's REST API. */
 export function buildRestRequest(
-  site: PatroniMemberConfig,
+  memberConfig: PatroniMemberConfig,
   method: HttpCall["method"],
   path: string,
   body?: Readonly<Record<string, unknown>>,
 ): HttpCall {
-  const { changesNeedLogin, restUser } = site.settings;
+  const { changesNeedLogin, restUser } = memberConfig.settings;
   // Only requests that change something need authentication.
   const needsAuthentication = method !== "GET" && changesNeedLogin && restUser !== "";
-  const login = needsAuthentication ? { ...buildRestLogin(site), account: { user: restUser, by: "basic" } as const } : buildRestLogin(site);
+  const login = needsAuthentication ? { ...buildRestLogin(memberConfig), account: { user: restUser, by: "basic" } as const } : buildRestLogin(memberConfig);
   const call = { kind: "http", login, method, path } as const;
   return body === undefined ? call : { ...call, body: JSON.stringify(body) };
 }

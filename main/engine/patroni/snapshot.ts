@@ -24,13 +24,13 @@ export type PatroniMemberState =
   | NotServingState;
 
 export interface PatroniMember extends ServerSlotUsage {
-  readonly site: PatroniMemberConfig;
+  readonly memberConfig: PatroniMemberConfig;
   readonly member: string;
   readonly node: string;
   /** The member's name in Patroni. */
   readonly name: string;
   readonly reachability: Reachability;
-  readonly standing: PatroniMemberState;
+  readonly memberState: PatroniMemberState;
   readonly status: Reading<MemberStatus>;
   readonly cluster: Reading<ClusterView>;
   readonly settings: Reading<ClusterSettings>;
@@ -69,16 +69,16 @@ export function buildPatroniSnapshot(all: readonly Readings[]): PatroniSnapshot 
   return {
     view,
     settings: findMajoritySettings(all),
-    members: all.map(({ site, reachability, readings, previous }) => ({
-      site,
-      member: site.member,
-      node: site.node,
-      name: site.settings.name,
+    members: all.map(({ memberConfig, reachability, readings, previous }) => ({
+      memberConfig,
+      member: memberConfig.member,
+      node: memberConfig.node,
+      name: memberConfig.settings.name,
       reachability,
-      standing: computeMemberState(site, readings, previous),
+      memberState: computeMemberState(memberConfig, readings, previous),
       ...readings,
       takesWrites: isAcceptingWrites(readings),
-      listed: view?.members.find(({ name }) => name === site.settings.name) ?? null,
+      listed: view?.members.find(({ name }) => name === memberConfig.settings.name) ?? null,
       storeStoodStill: previous === undefined || hasSameDcsLastSeen(previous.status, readings.status),
       blocks: previous === undefined ? null : computeBlockDelta(previous.server, readings.server),
       stalledWriteCount: countStalledWrites(previous?.server, readings.server),
@@ -114,12 +114,12 @@ function findMajoritySettings(all: readonly Readings[]): ClusterSettings | null 
  * most members report wins.
  */
 function chooseClusterView(all: readonly Readings[]): ClusterView | null {
-  const views = all.flatMap(({ site, readings }) =>
+  const views = all.flatMap(({ memberConfig, readings }) =>
     readings.cluster.kind === "value"
       ? [
           {
             view: readings.cluster.value,
-            isOwn: getLeaderName(readings.cluster.value) === site.settings.name && isAcceptingWrites(readings) === true,
+            isOwn: getLeaderName(readings.cluster.value) === memberConfig.settings.name && isAcceptingWrites(readings) === true,
           },
         ]
       : [],
@@ -182,15 +182,15 @@ function hasSameDcsLastSeen(before: Reading<MemberStatus>, now: Reading<MemberSt
 }
 
 /** A member whose Patroni REST API responds. */
-export type RespondingMember = PatroniMember & { readonly standing: Extract<PatroniMemberState, { readonly status: MemberStatus }> };
+export type RespondingMember = PatroniMember & { readonly memberState: Extract<PatroniMemberState, { readonly status: MemberStatus }> };
 
 export function listRespondingMembers({ members }: PatroniSnapshot): readonly RespondingMember[] {
-  return members.filter((member): member is RespondingMember => "status" in member.standing);
+  return members.filter((member): member is RespondingMember => "status" in member.memberState);
 }
 
 /** Returns true if the DCS or any member reports that Patroni is paused. */
 export function isPaused(snapshot: PatroniSnapshot): boolean {
-  return snapshot.view?.isPaused === true || listRespondingMembers(snapshot).some(({ standing }) => standing.status.isPaused);
+  return snapshot.view?.isPaused === true || listRespondingMembers(snapshot).some(({ memberState }) => memberState.status.isPaused);
 }
 
 /** Lists the members for which it is unknown whether they accept writes. */
@@ -214,7 +214,7 @@ export function listReportedLeaders({ members }: PatroniSnapshot): readonly (str
 export function findSoleLeader(snapshot: PatroniSnapshot): RespondingMember | null {
   const named = listReportedLeaders(snapshot);
   const writableMembers = listWritableMembers(snapshot);
-  const leader = listRespondingMembers(snapshot).find(({ standing }) => standing.kind === "leader");
+  const leader = listRespondingMembers(snapshot).find(({ memberState }) => memberState.kind === "leader");
   return leader !== undefined &&
     named.length === 1 &&
     named[0] === leader.name &&
@@ -226,7 +226,7 @@ export function findSoleLeader(snapshot: PatroniSnapshot): RespondingMember | nu
 
 /** Returns the leader of a standby cluster if all responding members agree on it. Otherwise returns null. */
 export function findStandbyLeader(snapshot: PatroniSnapshot): RespondingMember | null {
-  const [leader, ...others] = listRespondingMembers(snapshot).filter(({ standing }) => standing.kind === "standby-leader");
+  const [leader, ...others] = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.kind === "standby-leader");
   const named = listReportedLeaders(snapshot);
   return leader !== undefined && others.length === 0 && named.length === 1 && named[0] === leader.name ? leader : null;
 }
@@ -289,9 +289,9 @@ export function getReplayLagBytes({ receivedBytes, replayedBytes }: MemberStatus
  */
 export function getLagBytes(snapshot: PatroniSnapshot, member: PatroniMember): number | null {
   const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
-  if (member.standing.kind !== "replica" || leader === null) return null;
-  const own = getWalPosition(member.standing.status);
-  const leaderPosition = getWalPosition(leader.standing.status);
+  if (member.memberState.kind !== "replica" || leader === null) return null;
+  const own = getWalPosition(member.memberState.status);
+  const leaderPosition = getWalPosition(leader.memberState.status);
   // The leader and the replica are read at slightly different times, so the difference can be negative.
   return own === null || leaderPosition === null ? null : Math.max(0, leaderPosition - own);
 }
@@ -314,14 +314,14 @@ export function mayStreamFromUnreachable(snapshot: PatroniSnapshot, member: Patr
  * Returns true while the member's data is being copied or restored. A second copy into the same directory can corrupt
  * both.
  */
-export function isBeingCreated({ standing }: PatroniMember): boolean {
-  return standing.kind === "serverless" && /^(?:creating replica|running custom bootstrap)/.test(standing.status.state);
+export function isBeingCreated({ memberState }: PatroniMember): boolean {
+  return memberState.kind === "serverless" && /^(?:creating replica|running custom bootstrap)/.test(memberState.status.state);
 }
 
 /** Returns true if the member streams directly from `sender`. */
-export function isStreamingFrom(sender: RespondingMember, { name, standing }: PatroniMember): boolean {
+export function isStreamingFrom(sender: RespondingMember, { name, memberState }: PatroniMember): boolean {
   return (
-    standing.kind === "replica" &&
-    sender.standing.status.replication.some((receiver) => receiver.name === name && receiver.state === "streaming")
+    memberState.kind === "replica" &&
+    sender.memberState.status.replication.some((receiver) => receiver.name === name && receiver.state === "streaming")
   );
 }

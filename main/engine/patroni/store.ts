@@ -7,7 +7,7 @@ export function assessDcs(snapshot: PatroniSnapshot): {
   readonly lost: number;
   readonly isLost: boolean;
 } {
-  const reporters = snapshot.members.filter((one) => one.site.settings.storeHost !== "" && hasValidDcsCheck(one));
+  const reporters = snapshot.members.filter((one) => one.memberConfig.settings.storeHost !== "" && hasValidDcsCheck(one));
   // Each host checks a single DCS endpoint. If all hosts check the same one, its failure does not mean that the DCS is
   // down, because Patroni tries the next endpoint.
   const isOneAddress =
@@ -38,8 +38,8 @@ function isTimeout(reading: PatroniMember["store" | "liveness"]): boolean {
   return reading.kind === "failed" && ["wire/silent", "ssh/deadline"].includes(reading.reason.code);
 }
 
-function getDcsAddress({ node, site }: PatroniMember): string {
-  const { storeHost, storePort } = site.settings;
+function getDcsAddress({ node, memberConfig }: PatroniMember): string {
+  const { storeHost, storePort } = memberConfig.settings;
   return `${isLoopback(storeHost) ? node : storeHost}:${storePort}`;
 }
 

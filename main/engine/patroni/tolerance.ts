@@ -22,7 +22,7 @@ export function computePatroniTolerance(snapshot: PatroniSnapshot): readonly Fau
     evidence,
   };
   const store: FaultTolerance = {
-    object: createMessage("patroni/tolerance.store", { kind: snapshot.members[0]?.site.settings.storeKind ?? "" }),
+    object: createMessage("patroni/tolerance.store", { kind: snapshot.members[0]?.memberConfig.settings.storeKind ?? "" }),
     // The fault tolerance of the DCS is shown on the DCS's own cluster, if that is monitored.
     needs: 1,
     has: null,

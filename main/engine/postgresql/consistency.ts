@@ -41,17 +41,17 @@ function buildReplicaTable(snapshot: ServersSnapshot): DetailTableData {
       [
         "postgresql/column.upstream",
         "text",
-        ({ standing }) => findUpstreamServer(standing.state, servers)?.member ?? createMessage("postgresql/upstream-unknown"),
+        ({ memberState }) => findUpstreamServer(memberState.state, servers)?.member ?? createMessage("postgresql/upstream-unknown"),
       ],
       [
         "postgresql/column.receiver",
         "text",
-        ({ standing }) => standing.state.receiver?.status ?? explainMissingReceiver(standing.state),
+        ({ memberState }) => memberState.state.receiver?.status ?? explainMissingReceiver(memberState.state),
       ],
       ["postgresql/column.lagBytes", "bytes", (server) => getLagBytesMetric(server, snapshot)],
       ["postgresql/column.lagTime", "duration", getLagTimeMetric],
     ],
-    complete: servers.every(({ standing }) => standing.kind !== "unseen" && standing.kind !== "refusing"),
+    complete: servers.every(({ memberState }) => memberState.kind !== "unseen" && memberState.kind !== "refusing"),
     evidence: servers.map((server) => server.state.evidence.id),
   });
 }
@@ -120,5 +120,5 @@ function buildPreparedTransactionTable(snapshot: ServersSnapshot): DetailTableDa
 }
 
 function isComplete(servers: readonly Server[], getReadingKind: (server: Server) => "value" | "not-there" | "failed"): boolean {
-  return servers.every((server) => getReadingKind(server) === "value" || server.standing.kind === "stopped");
+  return servers.every((server) => getReadingKind(server) === "value" || server.memberState.kind === "stopped");
 }

@@ -18,13 +18,13 @@ export function assessPostgresqlFailureImpact(snapshot: ServersSnapshot, failedM
   const standbys = rankStandbys(snapshot);
   const survivors = standbys.filter(({ member }) => !failedMembers.has(member));
   if (hasNoPrimary(snapshot)) return standbys.map((one) => assessLossWithoutPrimary(one, survivors));
-  if (primary === null || standbys.some(({ standing }) => standing.state.activity === null)) return [];
+  if (primary === null || standbys.some(({ memberState }) => memberState.state.activity === null)) return [];
   const clones = listStandbysOfClones(snapshot);
   const heirs = survivors
     .filter((one) => !clones.includes(one))
     .filter(
       (one) =>
-        isStreamingFrom(one.standing.state, primary.standing.state) &&
+        isStreamingFrom(one.memberState.state, primary.memberState.state) &&
         findPausedReplayBlocker(one) === null &&
         findTooLowSetting(snapshot, one) === null,
     )
@@ -62,7 +62,7 @@ function assessLossWithoutPrimary({ member }: Server, standbys: readonly Server[
  */
 function areAllStandbysRequired(snapshot: ServersSnapshot, failedCount: number): boolean | null {
   const primary = findSolePrimary(snapshot);
-  const awaited = primary === null ? null : getSynchronousRequirement(primary.standing.state);
+  const awaited = primary === null ? null : getSynchronousRequirement(primary.memberState.state);
   if (awaited === null) return false;
   if (primary?.replication.kind !== "value") return null;
   const streaming = primary.replication.value.filter(({ state }) => state === "streaming");

@@ -20,12 +20,12 @@ function parseLogTimestamp(line: string): string | null {
 /** Log sources and patterns for PostgreSQL 15 to 18. Only English log messages are recognized. */
 export const postgresqlLogs: EngineLogs<typeof postgresqlSettings> = {
   sources: (stored) => {
-    const site = normalizeMemberConfig(stored);
-    const { logFile, control } = site.settings;
-    const file = logFile === "" ? null : findHostPath(site, logFile);
+    const memberConfig = normalizeMemberConfig(stored);
+    const { logFile, control } = memberConfig.settings;
+    const file = logFile === "" ? null : findHostPath(memberConfig, logFile);
     return [
       // With logging_collector on, output moves from stderr to rotating files. current_logfiles names the active one.
-      { kind: "listed", list: `${findHostDataDirectory(site)}/current_logfiles`, word: "stderr" },
+      { kind: "listed", list: `${findHostDataDirectory(memberConfig)}/current_logfiles`, word: "stderr" },
       ...(file === null ? [] : [{ kind: "file", path: file } as const]),
       ...listServiceLogSources(control),
     ];

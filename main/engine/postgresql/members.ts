@@ -24,18 +24,18 @@ export function listPostgresqlMembers(snapshot: ServersSnapshot): readonly Engin
 }
 
 export function getRoleMetric(server: Server): ObservedMetric {
-  const { standing } = server;
-  switch (standing.kind) {
+  const { memberState } = server;
+  switch (memberState.kind) {
     case "primary":
     case "standby":
-      return createKnownMetric(`postgresql/role.${standing.kind}`, "text", server.state.evidence.id);
+      return createKnownMetric(`postgresql/role.${memberState.kind}`, "text", server.state.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`postgresql/role.${standing.kind}`, "text", server.liveness.evidence.id);
+      return createKnownMetric(`postgresql/role.${memberState.kind}`, "text", server.liveness.evidence.id);
     case "refusing":
     case "silent":
     case "unseen":
-      return createMissingMetric(standing.reason, server.state.evidence.id);
+      return createMissingMetric(memberState.reason, server.state.evidence.id);
   }
 }
 
@@ -108,7 +108,7 @@ export function getActivityMetric(
  * primary.
  */
 export function getLagBytesMetric(server: Server, snapshot: ServersSnapshot): ObservedMetric {
-  const written = findSolePrimary(snapshot)?.standing.state.writeBytes ?? null;
+  const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;
   return extractMetric(server.state, "bytes", (state) => {
     if (!state.isInRecovery) return markNotApplicable(createMessage("postgresql/is-the-primary"));
     if (written === null) return createMessage("postgresql/no-primary-to-compare");
@@ -119,7 +119,7 @@ export function getLagBytesMetric(server: Server, snapshot: ServersSnapshot): Ob
 }
 
 export function getLagTimeMetric(server: Server): ObservedMetric {
-  if (server.standing.kind === "primary")
+  if (server.memberState.kind === "primary")
     return extractMetric(server.state, "duration", () => markNotApplicable(createMessage("postgresql/is-the-primary")));
   return extractMetric(server.replay, "duration", ({ lagMs }) => lagMs ?? createMessage("postgresql/lag-time-unknown"));
 }

@@ -24,7 +24,7 @@ export const postgresqlPreflight: PreflightSupport<ServersSnapshot> = {
     const { member } = primary;
     const killed = disconnectStandbys(kill(primary), now, primary);
     const [successor, ...others] = listStandbys(now).filter(
-      ({ standing }) => findUpstreamServer(standing.state, now.servers) === primary,
+      ({ memberState }) => findUpstreamServer(memberState.state, now.servers) === primary,
     );
     const outages = [
       ...standbysDown,
@@ -42,7 +42,7 @@ export const postgresqlPreflight: PreflightSupport<ServersSnapshot> = {
     if (successor === undefined) return outages;
     const afterFailover = {
       scenario: createMessage("discover/scenario.after-failover", { member, successor: successor.member }),
-      snapshot: simulatePromotion(killed, successor.member, primary.standing.state),
+      snapshot: simulatePromotion(killed, successor.member, primary.memberState.state),
       recoveries: [
         ...rejoinActions.map((action) => ({ action, targets: [member] })),
         ...others.map((other) => ({ action: "postgresql/point-at-primary", targets: [other.member] })),
@@ -63,8 +63,8 @@ function disconnectStandbys<S extends ServersSnapshot>(snapshot: S, now: S, prim
       : [],
   );
   const servers = snapshot.servers.map((server): Server => {
-    if (server.standing.kind !== "standby") return { ...server, receivers: [] };
-    const before = server.standing.state;
+    if (server.memberState.kind !== "standby") return { ...server, receivers: [] };
+    const before = server.memberState.state;
     const isDirect = findUpstreamServer(before, now.servers) === primary;
     return replaceServerState(server, "standby", {
       ...before,
@@ -77,8 +77,8 @@ function disconnectStandbys<S extends ServersSnapshot>(snapshot: S, now: S, prim
 
 function simulatePromotion<S extends ServersSnapshot>(snapshot: S, member: string, oldPrimary: ServerState): S {
   const servers = snapshot.servers.map((server): Server => {
-    if (server.member !== member || server.standing.kind !== "standby") return server;
-    const { state } = server.standing;
+    if (server.member !== member || server.memberState.kind !== "standby") return server;
+    const { state } = server.memberState;
     return replaceServerState(server, "primary", {
       ...state,
       isInRecovery: false,
@@ -92,5 +92,5 @@ function simulatePromotion<S extends ServersSnapshot>(snapshot: S, member: strin
 }
 
 function replaceServerState(server: Server, kind: "primary" | "standby", state: ServerState): Server {
-  return { ...server, standing: { kind, state }, state: alterReading(server.state, () => state) };
+  return { ...server, memberState: { kind, state }, state: alterReading(server.state, () => state) };
 }

@@ -352,20 +352,20 @@ export interface PostgresqlProbes extends ServerProbes, Readonly<Record<string, 
 }
 
 export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): PostgresqlProbes {
-  const site = normalizeMemberConfig(storedConfig);
-  const { control, port, socketPort, configFile, fileAccount } = site.settings;
-  const dataDirectory = findHostDataDirectory(site);
+  const memberConfig = normalizeMemberConfig(storedConfig);
+  const { control, port, socketPort, configFile, fileAccount } = memberConfig.settings;
+  const dataDirectory = findHostDataDirectory(memberConfig);
   const asAccount = fileAccount === "" ? {} : { runAs: fileAccount };
   const read = (script: string): ProbeQuery => ({ kind: "read", script, ...asAccount });
   const settingFiles = [
-    configFile === "" ? null : findHostPath(site, configFile),
+    configFile === "" ? null : findHostPath(memberConfig, configFile),
     `${dataDirectory}/postgresql.auto.conf`,
   ];
   const service = parseServiceControl(control);
   // The path where `systemctl mask` creates its link. A `--runtime` mask is ignored because it does not survive a
   // reboot.
   const unitFile = service?.kind === "systemd" ? `/etc/systemd/system/${service.unit}` : "/nowhere";
-  const login = buildPostgresLogin(site);
+  const login = buildPostgresLogin(memberConfig);
   const sql = createSqlProbeFactory(login);
   return {
     state: sql(serverStateSql, parseServerState),
@@ -405,7 +405,7 @@ export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): Po
     rewindRoles: { ...sql(rewindRolesSql, parseNames), asked: "for-recoveries" },
     isLocalOnlyUser: { ...sql(localOnlyRoleSql, parseLocalOnlyRole), asked: "for-recoveries" },
     missingPrograms: {
-      ask: read(buildMissingProgramsScript(isInContainer(site) ? null : site.settings.binDirectory)),
+      ask: read(buildMissingProgramsScript(isInContainer(memberConfig) ? null : memberConfig.settings.binDirectory)),
       parse: parseMissingPrograms,
       asked: "for-recoveries",
     },

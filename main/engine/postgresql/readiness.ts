@@ -20,7 +20,7 @@ export function predictFailover(
     return { level: "watch", outcome: createMessage("postgresql/gone.refused"), notes };
   }
   // WAL that the candidate has received is safe even if it has not been replayed yet.
-  const [written, received] = [findSolePrimary(snapshot)?.standing.state.writeBytes ?? null, getReceivedWalPosition(candidate)];
+  const [written, received] = [findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null, getReceivedWalPosition(candidate)];
   const lossBytes = written === null || received === null ? null : Math.max(0, written - received);
   const isRisky = failoverAction.plan(simulated, candidate.member).risk === "R3";
   return {
@@ -38,12 +38,12 @@ export function predictFailover(
 /** Simulates a snapshot in which the given servers are stopped and their standbys no longer stream. */
 function simulateStoppedServers(snapshot: ServersSnapshot, stoppedMembers: ReadonlySet<string>): ServersSnapshot {
   const servers = snapshot.servers.map((server): Server => {
-    const { standing, member } = server;
-    if (stoppedMembers.has(member)) return { ...server, standing: { kind: "stopped" } };
-    if (standing.kind !== "standby") return server;
-    const source = findUpstreamServer(standing.state, snapshot.servers);
+    const { memberState, member } = server;
+    if (stoppedMembers.has(member)) return { ...server, memberState: { kind: "stopped" } };
+    if (memberState.kind !== "standby") return server;
+    const source = findUpstreamServer(memberState.state, snapshot.servers);
     if (source !== null && !stoppedMembers.has(source.member)) return server;
-    return { ...server, standing: { ...standing, state: { ...standing.state, receiver: null } } };
+    return { ...server, memberState: { ...memberState, state: { ...memberState.state, receiver: null } } };
   });
   return { ...snapshot, servers };
 }

@@ -73,8 +73,8 @@ export function buildPostgresLogin({ settings }: PostgresqlMemberConfig): Postgr
 }
 
 /** Adds the `systemd:` prefix to a `control` value from earlier versions, which stored only the unit name. */
-export function normalizeMemberConfig(site: PostgresqlMemberConfig): PostgresqlMemberConfig {
-  const { control } = site.settings;
-  if (control === pgCtlControl || parseServiceControl(control) !== null) return site;
-  return { ...site, settings: { ...site.settings, control: `systemd:${control}` } };
+export function normalizeMemberConfig(memberConfig: PostgresqlMemberConfig): PostgresqlMemberConfig {
+  const { control } = memberConfig.settings;
+  if (control === pgCtlControl || parseServiceControl(control) !== null) return memberConfig;
+  return { ...memberConfig, settings: { ...memberConfig.settings, control: `systemd:${control}` } };
 }

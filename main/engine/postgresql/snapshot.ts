@@ -23,11 +23,11 @@ export type PostgresqlMemberState =
   | NotServingState;
 
 export interface Server extends ServerSlotUsage, ServerAddresses {
-  readonly site: PostgresqlMemberConfig;
+  readonly memberConfig: PostgresqlMemberConfig;
   readonly member: string;
   readonly node: string;
   readonly reachability: Reachability;
-  readonly standing: PostgresqlMemberState;
+  readonly memberState: PostgresqlMemberState;
   readonly state: Reading<ServerState>;
   readonly replication: Reading<readonly Replica[]>;
   readonly prepared: Reading<readonly PreparedTransaction[]>;
@@ -84,12 +84,12 @@ export interface ServersSnapshot {
 type Readings = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
 
 export function buildServersSnapshot(members: readonly Readings[]): ServersSnapshot {
-  const all = members.map((one) => ({ ...one, site: normalizeMemberConfig(one.site) }));
+  const all = members.map((one) => ({ ...one, memberConfig: normalizeMemberConfig(one.memberConfig) }));
   const findFirstEntry = (one: Readings): Readings => all.find((other) => isSameServer(other, one)) ?? one;
   const distinct = all.filter((one) => findFirstEntry(one) === one);
   const serverAddresses = distinct.map((one) => ({
-    member: one.site.member,
-    sites: all.filter((other) => findFirstEntry(other) === one).map(({ site }) => site),
+    member: one.memberConfig.member,
+    sites: all.filter((other) => findFirstEntry(other) === one).map(({ memberConfig }) => memberConfig),
     addresses: one.readings.addresses,
   }));
   const receivers = distinct.flatMap((one) => findActiveSender(one, serverAddresses));
@@ -97,13 +97,13 @@ export function buildServersSnapshot(members: readonly Readings[]): ServersSnaps
     servers: distinct.map((one, at) =>
       buildServer(
         one,
-        receivers.filter(({ from }) => from === one.site.member).map(({ member }) => member),
+        receivers.filter(({ from }) => from === one.memberConfig.member).map(({ member }) => member),
         serverAddresses[at]?.sites ?? [],
       ),
     ),
     aliases: all
       .filter((one) => findFirstEntry(one) !== one)
-      .map((one) => ({ member: one.site.member, node: one.site.node, of: findFirstEntry(one).site.member })),
+      .map((one) => ({ member: one.memberConfig.member, node: one.memberConfig.node, of: findFirstEntry(one).memberConfig.member })),
   };
 }
 
@@ -120,7 +120,7 @@ function isSameServer(one: Readings, other: Readings): boolean {
   return (
     own.value.systemIdentifier === otherState.value.systemIdentifier &&
     own.value.startedAt === otherState.value.startedAt &&
-    one.site.settings.dataDirectory === other.site.settings.dataDirectory &&
+    one.memberConfig.settings.dataDirectory === other.memberConfig.settings.dataDirectory &&
     (ownProcess === null || otherProcess === null || ownProcess === otherProcess)
   );
 }
@@ -131,16 +131,16 @@ function getPostmasterPid({ readings: { liveness } }: Readings): number | null {
 
 /** Finds the member from which a standby has received WAL or a keepalive since the previous poll. */
 function findActiveSender(
-  { site, readings, previous }: Readings,
+  { memberConfig, readings, previous }: Readings,
   serverAddresses: readonly (ServerAddresses & { readonly member: string })[],
 ): readonly { readonly member: string; readonly from: string }[] {
   const { state, replay } = readings;
   if (state.kind !== "value" || state.value.receiver === null || previous === undefined) return [];
-  const others = serverAddresses.filter(({ member }) => member !== site.member);
+  const others = serverAddresses.filter(({ member }) => member !== memberConfig.member);
   const from = findServerByAddress(others, getUpstreamAddress(state.value))?.member;
   const hasHeard = hasIncreased(previous.replay, replay, ({ heardAt }) => heardAt);
   const hasReceived = hasIncreased(previous.state, state, ({ receiveBytes }) => receiveBytes);
-  return from !== undefined && (hasHeard || hasReceived) ? [{ member: site.member, from }] : [];
+  return from !== undefined && (hasHeard || hasReceived) ? [{ member: memberConfig.member, from }] : [];
 }
 
 function hasIncreased<T>(before: Reading<T>, now: Reading<T>, of: (value: T) => number | null): boolean {
@@ -150,18 +150,18 @@ function hasIncreased<T>(before: Reading<T>, now: Reading<T>, of: (value: T) => 
 }
 
 function buildServer(
-  { site, reachability, readings, previous }: Readings,
+  { memberConfig, reachability, readings, previous }: Readings,
   receivers: readonly string[],
   sites: readonly PostgresqlMemberConfig[],
 ): Server {
   const previousState = previous?.state.kind === "value" ? previous.state.value : null;
   return {
-    site,
+    memberConfig,
     sites,
-    member: site.member,
-    node: site.node,
+    member: memberConfig.member,
+    node: memberConfig.node,
     reachability,
-    standing: computeMemberState(site.member, readings, previous, receivers),
+    memberState: computeMemberState(memberConfig.member, readings, previous, receivers),
     ...readings,
     lastState: readings.state.kind === "value" ? readings.state.value : previousState,
     previousState,
@@ -224,17 +224,17 @@ export function explainMissingReceiver({ activity }: ServerState): Message {
 
 export function listPrimaries({
   servers,
-}: ServersSnapshot): readonly (Server & { standing: PostgresqlMemberState & { kind: "primary" } })[] {
+}: ServersSnapshot): readonly (Server & { memberState: PostgresqlMemberState & { kind: "primary" } })[] {
   return servers.filter(
-    (server): server is Server & { standing: PostgresqlMemberState & { kind: "primary" } } => server.standing.kind === "primary",
+    (server): server is Server & { memberState: PostgresqlMemberState & { kind: "primary" } } => server.memberState.kind === "primary",
   );
 }
 
 export function listStandbys({
   servers,
-}: ServersSnapshot): readonly (Server & { standing: PostgresqlMemberState & { kind: "standby" } })[] {
+}: ServersSnapshot): readonly (Server & { memberState: PostgresqlMemberState & { kind: "standby" } })[] {
   return servers.filter(
-    (server): server is Server & { standing: PostgresqlMemberState & { kind: "standby" } } => server.standing.kind === "standby",
+    (server): server is Server & { memberState: PostgresqlMemberState & { kind: "standby" } } => server.memberState.kind === "standby",
   );
 }
 
@@ -255,10 +255,10 @@ export function isPrimaryAtConnectionLimit({ state, liveness }: Server): boolean
  * Returns true for a primary that is starting up or shutting down: it rejects connections for that reason and has no
  * standby.signal.
  */
-export function isPrimaryStartingOrStopping({ standing, liveness }: Server): boolean {
+export function isPrimaryStartingOrStopping({ memberState, liveness }: Server): boolean {
   return (
-    standing.kind === "refusing" &&
-    (standing.reason.code === "wire/starting-up" || standing.reason.code === "wire/shutting-down") &&
+    memberState.kind === "refusing" &&
+    (memberState.reason.code === "wire/starting-up" || memberState.reason.code === "wire/shutting-down") &&
     liveness.kind === "value" &&
     !liveness.value.isDirectoryClosed &&
     liveness.value.standbyMark === null
@@ -266,7 +266,7 @@ export function isPrimaryStartingOrStopping({ standing, liveness }: Server): boo
 }
 
 /** Returns the primary, or null if there is none or more than one. */
-export function findSolePrimary(snapshot: ServersSnapshot): (Server & { standing: PostgresqlMemberState & { kind: "primary" } }) | null {
+export function findSolePrimary(snapshot: ServersSnapshot): (Server & { memberState: PostgresqlMemberState & { kind: "primary" } }) | null {
   const primaries = listPrimaries(snapshot);
   return primaries.length === 1 ? (primaries[0] ?? null) : null;
 }
@@ -291,13 +291,13 @@ export function wasStandby({ liveness }: Server): boolean {
  */
 export function detectUnmonitoredPrimary(snapshot: ServersSnapshot): Message | null {
   const { servers } = snapshot;
-  const downServers = servers.filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung");
-  if (servers.some(({ standing }) => standing.kind === "primary") || downServers.some((one) => !wasStandby(one))) return null;
+  const downServers = servers.filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung");
+  if (servers.some(({ memberState }) => memberState.kind === "primary") || downServers.some((one) => !wasStandby(one))) return null;
   const streamingStandby = listStandbys(snapshot).find(
-    ({ standing: { state } }) => state.receiver?.status === "streaming" && findUpstreamServer(state, servers) === null,
+    ({ memberState: { state } }) => state.receiver?.status === "streaming" && findUpstreamServer(state, servers) === null,
   );
   if (streamingStandby !== undefined) {
-    const upstream = formatUpstreamName(streamingStandby.standing.state, servers);
+    const upstream = formatUpstreamName(streamingStandby.memberState.state, servers);
     return createMessage("postgresql/fed-from-elsewhere", { member: streamingStandby.member, upstream });
   }
   return downServers[0] === undefined ? null : createMessage("postgresql/was-standby", { member: downServers[0].member });
@@ -308,9 +308,9 @@ export function detectUnmonitoredPrimary(snapshot: ServersSnapshot): Message | n
  * received position is null until the standby connects, and can then be the start of a segment that was already partly
  * replayed.
  */
-export function getReceivedWalPosition({ standing }: Server): number | null {
-  if (standing.kind !== "standby") return null;
-  const { receiveBytes, replayBytes } = standing.state;
+export function getReceivedWalPosition({ memberState }: Server): number | null {
+  if (memberState.kind !== "standby") return null;
+  const { receiveBytes, replayBytes } = memberState.state;
   return receiveBytes === null || replayBytes === null
     ? (receiveBytes ?? replayBytes)
     : Math.max(receiveBytes, replayBytes);
@@ -373,7 +373,7 @@ export function findUpstreamServer(state: ServerState, servers: readonly Server[
   const listed = listUpstreamAddresses(state).map((address) => findServerByAddress(others, address));
   // With several hosts, libpq connects to the primary, so choose the entry that is not and was not a standby.
   const isOrWasPrimary = (server: Server | null): boolean =>
-    server !== null && server.standing.kind !== "standby" && !wasStandby(server);
+    server !== null && server.memberState.kind !== "standby" && !wasStandby(server);
   return (listed.length === 1 ? listed[0] : listed.find(isOrWasPrimary)) ?? null;
 }
 
@@ -407,9 +407,9 @@ export function formatUpstreamName(state: ServerState, servers: readonly Server[
  * Returns the slot that a server is configured to use. The result is empty if it uses none, and null if that is
  * unknown.
  */
-export function getConfiguredSlot({ standing, liveness }: Server): string | null {
-  if (standing.kind === "primary") return "";
-  if (standing.kind === "standby") return standing.state.primarySlotName;
+export function getConfiguredSlot({ memberState, liveness }: Server): string | null {
+  if (memberState.kind === "primary") return "";
+  if (memberState.kind === "standby") return memberState.state.primarySlotName;
   return liveness.kind === "value" && liveness.value.kind === "not-running" ? liveness.value.slotName : null;
 }
 
@@ -421,8 +421,8 @@ export function isLeftoverSlot({ servers }: ServersSnapshot, standby: Server, sl
   if (slot.isActive || slot.isSynced || slot.walStatus === null || slot.walStatus === "lost") return false;
   return !servers.some(
     (other) =>
-      other.standing.kind === "standby" &&
-      other.standing.state.primarySlotName === slot.name &&
-      findUpstreamServer(other.standing.state, servers) === standby,
+      other.memberState.kind === "standby" &&
+      other.memberState.state.primarySlotName === slot.name &&
+      findUpstreamServer(other.memberState.state, servers) === standby,
   );
 }

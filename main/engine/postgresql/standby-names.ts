@@ -27,7 +27,7 @@ export function chooseStandbyName(server: Server, primary: Server, servers: read
   const listed = [server.member, findStandbyName(server)].find((name) => isListedAsSynchronous(setting, name));
   if (listed !== undefined) return listed;
   // A standby that is not in `synchronous_standby_names` keeps its name, so it stays asynchronous.
-  if (server.standing.kind === "standby") return findStandbyName(server);
+  if (server.memberState.kind === "standby") return findStandbyName(server);
   if (server.liveness.kind === "value" && server.liveness.value.standbyMark !== null) return server.member;
   const listUnused = (others: readonly Server[]): readonly string[] =>
     listSynchronousNames(setting).filter(

@@ -50,10 +50,10 @@ const maxAheadBytes = 64 << 20;
  * must be a writable clone of the primary, with the same identifier and timeline.
  */
 export function listStandbysOfClones(snapshot: ServersSnapshot): readonly Server[] {
-  const written = findSolePrimary(snapshot)?.standing.state.writeBytes ?? null;
+  const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;
   if (written === null) return [];
   return listStandbys(snapshot).filter(
     (one) =>
-      findUpstreamServer(one.standing.state, snapshot.servers) === null && (getReceivedWalPosition(one) ?? 0) - written > maxAheadBytes,
+      findUpstreamServer(one.memberState.state, snapshot.servers) === null && (getReceivedWalPosition(one) ?? 0) - written > maxAheadBytes,
   );
 }

@@ -14,16 +14,16 @@ export function computePostgresqlTolerance(snapshot: ServersSnapshot): readonly 
   const evidence = snapshot.servers.map((server) => server.state.evidence.id);
   if (hasNoPrimary(snapshot)) return [buildServiceTolerance(listStandbys(snapshot).length, null, evidence)];
   const candidates =
-    primary === null || listStandbys(snapshot).some(({ standing }) => standing.state.activity === null)
+    primary === null || listStandbys(snapshot).some(({ memberState }) => memberState.state.activity === null)
       ? null
-      : listStandbys(snapshot).filter(({ standing }) => isStreamingFrom(standing.state, primary.standing.state)).length -
+      : listStandbys(snapshot).filter(({ memberState }) => isStreamingFrom(memberState.state, primary.memberState.state)).length -
         listStandbysOfClones(snapshot).length;
   const service = buildServiceTolerance(candidates === null ? null : candidates + 1, primary?.node ?? null, evidence);
-  const awaited = primary === null ? null : getSynchronousRequirement(primary.standing.state);
+  const awaited = primary === null ? null : getSynchronousRequirement(primary.memberState.state);
   if (primary === null || awaited === null) return [service];
   const { needs } = awaited;
   const has =
-    primary.replication.kind === "value" && primary.standing.state.activity !== null
+    primary.replication.kind === "value" && primary.memberState.state.activity !== null
       ? primary.replication.value.filter(({ state, syncState }) => state === "streaming" && syncState !== "async")
           .length
       : null;

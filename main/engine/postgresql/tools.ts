@@ -23,12 +23,12 @@ export function findHostPath({ settings }: PostgresqlMemberConfig, path: string)
 /**
  * Returns the data directory's path on the host. Discovery rejects containers whose data directory is not on a volume.
  */
-export function findHostDataDirectory(site: PostgresqlMemberConfig): string {
-  return findHostPath(site, site.settings.dataDirectory) ?? "/nonexistent";
+export function findHostDataDirectory(memberConfig: PostgresqlMemberConfig): string {
+  return findHostPath(memberConfig, memberConfig.settings.dataDirectory) ?? "/nonexistent";
 }
 
 /** The host account that may change the data directory. A container's user need not exist on the host. */
-export function findHostAccount(site: PostgresqlMemberConfig): string {
-  const container = findContainer(parseServiceControl(site.settings.control));
-  return container === null ? site.settings.account : "root";
+export function findHostAccount(memberConfig: PostgresqlMemberConfig): string {
+  const container = findContainer(parseServiceControl(memberConfig.settings.control));
+  return container === null ? memberConfig.settings.account : "root";
 }

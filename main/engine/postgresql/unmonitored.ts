@@ -48,7 +48,7 @@ function hasAddress({ addresses, sites }: Server, { clientAddress }: Replica): b
   );
 }
 
-function mayStreamFrom({ standing }: Server, source: Server, servers: readonly Server[]): boolean {
-  if (standing.kind !== "standby") return standing.kind !== "stopped" && standing.kind !== "primary";
-  return (findUpstreamServer(standing.state, servers) ?? source) === source;
+function mayStreamFrom({ memberState }: Server, source: Server, servers: readonly Server[]): boolean {
+  if (memberState.kind !== "standby") return memberState.kind !== "stopped" && memberState.kind !== "primary";
+  return (findUpstreamServer(memberState.state, servers) ?? source) === source;
 }

@@ -95,15 +95,15 @@ export interface RedisClusterProbes extends ServerProbes, Readonly<Record<string
   readonly saving: Probe<RdbSaveSettings>;
 }
 
-export function createRedisClusterProbes(site: RedisClusterMemberConfig): RedisClusterProbes {
+export function createRedisClusterProbes(memberConfig: RedisClusterMemberConfig): RedisClusterProbes {
   return {
-    ...createCommonRedisProbes(site),
-    nodes: createRedisCommandProbe(site, ["CLUSTER", "NODES"], parseClusterNodes),
-    state: createRedisCommandProbe(site, ["CLUSTER", "INFO"], parseClusterState),
-    settings: createRedisCommandProbe(site, ["CONFIG", "GET", "cluster-*"], parseClusterSettings, settingsIntervalMs),
-    replicas: createRedisCommandProbe(site, ["CLIENT", "LIST", "TYPE", "replica"], parseClientList),
-    slowCalls: createSlowLogProbe(site),
-    replicasNeeded: createMinReplicasProbe(site),
-    saving: createRdbSettingsProbe(site),
+    ...createCommonRedisProbes(memberConfig),
+    nodes: createRedisCommandProbe(memberConfig, ["CLUSTER", "NODES"], parseClusterNodes),
+    state: createRedisCommandProbe(memberConfig, ["CLUSTER", "INFO"], parseClusterState),
+    settings: createRedisCommandProbe(memberConfig, ["CONFIG", "GET", "cluster-*"], parseClusterSettings, settingsIntervalMs),
+    replicas: createRedisCommandProbe(memberConfig, ["CLIENT", "LIST", "TYPE", "replica"], parseClientList),
+    slowCalls: createSlowLogProbe(memberConfig),
+    replicasNeeded: createMinReplicasProbe(memberConfig),
+    saving: createRdbSettingsProbe(memberConfig),
   };
 }

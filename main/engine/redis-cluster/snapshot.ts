@@ -16,7 +16,7 @@ import { allSlots, formatSlotRanges, subtractSlotRanges, type KnownNode, type Sl
 import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
 export interface ClusterNode extends RedisServer {
-  readonly site: RedisClusterMemberConfig;
+  readonly memberConfig: RedisClusterMemberConfig;
   readonly nodes: Reading<readonly KnownNode[]>;
   readonly state: Reading<ClusterState>;
   readonly settings: Reading<ClusterSettings>;
@@ -53,13 +53,13 @@ export function buildRedisClusterSnapshot(members: readonly Readings[]): Cluster
 }
 
 function buildClusterNode(reported: Readings, all: readonly Readings[]): ClusterNode {
-  const { site, readings } = reported;
+  const { memberConfig, readings } = reported;
   const own = readings.nodes.kind === "value" ? (readings.nodes.value.find(({ isMyself }) => isMyself) ?? null) : null;
-  const id = own?.id ?? site.settings.nodeId;
+  const id = own?.id ?? memberConfig.settings.nodeId;
   return {
     ...readings,
     ...buildRedisServer("redis-cluster", reported, listPeersInContact(id, getPreviousPollTime(reported), all)),
-    site: migrateLegacyStartCommand(site),
+    memberConfig: migrateLegacyStartCommand(memberConfig),
     id,
     own,
   };
@@ -81,7 +81,7 @@ function listPeersInContact(id: string, sinceMs: number | null, all: readonly Re
         (before !== null && now !== null && now > before) || (isCopying && hasMasterContactSince(readings.info, sinceMs))
       );
     })
-    .map(({ site }) => site.member);
+    .map(({ memberConfig }) => memberConfig.member);
 }
 
 type ClusterView = NonNullable<ClusterSnapshot["leading"]>;

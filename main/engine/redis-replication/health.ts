@@ -48,7 +48,7 @@ export function listUnmonitoredMasters(snapshot: ReplicationSnapshot): readonly 
  */
 export function listUnmonitoredReplicas(snapshot: ReplicationSnapshot, source: ReplicationServer): readonly string[] {
   const listed = getReplicationInfo(source)?.replicas ?? [];
-  const matched = listed.map((replica) => findMemberByAddress(snapshot.servers, source.site, replica));
+  const matched = listed.map((replica) => findMemberByAddress(snapshot.servers, source.memberConfig, replica));
   const unmatched = listed.filter((_, index) => matched[index] === null);
   const unlisted = listFollowers(snapshot, source).filter((follower) => {
     const state = getReplicaState(follower);

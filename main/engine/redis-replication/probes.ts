@@ -37,20 +37,20 @@ function parseIsWritable(text: string): boolean {
   return parseRedisMap(`CONFIG GET ${readOnlySetting}`, text).get(readOnlySetting) === "no";
 }
 
-export function buildProbes(site: ReplicationMemberConfig): ReplicationProbes {
-  const announced = { ...site, settings: { ...site.settings, ...parseAddress(site.settings.announced) } };
+export function buildProbes(memberConfig: ReplicationMemberConfig): ReplicationProbes {
+  const announced = { ...memberConfig, settings: { ...memberConfig.settings, ...parseAddress(memberConfig.settings.announced) } };
   return {
-    ...createCommonRedisProbes(site),
-    slowCalls: createSlowLogProbe(site),
-    replicasNeeded: createMinReplicasProbe(site),
-    saving: createRdbSettingsProbe(site),
-    sentinelCount: createRedisCommandProbe(site, countSentinelsCommand, parseSentinelCount),
+    ...createCommonRedisProbes(memberConfig),
+    slowCalls: createSlowLogProbe(memberConfig),
+    replicasNeeded: createMinReplicasProbe(memberConfig),
+    saving: createRdbSettingsProbe(memberConfig),
+    sentinelCount: createRedisCommandProbe(memberConfig, countSentinelsCommand, parseSentinelCount),
     announcedPing: { ...createRedisCommandProbe(announced, ["PING"], (text) => parseStringReply("PING", text)), asked: "for-recoveries" },
     isWritableAsReplica: {
-      ...createRedisCommandProbe(site, ["CONFIG", "GET", readOnlySetting], parseIsWritable),
+      ...createRedisCommandProbe(memberConfig, ["CONFIG", "GET", readOnlySetting], parseIsWritable),
       asked: "for-recoveries",
     },
-    ...buildConfigProbes(site),
+    ...buildConfigProbes(memberConfig),
   };
 }
 

@@ -19,7 +19,7 @@ import { findContainer } from "../shared/control/container";
 import { getRedisServiceControl, findInternalPort, migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
 export interface ReplicationServer extends RedisServer {
-  readonly site: ReplicationMemberConfig;
+  readonly memberConfig: ReplicationMemberConfig;
   readonly sentinelCount: Reading<number>;
   readonly announcedPing: Reading<string>;
   readonly isWritableAsReplica: Reading<boolean>;
@@ -46,7 +46,7 @@ export function buildSnapshot(members: readonly ServerReadings[]): ReplicationSn
       const isRootConfig = rootConfig?.kind === "value";
       return {
         ...buildRedisServer("redis-replication", member, listReceivers(member, members)),
-        site: migrateLegacyStartCommand(member.site),
+        memberConfig: migrateLegacyStartCommand(member.memberConfig),
         slowCalls,
         replicasNeeded,
         saving,
@@ -54,7 +54,7 @@ export function buildSnapshot(members: readonly ServerReadings[]): ReplicationSn
         announcedPing,
         isWritableAsReplica: member.readings.isWritableAsReplica,
         config: (isRootConfig ? rootConfig : config) ?? null,
-        configAccount: isRootConfig || rootConfig === undefined ? "root" : member.site.settings.account,
+        configAccount: isRootConfig || rootConfig === undefined ? "root" : member.memberConfig.settings.account,
       };
     }),
   };
@@ -63,33 +63,33 @@ export function buildSnapshot(members: readonly ServerReadings[]): ReplicationSn
 /** Lists the replicas that received data from this server since the previous poll, which proves that it is not hung. */
 function listReceivers(member: ServerReadings, members: readonly ServerReadings[]): readonly string[] {
   return members
-    .filter(({ site, readings: { info } }) => {
+    .filter(({ memberConfig, readings: { info } }) => {
       const replication = info.kind === "value" ? info.value.replication : null;
       if (replication?.role !== "replica" || !hasMasterContactSince(info, getPreviousPollTime(member))) return false;
-      return findMemberByAddress(members, site, getMasterAddress(replication)) === member;
+      return findMemberByAddress(members, memberConfig, getMasterAddress(replication)) === member;
     })
-    .map(({ site }) => site.member);
+    .map(({ memberConfig }) => memberConfig.member);
 }
 
 /** Finds the member at an address that the server `from` reports. */
-export function findMemberByAddress<M extends { readonly site: ReplicationMemberConfig }>(
+export function findMemberByAddress<M extends { readonly memberConfig: ReplicationMemberConfig }>(
   members: readonly M[],
   from: ReplicationMemberConfig,
   reported: Address,
 ): M | null {
   const prefix = `${formatAddress(reported)}=`;
-  const resolved = members.map(({ site }) => site.settings.resolvedMaster).find((text) => text.startsWith(prefix));
+  const resolved = members.map(({ memberConfig }) => memberConfig.settings.resolvedMaster).find((text) => text.startsWith(prefix));
   const { host, port } = resolved === undefined ? reported : parseAddress(resolved.slice(prefix.length));
-  const matches = members.filter(({ site }) => {
-    const { node, settings } = site;
-    if (host === findContainer(getRedisServiceControl(site))?.address) return node === from.node && port === findInternalPort(site);
+  const matches = members.filter(({ memberConfig }) => {
+    const { node, settings } = memberConfig;
+    if (host === findContainer(getRedisServiceControl(memberConfig))?.address) return node === from.node && port === findInternalPort(memberConfig);
     const announced = parseAddress(settings.announced);
     if (port !== announced.port && port !== settings.port) return false;
     if (isLoopback(host)) return node === from.node;
     return [announced.host, node, settings.host, ...settings.addresses.split(" ")].includes(host);
   });
   // Docker's bridge has the same addresses on every host.
-  const nearest = matches.length > 1 ? matches.filter(({ site }) => site.node === from.node) : matches;
+  const nearest = matches.length > 1 ? matches.filter(({ memberConfig }) => memberConfig.node === from.node) : matches;
   return nearest.length === 1 ? (nearest[0] ?? null) : null;
 }
 
@@ -127,7 +127,7 @@ export function isFenced(server: ReplicationServer): boolean {
 export function findReplicationSource(snapshot: ReplicationSnapshot, replica: ReplicationServer): ReplicationServer | null {
   const state = getReplicaState(replica);
   if (state === null || isFenced(replica)) return null;
-  const matched = findMemberByAddress(snapshot.servers, replica.site, getMasterAddress(state));
+  const matched = findMemberByAddress(snapshot.servers, replica.memberConfig, getMasterAddress(state));
   if (matched !== null || !state.isLinkUp) return matched;
   // The address may be a proxy or a new host name, so identify the master by its replication ID.
   return listMasters(snapshot).find((master) => getReplicationInfo(master)?.replicationId === state.replicationId) ?? null;
@@ -159,7 +159,7 @@ export function isDownstream(snapshot: ReplicationSnapshot, replica: Replication
  */
 export function findReplicaInfoEntry(snapshot: ReplicationSnapshot, source: ReplicationServer, replica: ReplicationServer): ConnectedReplica | null {
   const listed = getReplicationInfo(source)?.replicas ?? [];
-  const matches = listed.filter((one) => findMemberByAddress(snapshot.servers, source.site, one) === replica);
+  const matches = listed.filter((one) => findMemberByAddress(snapshot.servers, source.memberConfig, one) === replica);
   return matches.length === 1 ? (matches[0] ?? null) : null;
 }
 

@@ -39,7 +39,7 @@ function buildDataServerMetrics(snapshot: SentinelSnapshot, one: DataServer): re
       }),
     },
     ...buildWorkloadMetrics("redis-sentinel", one),
-    { name: "redis-sentinel/figure.address", figure: createKnownMetric(one.site.settings.announced, "text", id) },
+    { name: "redis-sentinel/figure.address", figure: createKnownMetric(one.memberConfig.settings.announced, "text", id) },
   ];
 }
 

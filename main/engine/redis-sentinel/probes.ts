@@ -32,21 +32,21 @@ export interface RedisSentinelProbes extends ServerProbes, Readonly<Record<strin
   readonly quorum?: Probe<QuorumCheck>;
 }
 
-export function createSentinelProbes(site: SentinelMemberConfig): RedisSentinelProbes {
-  const both = createCommonRedisProbes(site);
-  const { kind, masterName } = site.settings;
+export function createSentinelProbes(memberConfig: SentinelMemberConfig): RedisSentinelProbes {
+  const both = createCommonRedisProbes(memberConfig);
+  const { kind, masterName } = memberConfig.settings;
   if (kind !== "sentinel")
     return {
       ...both,
-      slowCalls: createSlowLogProbe(site),
-      replicasNeeded: createMinReplicasProbe(site),
-      saving: createRdbSettingsProbe(site),
+      slowCalls: createSlowLogProbe(memberConfig),
+      replicasNeeded: createMinReplicasProbe(memberConfig),
+      saving: createRdbSettingsProbe(memberConfig),
     };
   return {
     ...both,
-    master: createRedisCommandProbe(site, ["SENTINEL", "MASTER", masterName], parseSentinelMaster),
-    replicas: createRedisCommandProbe(site, ["SENTINEL", "REPLICAS", masterName], parseSentinelReplicas),
-    sentinels: createRedisCommandProbe(site, ["SENTINEL", "SENTINELS", masterName], parseSentinelPeers),
-    quorum: createRedisCommandProbe(site, ["SENTINEL", "CKQUORUM", masterName], parseQuorumCheck),
+    master: createRedisCommandProbe(memberConfig, ["SENTINEL", "MASTER", masterName], parseSentinelMaster),
+    replicas: createRedisCommandProbe(memberConfig, ["SENTINEL", "REPLICAS", masterName], parseSentinelReplicas),
+    sentinels: createRedisCommandProbe(memberConfig, ["SENTINEL", "SENTINELS", masterName], parseSentinelPeers),
+    quorum: createRedisCommandProbe(memberConfig, ["SENTINEL", "CKQUORUM", masterName], parseQuorumCheck),
   };
 }

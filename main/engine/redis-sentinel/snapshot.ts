@@ -16,7 +16,7 @@ import type { QuorumCheck, SentinelMasterEntry, SentinelReplicaEntry, SentinelPe
 import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
 interface Member extends RedisServer {
-  readonly site: SentinelMemberConfig;
+  readonly memberConfig: SentinelMemberConfig;
 }
 
 export interface DataServer extends Member {
@@ -53,7 +53,7 @@ export function buildSentinelSnapshot(readings: readonly Readings[]): SentinelSn
 }
 
 function buildMember(read: Readings, all: readonly Readings[]): DataServer | Sentinel {
-  const shared = { ...buildRedisServer("redis-sentinel", read, listPeersInContact(read, all)), site: migrateLegacyStartCommand(read.site) };
+  const shared = { ...buildRedisServer("redis-sentinel", read, listPeersInContact(read, all)), memberConfig: migrateLegacyStartCommand(read.memberConfig) };
   const { master, replicas, sentinels, quorum, slowCalls = null, replicasNeeded = null, saving = null } = read.readings;
   if (master === undefined || replicas === undefined || sentinels === undefined || quorum === undefined)
     return { ...shared, kind: "data", slowCalls, replicasNeeded, saving };
@@ -67,7 +67,7 @@ function buildMember(read: Readings, all: readonly Readings[]): DataServer | Sen
 function listPeersInContact(read: Readings, all: readonly Readings[]): readonly string[] {
   const sinceMs = getPreviousPollTime(read);
   if (sinceMs === null) return [];
-  const { announced } = read.site.settings;
+  const { announced } = read.memberConfig.settings;
   const runId = getRunId(read.readings.info) ?? getRunId(read.previous?.info);
   const isThisMember = (one: { readonly address: string; readonly runId?: string }): boolean =>
     one.address === announced || (runId !== null && one.runId === runId);
@@ -85,7 +85,7 @@ function listPeersInContact(read: Readings, all: readonly Readings[]): readonly 
         (sentinels?.kind === "value" && sentinels.value.some((one) => hadRecentContact(sentinels, one)))
       );
     })
-    .map(({ site }) => site.member);
+    .map(({ memberConfig }) => memberConfig.member);
 }
 
 interface PeerContact {
@@ -104,7 +104,7 @@ function getRunId(info: Reading<RedisInfo> | undefined): string | null {
  * contacted since they started. Any other master address that a replica uses is resolved by replication ID.
  */
 function mapAddressesToMembers(data: readonly DataServer[], sentinels: readonly Sentinel[]): ReadonlyMap<string, string> {
-  const places = new Map(data.map(({ site, member }) => [site.settings.announced, member]));
+  const places = new Map(data.map(({ memberConfig, member }) => [memberConfig.settings.announced, member]));
   const byRunId = new Map(
     data.flatMap((one) => {
       const runId = getServerInfo(one)?.runId ?? one.before?.info.runId;
@@ -268,7 +268,7 @@ const downAfterMultiplier = 10;
 function passesSentinelSelection({ master, replicas }: Sentinel, server: DataServer): boolean {
   const replication = getReplicationInfo(server);
   if (master.kind !== "value" || replicas.kind !== "value" || replication?.role !== "replica") return false;
-  const { announced } = server.site.settings;
+  const { announced } = server.memberConfig.settings;
   const runId = getServerInfo(server)?.runId;
   const seen =
     replicas.value.find((one) => one.runId === runId) ?? replicas.value.find(({ address }) => address === announced);
@@ -295,7 +295,7 @@ export function countKnownSentinels({ sentinels }: SentinelSnapshot): number | n
 }
 
 export function listActiveSentinels({ sentinels }: SentinelSnapshot): readonly Sentinel[] {
-  return sentinels.filter((one) => one.standing.kind === "serving" && one.master.kind === "value");
+  return sentinels.filter((one) => one.memberState.kind === "serving" && one.master.kind === "value");
 }
 
 /** Returns true if the sentinel reports that it can reach both the quorum and a majority. */

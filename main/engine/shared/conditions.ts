@@ -26,7 +26,7 @@ export type ConditionBuilders<C> = { readonly [N in keyof C]: (...facts: Conditi
 
 interface ConditionSet<S, C> {
   readonly checks: C;
-  readonly holds: ConditionBuilders<C>;
+  readonly conditions: ConditionBuilders<C>;
   readonly judges: Readonly<Record<string, ConditionCheck<S>>>;
 }
 
@@ -44,7 +44,7 @@ export function defineConditions<S>(engine: MemberEngine) {
     ];
     return {
       checks,
-      holds: Object.fromEntries(entries.map(createBuilder)) as ConditionBuilders<C>,
+      conditions: Object.fromEntries(entries.map(createBuilder)) as ConditionBuilders<C>,
       judges: Object.fromEntries(entries.map(({ code, check }) => [code, check as unknown as ConditionCheck<S>])),
     };
   };

@@ -59,7 +59,7 @@ export function planMemberFencing(
   { lock, end, isDemotedByOthers }: FencingOptions = {},
 ): FencingPlan {
   const { member, node } = target;
-  const control = parseServiceControl(target.site.settings.control);
+  const control = parseServiceControl(target.memberConfig.settings.control);
   const keeper = target.keeper?.kind === "value" ? target.keeper.value : null;
   const isPlain = control === null || control.kind === "plain" || control.kind === "script";
   // If the permission is unknown, try anyway. The step runs before any promotion, so its failure is harmless.
@@ -92,16 +92,16 @@ export function planMemberFencing(
  * restart it. `keeper` is null if no service manager can be used.
  */
 function buildTerminateSteps(engine: MemberEngine, target: ProcessMember, keeper: ServiceControl | null): readonly Step[] {
-  const { member, node, site } = target;
+  const { member, node, memberConfig } = target;
   const isRead = target.keeper?.kind === "value";
   const pid = getHungPid(target);
-  const { account } = site.settings;
+  const { account } = memberConfig.settings;
   if (pid !== null)
     return [
       {
         title: createMessage(`${engine}/step.kill`, { member, pid }),
         node,
-        effect: keeper === null ? buildKillEffect(site.settings, pid) : createFenceEffect(keeper, account, pid),
+        effect: keeper === null ? buildKillEffect(memberConfig.settings, pid) : createFenceEffect(keeper, account, pid),
         changes: true,
         deadlineMs: killDeadlineMs,
         preconditions: [createMessage(`${engine}/holds.hung`, { member, pid })],
@@ -128,6 +128,6 @@ function buildTerminateSteps(engine: MemberEngine, target: ProcessMember, keeper
  * A container's user may map to a different account on the host, so only root is certain to be able to kill its
  * process.
  */
-function buildKillEffect({ control, account }: ProcessMember["site"]["settings"], pid: number): StepEffect {
+function buildKillEffect({ control, account }: ProcessMember["memberConfig"]["settings"], pid: number): StepEffect {
   return createKillEffect(null, findContainer(parseServiceControl(control)) === null ? account : "root", pid);
 }

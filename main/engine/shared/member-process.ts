@@ -75,8 +75,8 @@ export function isServiceResponse({ code }: Message): boolean {
 export interface ProcessMember {
   readonly member: string;
   readonly node: string;
-  readonly site: { readonly settings: { readonly control: string; readonly account: string } };
-  readonly standing: NotServingState | { readonly kind: string };
+  readonly memberConfig: { readonly settings: { readonly control: string; readonly account: string } };
+  readonly memberState: NotServingState | { readonly kind: string };
   readonly liveness: Reading<Liveness>;
   /** The service manager's state; read only by engines that replace one member with another. */
   readonly keeper?: Reading<ServiceManagerState>;
@@ -84,15 +84,15 @@ export interface ProcessMember {
 
 /** Lists the members whose state is unknown. Stopped and hung members have a known state. */
 export function listUnknownMembers<M extends ProcessMember>(members: readonly M[]): readonly M[] {
-  return members.filter(({ standing }) => isUnknownState(standing));
+  return members.filter(({ memberState }) => isUnknownState(memberState));
 }
 
-export function isUnknownState({ kind }: ProcessMember["standing"]): boolean {
+export function isUnknownState({ kind }: ProcessMember["memberState"]): boolean {
   return kind === "unseen" || kind === "refusing" || kind === "silent";
 }
 
-export function getHungPid({ standing }: ProcessMember): number | null {
-  return standing.kind === "hung" && "pid" in standing ? standing.pid : null;
+export function getHungPid({ memberState }: ProcessMember): number | null {
+  return memberState.kind === "hung" && "pid" in memberState ? memberState.pid : null;
 }
 
 /** The empty plan, used if the target is no longer in the snapshot. */
@@ -102,15 +102,15 @@ export const emptyPlannedSteps: PlannedSteps = { steps: [], warnings: [], assump
 export function createProcessChecks<S>(engine: MemberEngine, findMember: (now: S, member: string) => ProcessMember | null) {
   return {
     standing: (now: S, { member, standing }: MemberParams & { readonly standing: string }) => {
-      const is = `${engine}/role.${findMember(now, member)?.standing.kind ?? "unseen"}`;
+      const is = `${engine}/role.${findMember(now, member)?.memberState.kind ?? "unseen"}`;
       return is === standing ? null : createMessage(`${engine}/other-standing`, { member, standing: is });
     },
     stopped: (now: S, { member }: MemberParams) =>
-      findMember(now, member)?.standing.kind === "stopped" ? null : createMessage(`${engine}/not-proven-stopped`, { member }),
+      findMember(now, member)?.memberState.kind === "stopped" ? null : createMessage(`${engine}/not-proven-stopped`, { member }),
     /** The member is stopped, and its service manager is not about to start it. */
     keptDown: (now: S, { member }: MemberParams) => {
       const found = findMember(now, member);
-      if (found?.standing.kind !== "stopped") return createMessage(`${engine}/not-proven-stopped`, { member });
+      if (found?.memberState.kind !== "stopped") return createMessage(`${engine}/not-proven-stopped`, { member });
       const { keeper } = found;
       if (keeper?.kind !== "value") return keeper?.reason ?? createMessage(`${engine}/control-unknown`, { member });
       return keeper.value.isStarting ? createMessage(`${engine}/being-started`, { member }) : null;
@@ -129,8 +129,8 @@ export function createProcessChecks<S>(engine: MemberEngine, findMember: (now: S
 
 /** Returns the current role of each member as conditions, which every plan assumes. */
 export function listRoleAssumptions(engine: MemberEngine, members: readonly ProcessMember[]): readonly Condition[] {
-  return members.map(({ member, standing }) =>
-    createMessage(`${engine}/holds.standing`, { member, standing: `${engine}/role.${standing.kind}` }),
+  return members.map(({ member, memberState }) =>
+    createMessage(`${engine}/holds.standing`, { member, standing: `${engine}/role.${memberState.kind}` }),
   );
 }
 
@@ -140,13 +140,13 @@ export function listRoleAssumptions(engine: MemberEngine, members: readonly Proc
  */
 export function listControlBlockers(
   engine: MemberEngine,
-  { member, node, site, standing, liveness, keeper }: ProcessMember,
+  { member, node, memberConfig, memberState, liveness, keeper }: ProcessMember,
 ): readonly Message[] {
-  const control = parseServiceControl(site.settings.control);
+  const control = parseServiceControl(memberConfig.settings.control);
   if (control === null) return [createMessage(`${engine}/control-unknown`, { member })];
   const blockers = findControlBlockers(control, node);
   if (blockers.length > 0) return blockers;
-  if (liveness.kind !== "value" && !isUnknownState(standing))
+  if (liveness.kind !== "value" && !isUnknownState(memberState))
     return [createMessage(`${engine}/stop-not-seen`, { member, node }), liveness.reason];
   if (control.kind !== "systemd" || keeper?.kind !== "value" || !keeper.value.isMasked) return [];
   return [createMessage(`${engine}/is-masked`, { member, node, back: quoteShellArgs(["systemctl", "unmask", control.unit]) })];
@@ -164,10 +164,10 @@ interface ProcessConditions {
 }
 
 /** Creates the steps that stop, start and kill a member's process. */
-export function createProcessSteps(engine: MemberEngine, holds: ProcessConditions, { stopMs, startMs } = defaultTimeouts) {
+export function createProcessSteps(engine: MemberEngine, conditions: ProcessConditions, { stopMs, startMs } = defaultTimeouts) {
   const createStepTitle = (code: "step.stop" | "step.start" | "step.kill", facts: MemberParams | ProcessParams): Message =>
     createMessage(`${engine}/${code}`, { ...facts });
-  const getStartEffect = ({ site }: ProcessMember): StepEffect => createStartEffect(getControlOrDefault(engine, site), site.settings.account);
+  const getStartEffect = ({ memberConfig }: ProcessMember): StepEffect => createStartEffect(getControlOrDefault(engine, memberConfig), memberConfig.settings.account);
 
   /** The rollback of a stop or kill is always to start the member again. */
   const buildRestartRollback = (target: ProcessMember): Pick<Step, "takesBack" | "undo"> => ({
@@ -180,8 +180,8 @@ export function createProcessSteps(engine: MemberEngine, holds: ProcessCondition
       deadlineMs: startMs,
       preconditions: [],
       // The member may still be shutting down, so wait for it.
-      awaited: [holds.stopped(target.member)],
-      postconditions: [holds.runs(target.member)],
+      awaited: [conditions.stopped(target.member)],
+      postconditions: [conditions.runs(target.member)],
     },
   });
 
@@ -190,16 +190,16 @@ export function createProcessSteps(engine: MemberEngine, holds: ProcessCondition
     preconditions: readonly Condition[],
     postconditions: readonly Condition[] = [],
   ): Step => {
-    const { member, node, liveness, site } = target;
+    const { member, node, liveness, memberConfig } = target;
     const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
     return {
       title: createStepTitle("step.stop", { member }),
       node,
-      effect: createStopEffect(getControlOrDefault(engine, site), site.settings.account, pid),
+      effect: createStopEffect(getControlOrDefault(engine, memberConfig), memberConfig.settings.account, pid),
       changes: true,
       deadlineMs: stopMs,
       preconditions,
-      postconditions: [holds.stopped(member), ...postconditions],
+      postconditions: [conditions.stopped(member), ...postconditions],
       ...buildRestartRollback(target),
     };
   };
@@ -222,11 +222,11 @@ export function createProcessSteps(engine: MemberEngine, holds: ProcessCondition
   const endHung = (target: ProcessMember, pid: number): Step => ({
     title: createStepTitle("step.kill", { member: target.member, pid }),
     node: target.node,
-    effect: createKillEffect(getControlOrDefault(engine, target.site), target.site.settings.account, pid),
+    effect: createKillEffect(getControlOrDefault(engine, target.memberConfig), target.memberConfig.settings.account, pid),
     changes: true,
     deadlineMs: killDeadlineMs,
-    preconditions: [holds.hung({ member: target.member, pid })],
-    postconditions: [holds.ended({ member: target.member, pid })],
+    preconditions: [conditions.hung({ member: target.member, pid })],
+    postconditions: [conditions.ended({ member: target.member, pid })],
     ...buildRestartRollback(target),
   });
 
@@ -242,13 +242,13 @@ export function createProcessSteps(engine: MemberEngine, holds: ProcessCondition
     ): readonly Step[] => {
       const pid = getHungPid(target);
       const down =
-        target.standing.kind === "stopped" ? [] : [pid === null ? stop(target, preconditions) : endHung(target, pid)];
+        target.memberState.kind === "stopped" ? [] : [pid === null ? stop(target, preconditions) : endHung(target, pid)];
       return [...down, start(target, back)];
     },
   };
 }
 
 /** The fallback is never executed, because a member without a control method has a blocker and gets no plan. */
-function getControlOrDefault(engine: MemberEngine, { settings }: ProcessMember["site"]): ServiceControl {
+function getControlOrDefault(engine: MemberEngine, { settings }: ProcessMember["memberConfig"]): ServiceControl {
   return parseServiceControl(settings.control) ?? { kind: "systemd", unit: `${engine}.service` };
 }

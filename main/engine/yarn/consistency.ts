@@ -20,7 +20,7 @@ export function assessYarnConsistency(snapshot: YarnSnapshot): Consistency {
             says: createKnownMetric(member, "text", answer.evidence.id),
           })),
           ...snapshot.nodeManagers
-            .filter(({ standing }) => standing.kind === "running")
+            .filter(({ memberState }) => memberState.kind === "running")
             .map((one) => ({
               member: one.member,
               says: extractMetric(

@@ -132,13 +132,13 @@ interface ReportedPeers {
  * Queries a ResourceManager for its NodeManagers, or a NodeManager for its own name. A daemon that does not respond is
  * still added to the cluster.
  */
-async function queryPeers(ask: DiscoveryContext, site: YarnMemberConfig): Promise<ReportedPeers> {
-  const login = buildWebLogin(site);
+async function queryPeers(ask: DiscoveryContext, memberConfig: YarnMemberConfig): Promise<ReportedPeers> {
+  const login = buildWebLogin(memberConfig);
   try {
-    if (site.settings.kind === "nodemanager") {
+    if (memberConfig.settings.kind === "nodemanager") {
       const host = parseHostName(await ask.call({ kind: "http", login, method: "GET", path: "/ws/v1/node/info" }));
       return {
-        name: formatAddress({ host, port: parseAddress(site.settings.name, site.settings.httpPort).port }),
+        name: formatAddress({ host, port: parseAddress(memberConfig.settings.name, memberConfig.settings.httpPort).port }),
         peers: [],
         problems: [],
       };

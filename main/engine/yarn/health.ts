@@ -84,7 +84,7 @@ function createNodeManagerRule(
         if (active === null) return [];
         const evidence = [active.answer.evidence.id, active.gone.evidence.id];
         const found = findNodeManagerMember(snapshot, node);
-        const isDown = found?.standing.kind === "stopped" || found?.standing.kind === "hung";
+        const isDown = found?.memberState.kind === "stopped" || found?.memberState.kind === "hung";
         const facts = detect(node, isDown, snapshot);
         if (facts === null) return [];
         const subject: FindingSubject =
@@ -134,11 +134,11 @@ const rules: readonly Rule[] = [
   createClusterRule("yarn/NoNodeManager", "critical", ({ nodeManagers }, snapshot) => {
     // The ResourceManager lists a killed NodeManager as RUNNING for ten minutes.
     const isServing = (node: ListedNodeManager): boolean =>
-      node.state === "RUNNING" && !["stopped", "hung"].includes(findNodeManagerMember(snapshot, node)?.standing.kind ?? "");
+      node.state === "RUNNING" && !["stopped", "hung"].includes(findNodeManagerMember(snapshot, node)?.memberState.kind ?? "");
     return nodeManagers.some(isServing) ? null : { count: nodeManagers.length };
   }),
-  each("yarn/ResourceManagerStopped", "degraded", ({ kind, standing }) =>
-    kind === "resourcemanager" && standing.kind === "stopped" ? { of: "liveness" } : null,
+  each("yarn/ResourceManagerStopped", "degraded", ({ kind, memberState }) =>
+    kind === "resourcemanager" && memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
   each("yarn/NoZooKeeper", "degraded", (daemon) =>
     daemon.kind === "resourcemanager" && hasZooKeeperSession(daemon) === false ? {} : null,
@@ -166,10 +166,10 @@ const rules: readonly Rule[] = [
   createNodeManagerRule("yarn/NodeManagerEmptying", "watch", ({ state, containers }) =>
     state === "DECOMMISSIONING" ? { count: containers } : null,
   ),
-  each("yarn/NodeManagerStopped", "degraded", ({ kind, standing, member }, snapshot) => {
+  each("yarn/NodeManagerStopped", "degraded", ({ kind, memberState, member }, snapshot) => {
     // A decommissioned NodeManager is expected to shut down.
     const isDecommissioned = findListedNodeManager(snapshot, member)?.state === "DECOMMISSIONED";
-    return kind === "nodemanager" && standing.kind === "stopped" && !isDecommissioned ? { of: "liveness" } : null;
+    return kind === "nodemanager" && memberState.kind === "stopped" && !isDecommissioned ? { of: "liveness" } : null;
   }),
   {
     code: "yarn/ApplicationsWait",
@@ -208,9 +208,9 @@ const rules: readonly Rule[] = [
     return { queues: starved.map(({ name }) => name).join(", "), over: over.map(({ name }) => name).join(", ") };
   }),
   hung,
-  each("yarn/StillStarting", "degraded", ({ standing, liveness }) => {
+  each("yarn/StillStarting", "degraded", ({ memberState, liveness }) => {
     const ageMs = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.ageMs : null;
-    return standing.kind !== "starting" || ageMs === null || ageMs < startWatchMs ? null : { facts: { ageMs } };
+    return memberState.kind !== "starting" || ageMs === null || ageMs < startWatchMs ? null : { facts: { ageMs } };
   }),
   notRead,
   createUnmonitoredRule((snapshot: YarnSnapshot) => {
@@ -227,7 +227,7 @@ const rules: readonly Rule[] = [
     "yarn",
     ({ resourceManagers }) => resourceManagers,
     // Only the active ResourceManager reports inactive nodes and pending applications.
-    ({ standing, info, gone, waiting }) => [info, ...(standing.kind === "active" ? [gone, waiting] : [])],
+    ({ memberState, info, gone, waiting }) => [info, ...(memberState.kind === "active" ? [gone, waiting] : [])],
   ),
   keepsRestarting,
 ];

@@ -9,7 +9,7 @@ export function assessYarnFailureImpact(snapshot: YarnSnapshot, failedMembers: R
   if (active === null) return [];
   const resourceManagerImpacts = assessFailoverImpact("yarn", {
     leader: active.member,
-    copies: snapshot.resourceManagers.filter(({ standing }) => standing.kind === "standby").map(({ member }) => member),
+    copies: snapshot.resourceManagers.filter(({ memberState }) => memberState.kind === "standby").map(({ member }) => member),
     heirs: listFailoverCandidates(snapshot)
       .map(({ member }) => member)
       .filter((member) => !failedMembers.has(member)),

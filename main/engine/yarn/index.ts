@@ -26,7 +26,7 @@ import { yarnVersions } from "./versions";
 
 const addKerberosCheck = createKerberosWrapper(
   "yarn",
-  ({ resourceManagers }: YarnSnapshot) => resourceManagers.map(({ site }) => site),
+  ({ resourceManagers }: YarnSnapshot) => resourceManagers.map(({ memberConfig }) => memberConfig),
   ({ settings }) => ["rmadmin", "-getGroups", settings.account],
 );
 

@@ -26,12 +26,12 @@ export function listYarnMembers(snapshot: YarnSnapshot): readonly EngineMember[]
   }));
 }
 
-function buildResourceManagerMetrics({ answer, info, standing }: ResourceManager): readonly NamedMetric[] {
+function buildResourceManagerMetrics({ answer, info, memberState }: ResourceManager): readonly NamedMetric[] {
   /** Only the active ResourceManager has cluster-wide metrics. */
   const buildClusterMetric = (name: string, unit: MetricUnit, pick: (view: ResourceManagerView) => DisplayValue | Message): NamedMetric => ({
     name: `yarn/figure.${name}`,
     figure: extractMetric(answer, unit, (view) =>
-      standing.kind === "active" ? pick(view) : markNotApplicable(createMessage("yarn/only-active-tells")),
+      memberState.kind === "active" ? pick(view) : markNotApplicable(createMessage("yarn/only-active-tells")),
     ),
   });
   const buildMetric = (name: string, unit: MetricUnit, pick: (view: ResourceManagerView) => DisplayValue | Message): NamedMetric => ({

@@ -45,9 +45,9 @@ const maxResponseBytes = 16 << 20;
 
 const pendingAppsPath = "apps?states=NEW,NEW_SAVING,SUBMITTED,ACCEPTED&limit=100";
 
-export function createYarnProbes(site: YarnMemberConfig): YarnProbes {
-  const kind = getDaemonKind(site);
-  const process = { name: "java", words: [mainClasses[kind]], control: site.settings.control };
+export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
+  const kind = getDaemonKind(memberConfig);
+  const process = { name: "java", words: [mainClasses[kind]], control: memberConfig.settings.control };
   const createHttpProbe = <T>(call: HttpCall, parse: (text: string) => T): Probe<T> => ({
     ask: call,
     parse,
@@ -55,30 +55,30 @@ export function createYarnProbes(site: YarnMemberConfig): YarnProbes {
     maxBytes: maxResponseBytes,
   });
   const createRestProbe = <T>(path: string, parse: (text: string) => T): Probe<T> =>
-    createHttpProbe({ kind: "http", login: buildWebLogin(site), method: "GET", path: `/ws/v1/cluster/${path}` }, parse);
+    createHttpProbe({ kind: "http", login: buildWebLogin(memberConfig), method: "GET", path: `/ws/v1/cluster/${path}` }, parse);
   const shared = {
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
-    activity: createActivityProbe(process, site.settings.port),
-    keeper: createServiceManagerProbe(site.settings.control),
+    activity: createActivityProbe(process, memberConfig.settings.port),
+    keeper: createServiceManagerProbe(memberConfig.settings.control),
   } as const;
   switch (kind) {
     case "resourcemanager":
       return {
         ...shared,
-        resourceManager: createHttpProbe(buildJmxRequest(buildWebLogin(site)), parseResourceManager),
+        resourceManager: createHttpProbe(buildJmxRequest(buildWebLogin(memberConfig)), parseResourceManager),
         info: createRestProbe("info", parseClusterInfo),
         gone: createRestProbe("nodes?states=LOST,DECOMMISSIONED,SHUTDOWN,REBOOTED", parseInactiveNodeManagers),
         waiting: createRestProbe(pendingAppsPath, parsePendingApplications),
         waitingEarlier: { ...createRestProbe(pendingAppsPath, parsePendingApplications), everyMs: 15 * 60_000, asked: "in-cycles" },
-        ...(site.settings.excludeFile !== "" && { excluded: createExcludeFileProbe("yarn", site.settings.excludeFile) }),
-        zooKeepers: createConnectionsProbe("yarn", site.settings.zooKeeperPort),
+        ...(memberConfig.settings.excludeFile !== "" && { excluded: createExcludeFileProbe("yarn", memberConfig.settings.excludeFile) }),
+        zooKeepers: createConnectionsProbe("yarn", memberConfig.settings.zooKeeperPort),
         addresses: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses, everyMs: 60_000 },
       };
     case "nodemanager":
       return {
         ...shared,
-        nodeManager: createHttpProbe(buildJmxRequest(buildWebLogin(site)), parseNodeManager),
-        follows: createConnectionsProbe("yarn", site.settings.trackerPort),
+        nodeManager: createHttpProbe(buildJmxRequest(buildWebLogin(memberConfig)), parseNodeManager),
+        follows: createConnectionsProbe("yarn", memberConfig.settings.trackerPort),
       };
   }
 }

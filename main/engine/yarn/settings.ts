@@ -55,16 +55,16 @@ export function getDaemonKind({ settings: { kind } }: YarnMemberConfig): DaemonK
   return kind === "resourcemanager" ? kind : "nodemanager";
 }
 
-export function buildWebLogin(site: YarnMemberConfig): HttpLogin {
-  const { host, httpPort } = site.settings;
+export function buildWebLogin(memberConfig: YarnMemberConfig): HttpLogin {
+  const { host, httpPort } = memberConfig.settings;
   return {
-    service: serviceNames[getDaemonKind(site)],
+    service: serviceNames[getDaemonKind(memberConfig)],
     target: { kind: "tcp", host, port: httpPort },
-    tls: getTlsOptions(site.settings),
+    tls: getTlsOptions(memberConfig.settings),
   };
 }
 
-export function buildRpcLogin(site: YarnMemberConfig): HadoopLogin {
-  const { host, port, account } = site.settings;
-  return { service: serviceNames[getDaemonKind(site)], target: { kind: "tcp", host, port }, user: account };
+export function buildRpcLogin(memberConfig: YarnMemberConfig): HadoopLogin {
+  const { host, port, account } = memberConfig.settings;
+  return { service: serviceNames[getDaemonKind(memberConfig)], target: { kind: "tcp", host, port }, user: account };
 }

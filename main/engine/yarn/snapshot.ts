@@ -62,7 +62,7 @@ export function buildYarnSnapshot(members: readonly Readings[]): YarnSnapshot {
     // If a host has several NodeManagers, its host name maps to the first one.
     byListedName: new Map(
       nodeManagers.toReversed().flatMap((one) => {
-        const { name } = one.site.settings;
+        const { name } = one.memberConfig.settings;
         return [name, parseAddress(name, 0).host].map((key) => [key, one] as const);
       }),
     ),
@@ -70,7 +70,7 @@ export function buildYarnSnapshot(members: readonly Readings[]): YarnSnapshot {
 }
 
 function buildDaemon(read: Readings): readonly YarnDaemon[] {
-  const { site, reachability, readings, previous } = read;
+  const { memberConfig, reachability, readings, previous } = read;
   const {
     resourceManager,
     info,
@@ -91,16 +91,16 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
   // A ResourceManager whose role was not read may be active or standby.
   const isRoleUnread = resourceManager?.kind === "value" && state === null;
   const daemon = {
-    site,
-    member: site.member,
-    node: site.node,
+    memberConfig,
+    member: memberConfig.member,
+    node: memberConfig.node,
     reachability,
-    standing: isRoleUnread
+    memberState: isRoleUnread
       ? ({
           kind: "refusing",
           reason: info === undefined || info.kind === "value" ? createMessage("probe/not-told") : info.reason,
         } as const)
-      : getDaemonState("yarn", site.member, answer, state, witnesses),
+      : getDaemonState("yarn", memberConfig.member, answer, state, witnesses),
     liveness,
     keeper,
     keepsRestarting: isCrashLooping(previous?.liveness, liveness),
@@ -157,7 +157,7 @@ function measureWaits(
 /** Returns true if only one ResourceManager is configured. */
 export function hasSingleResourceManager({ resourceManagers }: YarnSnapshot): boolean {
   return (
-    resourceManagers.length === 1 && resourceManagers.every(({ site }) => !site.settings.resourceManagers.includes(","))
+    resourceManagers.length === 1 && resourceManagers.every(({ memberConfig }) => !memberConfig.settings.resourceManagers.includes(","))
   );
 }
 
@@ -170,7 +170,7 @@ export function findResourceManager({ resourceManagers }: YarnSnapshot, member: 
 }
 
 export function listActiveResourceManagers({ resourceManagers }: YarnSnapshot): readonly ResourceManager[] {
-  return resourceManagers.filter(({ standing }) => standing.kind === "active");
+  return resourceManagers.filter(({ memberState }) => memberState.kind === "active");
 }
 
 /** Returns the active ResourceManager, or null if there is none or more than one. */
@@ -198,7 +198,7 @@ export function hasZooKeeperSession({ info, zooKeepers }: ResourceManager): bool
 
 /** Lists the standby ResourceManagers that can take over automatically. */
 export function listFailoverCandidates({ resourceManagers }: YarnSnapshot): readonly ResourceManager[] {
-  return resourceManagers.filter((one) => one.standing.kind === "standby" && hasZooKeeperSession(one) === true);
+  return resourceManagers.filter((one) => one.memberState.kind === "standby" && hasZooKeeperSession(one) === true);
 }
 
 interface NodeManagerIndex {
@@ -248,7 +248,7 @@ function inferDecommissionedNodes(
 ): readonly ListedNodeManager[] {
   const hosts = excluded?.kind === "value" ? excluded.value : [];
   return nodeManagers
-    .map(({ site: { settings } }) => ({ name: settings.name, host: parseAddress(settings.name, 0).host }))
+    .map(({ memberConfig: { settings } }) => ({ name: settings.name, host: parseAddress(settings.name, 0).host }))
     .filter(({ host }) => hosts.includes(host) && !known.some((one) => one.host === host))
     .map((one) => ({
       ...one,
@@ -273,8 +273,8 @@ export function findListedNodeManager(snapshot: YarnSnapshot, member: string): L
 
 /** Lists the ResourceManagers that are in the configuration but not in the inventory. */
 export function listUnmonitoredResourceManagers({ daemons, resourceManagers }: YarnSnapshot): readonly string[] {
-  const configured = new Set(daemons.flatMap(({ site }) => site.settings.resourceManagers.split(",")));
-  const known = new Set(["", ...resourceManagers.map(({ site }) => site.settings.name)]);
+  const configured = new Set(daemons.flatMap(({ memberConfig }) => memberConfig.settings.resourceManagers.split(",")));
+  const known = new Set(["", ...resourceManagers.map(({ memberConfig }) => memberConfig.settings.name)]);
   // If the inventory has at least as many ResourceManagers, assume that they are the same ones under different names.
   return configured.size <= resourceManagers.length ? [] : [...configured].filter((name) => !known.has(name));
 }

@@ -64,9 +64,9 @@ function formatComparableList({ servers }: EnsembleSnapshot, own: ServerList): s
 
 /** A leader reports itself. A follower's leader is available only from the AdminServer. */
 function getReportedLeader(snapshot: EnsembleSnapshot, server: ZookeeperServer): ObservedMetric {
-  const { leader, standing, srvr } = server;
+  const { leader, memberState, srvr } = server;
   if (leader.kind === "value") return createKnownMetric(getServerName(snapshot, leader.value), "text", leader.evidence.id);
-  if (standing.kind === "leader") return createKnownMetric(server.member, "text", srvr.evidence.id);
+  if (memberState.kind === "leader") return createKnownMetric(server.member, "text", srvr.evidence.id);
   return createMissingMetric(srvr.kind === "value" ? createMessage("zookeeper/leader-untold") : srvr.reason, leader.evidence.id);
 }
 

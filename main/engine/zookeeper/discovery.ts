@@ -106,14 +106,14 @@ async function discoverServer(access: NodeAccess, ask: DiscoveryContext, process
   const found = buildServerSettings(ask, process, configured, file, given);
   const control = await findServerControl(access, process, { ...found, configArgument: first });
   const settings = { ...found, control: serializeControl(control) };
-  const site: ZookeeperMemberConfig = { member: "", node: access.node, settings };
+  const memberConfig: ZookeeperMemberConfig = { member: "", node: access.node, settings };
   try {
-    parseSrvr(await ask.call(buildFourLetterCall(site, "srvr")));
+    parseSrvr(await ask.call(buildFourLetterCall(memberConfig, "srvr")));
   } catch (error) {
     // A server that is not serving is still added to the cluster, and the error is shown with it.
     problems.push(ask.reasonOf(error));
   }
-  const servers = configured.servers.length > 0 ? configured.servers : await queryServerList(ask, site);
+  const servers = configured.servers.length > 0 ? configured.servers : await queryServerList(ask, memberConfig);
   const own = servers.find(({ id }) => id === settings.serverId);
   // Each server line is a cluster key. Lists that have diverged still share a line, so their servers are grouped into
   // one cluster and the mismatch can be reported. Lines with 0.0.0.0, common in containers, are skipped because they
@@ -146,9 +146,9 @@ async function readConfiguration(
   return { text: output.stdout, problem };
 }
 
-async function queryServerList(ask: DiscoveryContext, site: ZookeeperMemberConfig): Promise<readonly ListedServer[]> {
+async function queryServerList(ask: DiscoveryContext, memberConfig: ZookeeperMemberConfig): Promise<readonly ListedServer[]> {
   try {
-    return parseConf(await ask.call(buildFourLetterCall(site, "conf"))).servers;
+    return parseConf(await ask.call(buildFourLetterCall(memberConfig, "conf"))).servers;
   } catch (error) {
     // The error can be ignored, because the earlier `srvr` request already reported why the server does not respond.
     void error;

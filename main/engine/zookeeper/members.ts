@@ -16,23 +16,23 @@ export function listZookeeperMembers({ servers }: EnsembleSnapshot): readonly En
   }));
 }
 
-export function buildRoleMetric({ standing, measured, srvr, liveness }: ZookeeperServer): ObservedMetric {
-  switch (standing.kind) {
+export function buildRoleMetric({ memberState, measured, srvr, liveness }: ZookeeperServer): ObservedMetric {
+  switch (memberState.kind) {
     case "leader":
     case "follower":
     case "observer":
     case "standalone":
     case "read-only":
-      return createKnownMetric(`zookeeper/role.${standing.kind}`, "text", measured.evidence.id);
+      return createKnownMetric(`zookeeper/role.${memberState.kind}`, "text", measured.evidence.id);
     case "waiting":
       return createKnownMetric("zookeeper/role.waiting", "text", srvr.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`zookeeper/role.${standing.kind}`, "text", liveness.evidence.id);
+      return createKnownMetric(`zookeeper/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
-      return createMissingMetric(standing.reason, srvr.evidence.id);
+      return createMissingMetric(memberState.reason, srvr.evidence.id);
   }
 }
 
@@ -68,7 +68,7 @@ export function readServerMetric({ measured }: ZookeeperServer, unit: MetricUnit
 
 /** Only a leader has followers. */
 function buildSyncedFollowersMetric(server: ZookeeperServer): ObservedMetric {
-  return server.standing.kind === "leader"
+  return server.memberState.kind === "leader"
     ? readServerMetric(server, "count", "synced_followers")
     : extractMetric(server.measured, "count", () => markNotApplicable(createMessage("zookeeper/not-the-leader")));
 }

@@ -107,7 +107,7 @@ export interface SrvrStatus {
  * ```
  */
 export function parseSrvr(text: string): SrvrStatus {
-  const what = "the server's standing";
+  const what = "the server's state";
   const answer = checkResponse(what, text);
   const line = (name: string): string => {
     const value = new RegExp(`^${name}: (.*)$`, "m").exec(answer)?.[1];
@@ -284,13 +284,13 @@ export interface ZookeeperProbes extends Readonly<Record<string, Probe<unknown>>
 
 const snapshotEveryMs = 60_000;
 
-export function createZookeeperProbes(site: ZookeeperMemberConfig): ZookeeperProbes {
-  const word = <T>(name: string, parse: (text: string) => T): Probe<T> => ({
-    ask: buildFourLetterCall(site, name),
+export function createZookeeperProbes(memberConfig: ZookeeperMemberConfig): ZookeeperProbes {
+  const buildMessage = <T>(name: string, parse: (text: string) => T): Probe<T> => ({
+    ask: buildFourLetterCall(memberConfig, name),
     parse,
     deadlineMs: 3_000,
   });
-  const login = buildAdminLogin(site);
+  const login = buildAdminLogin(memberConfig);
   const createAdminProbe = <T>(command: string, parse: (text: string) => T, everyMs = 0): Probe<T> =>
     login === null
       ? {
@@ -305,7 +305,7 @@ export function createZookeeperProbes(site: ZookeeperMemberConfig): ZookeeperPro
           everyMs,
           deadlineMs: 3_000,
         };
-  const { control, configFile, configArgument } = site.settings;
+  const { control, configFile, configArgument } = memberConfig.settings;
   // Without a configuration file, only the main class identifies the process.
   const process = {
     name: "java",
@@ -313,16 +313,16 @@ export function createZookeeperProbes(site: ZookeeperMemberConfig): ZookeeperPro
     control,
   };
   return {
-    mntr: word("mntr", parseMntr),
-    srvr: word("srvr", parseSrvr),
-    conf: word("conf", parseConf),
-    ruok: word("ruok", parseRuok),
+    mntr: buildMessage("mntr", parseMntr),
+    srvr: buildMessage("srvr", parseSrvr),
+    conf: buildMessage("conf", parseConf),
+    ruok: buildMessage("ruok", parseRuok),
     monitor: createAdminProbe("monitor", parseMonitor),
     leader: createAdminProbe("leader", parseLeader),
     votingView: createAdminProbe("voting_view", parseVotingView),
     lastSnapshot: createAdminProbe("last_snapshot", parseLastSnapshot, snapshotEveryMs),
-    disk: { ask: buildDiskQuery(site, process), parse: parseOnDiskState },
+    disk: { ask: buildDiskQuery(memberConfig, process), parse: parseOnDiskState },
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
-    activity: createActivityProbe(process, site.settings.port),
+    activity: createActivityProbe(process, memberConfig.settings.port),
   };
 }

@@ -14,5 +14,5 @@ export const zookeeperVersions: VersionSupport<EnsembleSnapshot> = {
   // process, which works on any version.
   isVersionIndependent: (action, target, snapshot) =>
     action === "zookeeper/restart-server" &&
-    ["stopped", "hung", "waiting"].includes(findServer(snapshot, target)?.standing.kind ?? ""),
+    ["stopped", "hung", "waiting"].includes(findServer(snapshot, target)?.memberState.kind ?? ""),
 };

@@ -74,9 +74,9 @@ export function parseClientList(text: string): readonly ClientListEntry[] {
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => {
-      const word = (name: string): string => new RegExp(`(?:^| )${name}=(\\S*)`).exec(line)?.[1] ?? "";
-      const age = word("age");
+      const buildMessage = (name: string): string => new RegExp(`(?:^| )${name}=(\\S*)`).exec(line)?.[1] ?? "";
+      const age = buildMessage("age");
       if (!/^\d+$/.test(age)) throw new ParseError("a line of CLIENT LIST", line);
-      return { address: word("addr"), name: word("name"), ageSeconds: Number(age), outputBytes: Number(word("omem")) };
+      return { address: buildMessage("addr"), name: buildMessage("name"), ageSeconds: Number(age), outputBytes: Number(buildMessage("omem")) };
     });
 }

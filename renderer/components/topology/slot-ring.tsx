@@ -18,7 +18,7 @@ interface SlotRingProps {
 
 /** Shows slot ownership as a ring chart, with a table of the same data. */
 export function SlotRing({ map, members }: SlotRingProps): ReactElement {
-  const { word, said, language } = useTranslator();
+  const { t, said, language } = useTranslator();
   const show = useEvidence();
   const id = useId();
   const ring = buildSlotRing(map);
@@ -37,11 +37,11 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
   return (
     <Card withBorder className="card" bg="var(--raised)">
       <Title order={2} size="h4">
-        {word(map.name)}
+        {t(map.name)}
       </Title>
       {!map.complete && (
         <Alert color="orange" mt="xs">
-          {word("ui/incomplete")}
+          {t("ui/incomplete")}
         </Alert>
       )}
       <Group align="start" mt="sm" gap="xl" wrap="wrap">
@@ -50,7 +50,7 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
           width={210}
           height={210}
           role="img"
-          aria-label={word(isShare ? "ui/token-ring" : "ui/slot-ring", { owners: ring.owners.length })}
+          aria-label={t(isShare ? "ui/token-ring" : "ui/slot-ring", { owners: ring.owners.length })}
         >
           <defs>
             {Array.from({ length: fillPatternCount }, (_, look) => (
@@ -76,24 +76,24 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
           )}
           {ring.marks.map(({ key, path, state }) => (
             <path key={key} d={path} fill={`var(--mantine-color-${markColours[state]}-6)`}>
-              <title>{word(`ui/slots.${state}`)}</title>
+              <title>{t(`ui/slots.${state}`)}</title>
             </path>
           ))}
           <text textAnchor="middle" y="4" fontSize="15" fill="var(--mantine-color-text)">
             {formatUnit(isShare ? ring.owners.length : map.slotCount, "count", language)}
           </text>
           <text textAnchor="middle" y="18" fontSize="9" fill="var(--mantine-color-dimmed)">
-            {word(isShare ? "ui/ring-nodes" : "ui/slots")}
+            {t(isShare ? "ui/ring-nodes" : "ui/slots")}
           </text>
         </svg>
         <Stack gap="xs" flex={1} miw={320}>
           <Table verticalSpacing={4}>
             <Table.Thead>
               <Table.Tr>
-                <Table.Th>{word("ui/owner")}</Table.Th>
-                <Table.Th>{word("ui/role")}</Table.Th>
-                <Table.Th>{word(isShare ? "ui/ring-share" : "ui/slots")}</Table.Th>
-                {!isShare && <Table.Th>{word("ui/slot-ranges")}</Table.Th>}
+                <Table.Th>{t("ui/owner")}</Table.Th>
+                <Table.Th>{t("ui/role")}</Table.Th>
+                <Table.Th>{t(isShare ? "ui/ring-share" : "ui/slots")}</Table.Th>
+                {!isShare && <Table.Th>{t("ui/slot-ranges")}</Table.Th>}
               </Table.Tr>
             </Table.Thead>
             <Table.Tbody>
@@ -124,19 +124,19 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
           </Table>
           {map.marks.map(({ from, state, says }) => (
             <Text key={`${state} ${from}`} size="sm" fw={600}>
-              {word(`ui/slots.${state}`)}: {said(says)}
+              {t(`ui/slots.${state}`)}: {said(says)}
             </Text>
           ))}
           {map.whatIf.map(({ change, slotCount }, at) => (
             <Text key={at} size="sm" c="dimmed">
               {isShare
-                ? word("ui/share-moves", { change: said(change), share: slotCount / map.slotCount })
-                : word("ui/slots-move", { change: said(change), count: slotCount })}
+                ? t("ui/share-moves", { change: said(change), share: slotCount / map.slotCount })
+                : t("ui/slots-move", { change: said(change), count: slotCount })}
             </Text>
           ))}
           {evidence !== undefined && (
             <Anchor component="button" type="button" size="sm" ta="start" onClick={() => show(evidence)}>
-              {word("ui/evidence")}
+              {t("ui/evidence")}
             </Anchor>
           )}
         </Stack>
@@ -146,6 +146,6 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
 }
 
 function Role({ role }: { readonly role: MemberView["role"] | undefined }): ReactElement {
-  const { word } = useTranslator();
-  return role === undefined ? <span className="dim">{word("ui/missing")}</span> : <MetricValueText figure={role} />;
+  const { t } = useTranslator();
+  return role === undefined ? <span className="dim">{t("ui/missing")}</span> : <MetricValueText figure={role} />;
 }

@@ -28,7 +28,7 @@ export type TopologyMember = Pick<Assessment["members"][number], "member" | "rol
 
 /** Draws the replication topology, with each replica's lag and the failover candidate. */
 export const TopologyDiagram = memo(function TopologyDiagram({ topology, members }: DrawingProps): ReactElement {
-  const { word, has } = useTranslator();
+  const { t, has } = useTranslator();
   const views = new Map(members.map((one) => [one.member, one]));
   const plain = topology.groups.filter(({ title }) => title === null);
   const linked = plain.filter(({ links }) => links.length > 0);
@@ -39,7 +39,7 @@ export const TopologyDiagram = memo(function TopologyDiagram({ topology, members
         (group) =>
           group.title !== null && (
             <div key={group.title}>
-              <p className="dim small topology-title">{has(group.title) ? word(group.title) : escapeInvisibleChars(group.title)}</p>
+              <p className="dim small topology-title">{has(group.title) ? t(group.title) : escapeInvisibleChars(group.title)}</p>
               {group.links.length > 0 ? (
                 <ReplicationGroups groups={[group]} views={views} />
               ) : (
@@ -87,8 +87,8 @@ function UnlinkedMembers({ group, views }: GroupProps): ReactElement {
 }
 
 function OmittedCount({ count }: { readonly count: number }): ReactElement | null {
-  const { word } = useTranslator();
-  return count > 0 ? <p className="dim small">{word("ui/import.more", { count })}</p> : null;
+  const { t } = useTranslator();
+  return count > 0 ? <p className="dim small">{t("ui/import.more", { count })}</p> : null;
 }
 
 function LagLabel({
@@ -98,11 +98,11 @@ function LagLabel({
   readonly link: ReplicationLink | undefined;
   readonly style?: CSSProperties;
 }): ReactElement | null {
-  const { word, known } = useTranslator();
+  const { t, known } = useTranslator();
   if (link?.lag?.state !== "known" || link.state === "cut") return null;
   return (
     <span className="dim small topology-lag" style={style}>
-      {word("ui/behind", { lag: known(link.lag) })}
+      {t("ui/behind", { lag: known(link.lag) })}
     </span>
   );
 }
@@ -204,12 +204,12 @@ interface BoxProps extends GroupProps {
 }
 
 function MemberBox({ member, group, views, style }: BoxProps): ReactElement {
-  const { word, known } = useTranslator();
+  const { t, known } = useTranslator();
   const view = views.get(member);
   const link = group.links.find(({ to }) => to === member);
   const groupMember = group.members.find((one) => one.member === member);
-  const role = view?.role.state === "known" ? known(view.role) : word("ui/missing");
-  const cutOff = link?.state === "cut" ? word("ui/receives-nothing", { from: link.from }) : null;
+  const role = view?.role.state === "known" ? known(view.role) : t("ui/missing");
+  const cutOff = link?.state === "cut" ? t("ui/receives-nothing", { from: link.from }) : null;
   return (
     <div
       className={groupMember?.isSuccessor === true ? "member successor" : "member"}
@@ -233,12 +233,12 @@ function MemberBox({ member, group, views, style }: BoxProps): ReactElement {
         ({ name, figure }) =>
           figure.state === "known" && (
             <div key={name} className="row between small">
-              <span className="dim">{word(name)}</span>
+              <span className="dim">{t(name)}</span>
               <span>{known(figure)}</span>
             </div>
           ),
       )}
-      {groupMember?.isSuccessor === true && <div className="small cut heir">{word("ui/can-take-over")}</div>}
+      {groupMember?.isSuccessor === true && <div className="small cut heir">{t("ui/can-take-over")}</div>}
     </div>
   );
 }

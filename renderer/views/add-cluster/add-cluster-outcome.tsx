@@ -37,17 +37,17 @@ interface OutcomeProps {
 
 /** Shows the hosts that a discovery tried and its errors, and asks for the SSH host of each unresolved address. */
 export function DiscoveryOutcome({ found, hosts, retry }: OutcomeProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const [answers, setAnswers] = useState<AddressHosts>({});
   const given = Object.entries(answers).flatMap(([address, host]) =>
     host.trim() === "" ? [] : [[address, host.trim()] as const],
   );
   const tried = found.tried.map(({ node, isReached }) =>
-    isReached ? node : word("discover/ui.host-failed", { node }),
+    isReached ? node : t("discover/ui.host-failed", { node }),
   );
   return (
     <>
-      <Text size="sm">{word("discover/tried", { hosts: tried.join(", ") })}</Text>
+      <Text size="sm">{t("discover/tried", { hosts: tried.join(", ") })}</Text>
       {found.problems.length > 0 && (
         <Alert color="orange">
           <Stack gap="xs">
@@ -62,8 +62,8 @@ export function DiscoveryOutcome({ found, hosts, retry }: OutcomeProps): ReactEl
       {found.unresolved.map(({ address }) => (
         <Autocomplete
           key={address}
-          label={word("discover/ui.which-host", { address })}
-          placeholder={word("ui/host-help")}
+          label={t("discover/ui.which-host", { address })}
+          placeholder={t("ui/host-help")}
           data={hosts.map(({ alias }) => alias)}
           limit={20}
           value={answers[address] ?? ""}
@@ -72,7 +72,7 @@ export function DiscoveryOutcome({ found, hosts, retry }: OutcomeProps): ReactEl
       ))}
       {found.unresolved.length > 0 && (
         <Button variant="default" disabled={given.length === 0} onClick={() => retry(Object.fromEntries(given))}>
-          {word("discover/ui.retry")}
+          {t("discover/ui.retry")}
         </Button>
       )}
       {found.notes.map((note, at) => (

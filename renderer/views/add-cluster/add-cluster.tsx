@@ -13,7 +13,7 @@ import { FoundClusters } from "./found-clusters";
  * A dialog that discovers a cluster from one host and saves it. The form unmounts on close, so it always opens empty.
  */
 export function AddCluster({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   // Render closed first. The lazily loaded dialog may be open on its first render, but it saves the focus only when it
   // changes from closed to open.
   const isShown = useDeferredValue(isOpen, false);
@@ -21,9 +21,9 @@ export function AddCluster({ isOpen, close }: { readonly isOpen: boolean; readon
     <Modal
       opened={isShown}
       onClose={close}
-      title={word("ui/add")}
+      title={t("ui/add")}
       size="lg"
-      closeButtonProps={{ "aria-label": word("ui/close") }}
+      closeButtonProps={{ "aria-label": t("ui/close") }}
     >
       <AddClusterForm close={close} />
     </Modal>
@@ -31,7 +31,7 @@ export function AddCluster({ isOpen, close }: { readonly isOpen: boolean; readon
 }
 
 function AddClusterForm({ close }: { readonly close: () => void }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const hosts = useKnownHosts();
   const [host, setHost] = useState("");
   const [user, setUser] = useState("");
@@ -67,34 +67,34 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
       <form onSubmit={submit}>
         <Stack>
           <TextInput
-            label={word("ui/host")}
-            description={word("ui/host-help")}
+            label={t("ui/host")}
+            description={t("ui/host-help")}
             value={host}
             onChange={(event) => setHost(event.currentTarget.value)}
             data-autofocus
           />
           {hosts.length > 0 && (
             <NativeSelect
-              label={word("ui/pick")}
+              label={t("ui/pick")}
               value={host}
               onChange={(event) => setHost(event.currentTarget.value)}
               data={["", ...hosts.map(({ alias }) => alias)]}
             />
           )}
           <Group grow>
-            <TextInput label={word("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
-            <NumberInput label={word("ui/port")} value={port} onChange={setPort} min={1} max={65535} />
+            <TextInput label={t("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
+            <NumberInput label={t("ui/port")} value={port} onChange={setPort} min={1} max={65535} />
           </Group>
           <TransportSelect value={transport} change={setTransport} isFirst={false} />
           <ServiceAccessFields value={service} change={setService} />
-          {found === null && <Text size="xs">{word("discover/ui.scope")}</Text>}
+          {found === null && <Text size="xs">{t("discover/ui.scope")}</Text>}
           <Button
             type="submit"
             variant={found !== null && found.clusters.length > 0 ? "default" : "filled"}
             loading={isRunning}
             disabled={host.trim() === ""}
           >
-            {word("ui/find")}
+            {t("ui/find")}
           </Button>
         </Stack>
       </form>
@@ -103,7 +103,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
         <>
           <DiscoveryOutcome found={found} hosts={hosts} retry={(answers) => void find({ ...answered, ...answers })} />
           {found.survey.length > 0 && (
-            <Alert color="orange" title={word("ui/nothing-found")}>
+            <Alert color="orange" title={t("ui/nothing-found")}>
               {found.survey.map((line) => (
                 <Text key={line.code} size="sm">
                   {said(line)}
@@ -115,7 +115,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
             found.tried.some(({ isReached }) => !isReached) &&
             found.problems.length > 0 && (
               <Text size="sm" fw={600}>
-                {word("discover/ui.incomplete")}
+                {t("discover/ui.incomplete")}
               </Text>
             )}
           <FoundClusters clusters={found.clusters} close={close} />

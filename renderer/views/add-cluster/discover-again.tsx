@@ -12,12 +12,12 @@ import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluste
 type DiscoveryMode = "again" | "add-server";
 
 function ModeButtons({ choose }: { readonly choose: (mode: DiscoveryMode) => void }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <Group gap="xs" mt={6}>
       {(["again", "add-server"] as const).map((mode) => (
         <Button key={mode} variant="default" size="xs" onClick={() => choose(mode)}>
-          {word(`discover/ui.${mode}`)}
+          {t(`discover/ui.${mode}`)}
         </Button>
       ))}
     </Group>
@@ -45,7 +45,7 @@ export function DiscoveryActions({ clusterId, onSaved }: ActionsProps): ReactEle
 }
 
 function DiscoveryDialog({ clusterId }: { readonly clusterId: string }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [mode, setMode] = useState<DiscoveryMode | null>(null);
   const close = (): void => setMode(null);
   return (
@@ -54,9 +54,9 @@ function DiscoveryDialog({ clusterId }: { readonly clusterId: string }): ReactEl
       <Modal
         opened={mode !== null}
         onClose={close}
-        title={word(`discover/ui.${mode ?? "again"}`)}
+        title={t(`discover/ui.${mode ?? "again"}`)}
         size="lg"
-        closeButtonProps={{ "aria-label": word("ui/close") }}
+        closeButtonProps={{ "aria-label": t("ui/close") }}
       >
         {mode !== null && <RediscoveryForm clusterId={clusterId} mode={mode} close={close} />}
       </Modal>
@@ -89,7 +89,7 @@ interface FormProps {
 }
 
 function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const hosts = useKnownHosts();
   const [host, setHost] = useState("");
   const [user, setUser] = useState("");
@@ -135,18 +135,18 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
   const hasChanges = remove.length > 0 || found?.changes.some(({ kind }) => kind === "added" || kind === "updated");
   return (
     <Stack>
-      <Text size="sm">{word("discover/ui.preserved")}</Text>
+      <Text size="sm">{t("discover/ui.preserved")}</Text>
       {mode === "add-server" && (
         <form onSubmit={submit}>
           <Stack>
             <TextInput
-              label={word("discover/ui.server-host")}
-              description={word("ui/host-help")}
+              label={t("discover/ui.server-host")}
+              description={t("ui/host-help")}
               value={host}
               onChange={(event) => setHost(event.currentTarget.value)}
               data-autofocus
             />
-            <TextInput label={word("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
+            <TextInput label={t("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
             <ServiceAccessFields value={service} change={setService} />
             <Button
               type="submit"
@@ -154,7 +154,7 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
               loading={isRunning}
               disabled={host.trim() === ""}
             >
-              {word("discover/ui.find-server")}
+              {t("discover/ui.find-server")}
             </Button>
           </Stack>
         </form>
@@ -172,9 +172,9 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
             </Stack>
           </Checkbox.Group>
           {hasChanges === true || Object.keys(submitted?.addressHosts ?? {}).length > 0 ? (
-            <Button onClick={() => void save(found.discoveryId)}>{word("discover/ui.save")}</Button>
+            <Button onClick={() => void save(found.discoveryId)}>{t("discover/ui.save")}</Button>
           ) : (
-            <Text fw={600}>{word("discover/up-to-date")}</Text>
+            <Text fw={600}>{t("discover/up-to-date")}</Text>
           )}
         </>
       )}
@@ -183,18 +183,18 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
 }
 
 function ChangeRow({ change: { member, kind, settings } }: { readonly change: MemberChange }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <div>
       <Text size="sm" fw={kind === "unchanged" ? 400 : 600}>
-        {word(`discover/change.${kind}`, { member })}
+        {t(`discover/change.${kind}`, { member })}
       </Text>
       {settings.map(({ name, before, after }) => (
         <Code key={name} block style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}>
           {escapeInvisibleChars(`${name}: ${before ?? ""} → ${after ?? ""}`)}
         </Code>
       ))}
-      {kind === "not-found" && <Checkbox mt={4} value={member} label={word("discover/ui.remove", { member })} />}
+      {kind === "not-found" && <Checkbox mt={4} value={member} label={t("discover/ui.remove", { member })} />}
     </div>
   );
 }

@@ -21,7 +21,7 @@ interface NamedCluster {
  * ZooKeeper.
  */
 export function FoundClusters({ clusters, close }: FoundProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [remaining, setRemaining] = useState(() => assignUniqueNames(clusters));
 
   async function saveClusters(selected: readonly NamedCluster[]): Promise<void> {
@@ -38,24 +38,24 @@ export function FoundClusters({ clusters, close }: FoundProps): ReactElement {
     <>
       {remaining.map((one, at) => {
         const members = one.cluster.members.map(({ member }) => member).join(", ");
-        const title = word("ui/found", { engine: word(`${one.cluster.engine}/title`), members });
+        const title = t("ui/found", { engine: t(`${one.cluster.engine}/title`), members });
         return (
           <Group key={clusters.indexOf(one.cluster)} align="end" role="group" aria-label={title}>
             <TextInput
               label={title}
-              aria-label={word("ui/name")}
+              aria-label={t("ui/name")}
               value={one.name}
               onChange={(event) => setRemaining(remaining.with(at, { ...one, name: event.currentTarget.value }))}
               flex={1}
             />
             <Button variant={remaining.length > 1 ? "default" : "filled"} onClick={() => void saveClusters([one])}>
-              {word("ui/keep")}
+              {t("ui/keep")}
             </Button>
           </Group>
         );
       })}
       {remaining.length > 1 && (
-        <Button onClick={() => void saveClusters(remaining)}>{word("ui/keep-all", { count: remaining.length })}</Button>
+        <Button onClick={() => void saveClusters(remaining)}>{t("ui/keep-all", { count: remaining.length })}</Button>
       )}
     </>
   );

@@ -15,7 +15,7 @@ const refreshIntervalMs = 5_000;
 const maxDropsShown = 3;
 
 export function AlertSettings(): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [statuses, setStatuses] = useState<readonly ChannelStatus[] | null>(null);
   const [edited, setEdited] = useState<{ readonly channel: Channel; readonly isNew: boolean } | null>(null);
   const show = (next: readonly ChannelStatus[] | null): void => void (next !== null && setStatuses(next));
@@ -29,10 +29,10 @@ export function AlertSettings(): ReactElement {
   return (
     <Stack mt="xl" gap="xs">
       <Title order={2} size="h3">
-        {word("alerts/title")}
+        {t("alerts/title")}
       </Title>
-      <Text size="sm">{word("alerts/help")}</Text>
-      {statuses?.length === 0 && <Text size="sm">{word("alerts/none")}</Text>}
+      <Text size="sm">{t("alerts/help")}</Text>
+      {statuses?.length === 0 && <Text size="sm">{t("alerts/none")}</Text>}
       {statuses?.map((status) => (
         <ChannelCard
           key={status.channel.name}
@@ -43,7 +43,7 @@ export function AlertSettings(): ReactElement {
       ))}
       <Group>
         <Button variant="default" onClick={add}>
-          {word("alerts/add")}
+          {t("alerts/add")}
         </Button>
       </Group>
       {edited !== null && (
@@ -66,7 +66,7 @@ interface ChannelCardProps {
 }
 
 function ChannelCard({ status, onEdit, onRemove }: ChannelCardProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { channel, failure, queuedCount, lastDeliveredAt, dropped } = status;
   const { name } = channel;
   const [test, setTest] = useState<"sending" | { readonly problem: Message | null } | null>(null);
@@ -78,38 +78,38 @@ function ChannelCard({ status, onEdit, onRemove }: ChannelCardProps): ReactEleme
   return (
     <Paper withBorder p="sm" role="group" aria-label={name}>
       <Stack gap="xs">
-        <Text fw={600} style={{ overflowWrap: "anywhere" }}>{`${name} · ${word(`alerts/kind.${channel.kind}`)}`}</Text>
+        <Text fw={600} style={{ overflowWrap: "anywhere" }}>{`${name} · ${t(`alerts/kind.${channel.kind}`)}`}</Text>
         <Text size="sm">
           {lastDeliveredAt === null
-            ? word("alerts/status.unused")
-            : word("alerts/status.delivered", { at: lastDeliveredAt })}
+            ? t("alerts/status.unused")
+            : t("alerts/status.delivered", { at: lastDeliveredAt })}
         </Text>
         {failure !== null && (
-          <Alert color="red" title={word("alerts/status.failing", { name, count: queuedCount })}>
+          <Alert color="red" title={t("alerts/status.failing", { name, count: queuedCount })}>
             {said(failure.reason)}
           </Alert>
         )}
         {dropped.slice(0, maxDropsShown).map(({ reason, ...facts }) => (
-          <Text key={facts.at} size="sm">{`${word("alerts/status.dropped", facts)} ${said(reason)}`}</Text>
+          <Text key={facts.at} size="sm">{`${t("alerts/status.dropped", facts)} ${said(reason)}`}</Text>
         ))}
         {test !== null && test !== "sending" && (
           <Alert color={test.problem === null ? "teal" : "orange"}>
-            {test.problem === null ? word("alerts/test-delivered", { name }) : said(test.problem)}
+            {test.problem === null ? t("alerts/test-delivered", { name }) : said(test.problem)}
           </Alert>
         )}
         <Group gap="xs">
           <Button variant="default" loading={test === "sending"} onClick={sendTest}>
-            {word("alerts/send-test")}
+            {t("alerts/send-test")}
           </Button>
           <Button variant="default" onClick={onEdit}>
-            {word("alerts/edit")}
+            {t("alerts/edit")}
           </Button>
           <Button
             variant="default"
             onBlur={() => setIsRemoving(false)}
             onClick={isRemoving ? onRemove : () => setIsRemoving(true)}
           >
-            {word(isRemoving ? "alerts/remove-confirm" : "alerts/remove")}
+            {t(isRemoving ? "alerts/remove-confirm" : "alerts/remove")}
           </Button>
         </Group>
       </Stack>

@@ -40,7 +40,7 @@ const urlLabels: Partial<Record<ChannelKind, MessageCode>> = {
 };
 
 export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const fleet = useStore((state) => state.fleet);
   const [draft, setDraft] = useState(channel);
   const [recipients, setRecipients] = useState(channel.to.join(", "));
@@ -63,7 +63,7 @@ export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): Reac
   };
   const renderText = (field: "url" | "key" | "proxy" | "from", label: MessageCode, isRequired: boolean): ReactElement => (
     <TextInput
-      label={word(label)}
+      label={t(label)}
       required={isRequired}
       spellCheck={false}
       value={draft[field]}
@@ -74,8 +74,8 @@ export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): Reac
     <Modal
       opened
       size="lg"
-      title={isNew ? word("alerts/add") : channel.name}
-      closeButtonProps={{ "aria-label": word("ui/close") }}
+      title={isNew ? t("alerts/add") : channel.name}
+      closeButtonProps={{ "aria-label": t("ui/close") }}
       closeOnClickOutside={false}
       onClose={() => onClose(null)}
     >
@@ -88,23 +88,23 @@ export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): Reac
         <Stack gap="xs">
           <Group grow align="start">
             <TextInput
-              label={word("alerts/field.name")}
+              label={t("alerts/field.name")}
               required
               data-autofocus
               disabled={!isNew}
-              error={draft.name !== "" && !isNameValid && word("alerts/field.name-invalid")}
+              error={draft.name !== "" && !isNameValid && t("alerts/field.name-invalid")}
               value={draft.name}
               onChange={(event) => change({ name: event.currentTarget.value })}
             />
             <NativeSelect
-              label={word("alerts/field.kind")}
+              label={t("alerts/field.kind")}
               disabled={!isNew}
-              data={channelKinds.map((value) => ({ value, label: word(`alerts/kind.${value}`) }))}
+              data={channelKinds.map((value) => ({ value, label: t(`alerts/kind.${value}`) }))}
               value={draft.kind}
               onChange={(event) => change({ kind: channelKinds[event.currentTarget.selectedIndex] ?? draft.kind })}
             />
           </Group>
-          <Text size="sm">{word("alerts/field.secret-help")}</Text>
+          <Text size="sm">{t("alerts/field.secret-help")}</Text>
           {renderText("url", urlLabels[draft.kind] ?? "alerts/field.url", needs.url === "required")}
           {needs.key !== "unused" &&
             renderText(
@@ -116,7 +116,7 @@ export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): Reac
             <Group grow>
               {renderText("from", "alerts/field.from", true)}
               <TextInput
-                label={word("alerts/field.to")}
+                label={t("alerts/field.to")}
                 required
                 value={recipients}
                 onChange={(event) => setRecipients(event.currentTarget.value)}
@@ -126,30 +126,30 @@ export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): Reac
           {renderText("proxy", "alerts/field.proxy", false)}
           <Group grow align="start">
             <MultiSelect
-              label={word("alerts/field.clusters")}
+              label={t("alerts/field.clusters")}
               searchable
               data={[...(fleet?.values() ?? [])].map(({ clusterId, name }) => ({ value: clusterId, label: name }))}
               value={draft.clusterIds}
               onChange={(clusterIds) => change({ clusterIds })}
             />
             <MultiSelect
-              label={word("alerts/field.environments")}
-              data={environments.map((value) => ({ value, label: word(`ui/environment.${value}`) }))}
+              label={t("alerts/field.environments")}
+              data={environments.map((value) => ({ value, label: t(`ui/environment.${value}`) }))}
               value={draft.environments}
               onChange={(chosen) => change({ environments: environments.filter((one) => chosen.includes(one)) })}
             />
           </Group>
           <Group grow align="start">
             <NativeSelect
-              label={word("alerts/field.minLevel")}
-              data={alertLevels.map((value) => ({ value, label: word(`ui/level.${value}`) }))}
+              label={t("alerts/field.minLevel")}
+              data={alertLevels.map((value) => ({ value, label: t(`ui/level.${value}`) }))}
               value={draft.minLevel}
               onChange={(event) =>
                 change({ minLevel: alertLevels[event.currentTarget.selectedIndex] ?? draft.minLevel })
               }
             />
             <NumberInput
-              label={word("alerts/field.heartbeat")}
+              label={t("alerts/field.heartbeat")}
               min={0}
               max={10_080}
               allowDecimal={false}
@@ -158,17 +158,17 @@ export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): Reac
             />
           </Group>
           <Switch
-            label={word("alerts/field.ignoresQuietHours")}
+            label={t("alerts/field.ignoresQuietHours")}
             checked={draft.ignoresQuietHours}
             onChange={(event) => change({ ignoresQuietHours: event.currentTarget.checked })}
           />
           {problem !== null && <Alert color="orange">{said(problem)}</Alert>}
           <Group justify="end">
             <Button variant="default" onClick={() => onClose(null)}>
-              {word("alerts/cancel")}
+              {t("alerts/cancel")}
             </Button>
             <Button type="submit" disabled={!isNameValid}>
-              {word("alerts/save")}
+              {t("alerts/save")}
             </Button>
           </Group>
         </Stack>

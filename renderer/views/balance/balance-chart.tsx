@@ -36,7 +36,7 @@ const marginRight = 96;
  */
 export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps): ReactElement {
   const { label, unit, bars, limits } = props;
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const max = Math.max(limits?.high ?? 0, ...bars.map(({ value, after }) => Math.max(value ?? 0, after ?? 0)));
   const ticks = chooseTicks(unit === "ratio" && max <= 1 ? Math.min(1, max * 1.1) : max * 1.1, unit);
   const top = ticks.at(-1) ?? 1;
@@ -108,7 +108,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
             y={limits.high}
             stroke="var(--ok-line)"
             label={{
-              value: word("ui/chart.limit", { limit: format(limits.high) }),
+              value: t("ui/chart.limit", { limit: format(limits.high) }),
               position: "right",
               ...axisText,
               // Move the label up if the limit is close enough to overlap the mean's label.
@@ -122,7 +122,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
             stroke="var(--strong)"
             strokeDasharray="4 3"
             label={{
-              value: word("ui/balance.mean", { mean: format(limits.mean) }),
+              value: t("ui/balance.mean", { mean: format(limits.mean) }),
               position: "right",
               fill: "var(--strong)",
               className: "mean-label",
@@ -162,14 +162,14 @@ function truncateMiddle(name: string, maxLetters: number): string {
 }
 
 function BarTooltip({ bar, unit }: { readonly bar: ShareBar | undefined; readonly unit: MetricUnit }): ReactElement | null {
-  const { word, said, known, language } = useTranslator();
+  const { t, said, known, language } = useTranslator();
   if (bar === undefined) return null;
   return (
     <div className="chart-tip">
       <b>{bar.member}</b> <span className="dim">{bar.group}</span>
       <div>{bar.amount.state === "known" ? known(bar.amount) : said(bar.amount.reason)}</div>
       {bar.after !== null && (
-        <div className="dim">{word("ui/balance.after") + word("ui/colon") + formatUnit(bar.after, unit, language)}</div>
+        <div className="dim">{t("ui/balance.after") + t("ui/colon") + formatUnit(bar.after, unit, language)}</div>
       )}
     </div>
   );
@@ -191,17 +191,17 @@ function RackLabels({ bars }: Pick<BalanceChartProps, "bars">): ReactElement | n
 }
 
 function Histogram({ label, unit, bars, limits, top }: BalanceChartProps & { readonly top: number }): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const binCount = 20;
   const format = (value: number): string => formatCompactValue(value, unit, language);
   const notes = [
-    word("ui/balance.histogram", { count: bars.filter(({ value }) => value !== null).length }),
-    ...(limits === null ? [] : [word("ui/balance.mean", { mean: format(limits.mean) })]),
-    ...(limits?.high == null ? [] : [word("ui/chart.limit", { limit: format(limits.high) })]),
+    t("ui/balance.histogram", { count: bars.filter(({ value }) => value !== null).length }),
+    ...(limits === null ? [] : [t("ui/balance.mean", { mean: format(limits.mean) })]),
+    ...(limits?.high == null ? [] : [t("ui/chart.limit", { limit: format(limits.high) })]),
   ];
   return (
     <>
-      <p className="dim small">{notes.join(word("ui/semicolon"))}</p>
+      <p className="dim small">{notes.join(t("ui/semicolon"))}</p>
       <BarChart responsive width="100%" height={height} data={countBins(bars, top, binCount)} title={label}>
         <CartesianGrid vertical={false} stroke="var(--line)" />
         <XAxis
@@ -215,14 +215,14 @@ function Histogram({ label, unit, bars, limits, top }: BalanceChartProps & { rea
         <YAxis allowDecimals={false} tick={axisText} tickLine={false} axisLine={false} width={40} />
         <Bar
           dataKey="inside"
-          name={word("ui/balance.inside")}
+          name={t("ui/balance.inside")}
           stackId="all"
           fill="var(--bar)"
           isAnimationActive={false}
         />
         <Bar
           dataKey="outside"
-          name={word("ui/balance.outside")}
+          name={t("ui/balance.outside")}
           stackId="all"
           fill="var(--degraded)"
           isAnimationActive={false}
@@ -233,7 +233,7 @@ function Histogram({ label, unit, bars, limits, top }: BalanceChartProps & { rea
           contentStyle={{ background: "var(--raised)", borderColor: "var(--line2)" }}
           itemStyle={{ color: "var(--text)" }}
           labelFormatter={(from) =>
-            word("ui/history-range", { low: format(Number(from)), high: format(Number(from) + top / binCount) })
+            t("ui/history-range", { low: format(Number(from)), high: format(Number(from) + top / binCount) })
           }
         />
       </BarChart>

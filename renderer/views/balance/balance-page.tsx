@@ -47,18 +47,18 @@ interface MeasurePanelProps {
 }
 
 function MeasurePanel({ balance, assessment, choose }: MeasurePanelProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const bars = useMemo(() => listBars(balance), [balance]);
   const limits = useMemo(() => computeLimits(balance), [balance]);
   const renderPlaceholder = (code: string): ReactElement => (
     <p className="chart-empty" style={{ height: 270 }}>
-      {word(code)}
+      {t(code)}
     </p>
   );
   return (
     <div className="beside stretches">
-      <section className="card pad chart" aria-label={word("ui/balance")}>
-        <div className="row wraps" style={{ gap: 4 }} role="group" aria-label={word("ui/balance.measure")}>
+      <section className="card pad chart" aria-label={t("ui/balance")}>
+        <div className="row wraps" style={{ gap: 4 }} role="group" aria-label={t("ui/balance.measure")}>
           {assessment.balances.map((one) => {
             const level = rateBalance(one);
             return (
@@ -69,7 +69,7 @@ function MeasurePanel({ balance, assessment, choose }: MeasurePanelProps): React
                 aria-pressed={one === balance}
                 onClick={() => choose(one.measure)}
               >
-                {word(one.measure)}
+                {t(one.measure)}
                 {level !== null && level !== "ok" && <LevelIcon level={level} size={14} />}
               </button>
             );
@@ -79,15 +79,15 @@ function MeasurePanel({ balance, assessment, choose }: MeasurePanelProps): React
           renderPlaceholder("assess/nothing-to-share")
         ) : (
           <Suspense fallback={renderPlaceholder("ui/loading")}>
-            <BalanceChart label={word(balance.measure)} unit={balance.unit} bars={bars} limits={limits} />
+            <BalanceChart label={t(balance.measure)} unit={balance.unit} bars={bars} limits={limits} />
           </Suspense>
         )}
         <Legend bars={bars} hasLimit={limits?.high != null && bars.length <= maxBars} />
       </section>
-      <section className="card" aria-label={word(balance.measure)}>
+      <section className="card" aria-label={t(balance.measure)}>
         {balance.plan === null ? (
           <div className="card-head">
-            <h2>{word(balance.measure)}</h2>
+            <h2>{t(balance.measure)}</h2>
           </div>
         ) : (
           <RebalanceEstimate plan={balance.plan} assessment={assessment} />
@@ -99,7 +99,7 @@ function MeasurePanel({ balance, assessment, choose }: MeasurePanelProps): React
 }
 
 function Legend({ bars, hasLimit }: { readonly bars: readonly ShareBar[]; readonly hasLimit: boolean }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const entries = [
     ["range", hasLimit],
     ["outside", bars.some(({ isOutside }) => isOutside)],
@@ -113,7 +113,7 @@ function Legend({ bars, hasLimit }: { readonly bars: readonly ShareBar[]; readon
           isShown && (
             <span key={name}>
               <i className={`swatch ${name}`} />
-              {word(`ui/balance.${name}`)}
+              {t(`ui/balance.${name}`)}
             </span>
           ),
       )}
@@ -122,33 +122,33 @@ function Legend({ bars, hasLimit }: { readonly bars: readonly ShareBar[]; readon
 }
 
 function RebalanceEstimate({ plan, assessment }: { readonly plan: BalancePlan; readonly assessment: Assessment }): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const sizes = plan.moves.map(({ bytes }) => readNumber(bytes));
   const count = plan.moves.reduce((sum, move) => sum + move.count, 0);
   const totalBytes = sizes.includes(null) ? null : sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0);
   return (
     <div className="estimate">
-      <h2>{word("ui/balance.estimate")}</h2>
+      <h2>{t("ui/balance.estimate")}</h2>
       <div className="row" style={{ gap: 24, alignItems: "start" }}>
         <div>
           <div className="big nowrap">
-            {totalBytes === null ? word("ui/missing") : formatCompactValue(totalBytes, "bytes", language)}
+            {totalBytes === null ? t("ui/missing") : formatCompactValue(totalBytes, "bytes", language)}
           </div>
-          <div className="dim small">{word("ui/balance.to-move")}</div>
+          <div className="dim small">{t("ui/balance.to-move")}</div>
         </div>
         <div>
           <div className="big">{formatCompactValue(count, "count", language)}</div>
-          <div className="dim small">{plan.moves[0] !== undefined && word(plan.moves[0].what)}</div>
+          <div className="dim small">{plan.moves[0] !== undefined && t(plan.moves[0].what)}</div>
         </div>
       </div>
-      <p className="dim small">{word("ui/balance-plan", { before: plan.skewBefore, after: plan.skewAfter })}</p>
+      <p className="dim small">{t("ui/balance-plan", { before: plan.skewBefore, after: plan.skewAfter })}</p>
       <PlanButton wanted={plan} assessment={assessment} />
     </div>
   );
 }
 
 function BalanceTable({ balance, bars }: { readonly balance: Balance; readonly bars: readonly ShareBar[] }): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const listed = bars.length > maxListed ? rankBars(balance, bars).slice(0, maxListed) : bars;
   const hasAfter = bars.some(({ after }) => after !== null);
   return (
@@ -156,9 +156,9 @@ function BalanceTable({ balance, bars }: { readonly balance: Balance; readonly b
       <table className="facts compact">
         <thead>
           <tr>
-            <th>{word("ui/name")}</th>
-            <th>{word("ui/now")}</th>
-            {hasAfter && <th>{word("ui/balance.after")}</th>}
+            <th>{t("ui/name")}</th>
+            <th>{t("ui/now")}</th>
+            {hasAfter && <th>{t("ui/balance.after")}</th>}
           </tr>
         </thead>
         <tbody>
@@ -174,14 +174,14 @@ function BalanceTable({ balance, bars }: { readonly balance: Balance; readonly b
         </tbody>
       </table>
       <p className="dim small" style={{ padding: "6px 14px 12px" }}>
-        {listed.length < bars.length && `${word("ui/balance.farthest", { count: maxListed, all: bars.length })} `}
-        {word("ui/skew")}
-        {word("ui/colon")}
+        {listed.length < bars.length && `${t("ui/balance.farthest", { count: maxListed, all: bars.length })} `}
+        {t("ui/skew")}
+        {t("ui/colon")}
         <MetricValueText figure={balance.skew} />
-        {word("ui/semicolon")}
+        {t("ui/semicolon")}
         {balance.tolerance === null
-          ? word("ui/balance-no-goal")
-          : word("ui/balance-goal", { tolerance: balance.tolerance, goal: `ui/goal.${balance.goal}` })}
+          ? t("ui/balance-no-goal")
+          : t("ui/balance-goal", { tolerance: balance.tolerance, goal: `ui/goal.${balance.goal}` })}
       </p>
     </>
   );

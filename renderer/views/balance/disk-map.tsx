@@ -12,15 +12,15 @@ interface DiskMapProps {
 
 /** A heat map of disk usage, starting with the server whose disks are most unevenly used. */
 export function DiskMap({ balance: { disks: servers = [], plan }, assessment }: DiskMapProps): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   return (
     <section className="card">
       <div className="card-head">
         <h2>
-          {word("ui/balance.by-disk")} <span className="dim count">{word("ui/balance.by-disk.note")}</span>
+          {t("ui/balance.by-disk")} <span className="dim count">{t("ui/balance.by-disk.note")}</span>
         </h2>
       </div>
-      <div className="disk-map" tabIndex={0} role="group" aria-label={word("ui/balance.by-disk")}>
+      <div className="disk-map" tabIndex={0} role="group" aria-label={t("ui/balance.by-disk")}>
         {servers.map(({ member, disks }) => (
           <div key={member}>
             <span className="strong cut" title={member}>
@@ -29,7 +29,7 @@ export function DiskMap({ balance: { disks: servers = [], plan }, assessment }: 
             <span className="row wraps" style={{ gap: 3 }}>
               {disks.map(({ path, used, isOutside }) => {
                 const share = formatUnit(used, "ratio", language);
-                const text = `${member} ${path}: ${share}${isOutside ? word("ui/comma") + word("ui/balance.outside") : ""}`;
+                const text = `${member} ${path}: ${share}${isOutside ? t("ui/comma") + t("ui/balance.outside") : ""}`;
                 return (
                   <span
                     key={path}

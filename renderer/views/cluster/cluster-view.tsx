@@ -46,7 +46,7 @@ interface ClusterViewProps {
  * need.
  */
 export function ClusterView({ clusterId, page, wanted, metric, atMs }: ClusterViewProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   useEffect(() => void loadCluster(clusterId), [clusterId]);
   const isRead = useStore(({ assessments }) => assessments[clusterId] !== undefined);
   if (!isRead) return <ClusterLoading clusterId={clusterId} />;
@@ -71,7 +71,7 @@ export function ClusterView({ clusterId, page, wanted, metric, atMs }: ClusterVi
           {clusterTabs.map((one) => (
             <Tabs.Tab key={one} value={one}>
               <span className="row" style={{ gap: 6 }}>
-                {word(`ui/page-of.${one}`)}
+                {t(`ui/page-of.${one}`)}
                 {atMs === null && <TabStatusIcon clusterId={clusterId} page={one} />}
               </span>
             </Tabs.Tab>
@@ -79,7 +79,7 @@ export function ClusterView({ clusterId, page, wanted, metric, atMs }: ClusterVi
         </Tabs.List>
         <Tabs.Panel value={page}>
           <ViewErrorBoundary of={`${clusterId} ${page}`}>
-            <Suspense fallback={<p className="dim">{word("ui/loading")}</p>}>
+            <Suspense fallback={<p className="dim">{t("ui/loading")}</p>}>
               {atMs === null || page === "logs" || page === "metrics" ? (
                 <LiveTab clusterId={clusterId} page={page} wanted={wanted} metric={metric} atMs={atMs} />
               ) : (
@@ -105,12 +105,12 @@ function TabStatusIcon({ clusterId, page }: { readonly clusterId: string; readon
 
 /** Shows the cluster's name and a loading message until the first poll completes. */
 function ClusterLoading({ clusterId }: { readonly clusterId: string }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const name = useStore((state) => state.fleet?.get(clusterId)?.name);
   return (
     <>
       <h1>{name}</h1>
-      <p className="dim">{word("ui/loading")}</p>
+      <p className="dim">{t("ui/loading")}</p>
     </>
   );
 }
@@ -121,7 +121,7 @@ interface ClusterHeaderProps {
 }
 
 const ClusterHeader = memo(function ClusterHeader({ clusterId, isNow }: ClusterHeaderProps): ReactElement {
-  const { word, has } = useTranslator();
+  const { t, has } = useTranslator();
   const name = useStore(({ assessments }) => assessments[clusterId]?.name ?? "");
   const engine = useStore(({ assessments }) => assessments[clusterId]?.engine ?? "");
   const count = useStore(({ assessments }) => assessments[clusterId]?.members.length ?? 0);
@@ -133,9 +133,9 @@ const ClusterHeader = memo(function ClusterHeader({ clusterId, isNow }: ClusterH
           <EnvironmentMenu clusterId={clusterId} />
           {isNow && <AutomaticTag clusterId={clusterId} />}
           <span className="dim">
-            {has(`${engine}/title`) ? word(`${engine}/title`) : engine}
-            {word("ui/comma")}
-            {word("ui/count-servers", { count })}
+            {has(`${engine}/title`) ? t(`${engine}/title`) : engine}
+            {t("ui/comma")}
+            {t("ui/count-servers", { count })}
           </span>
         </div>
         {isNow && (
@@ -143,8 +143,8 @@ const ClusterHeader = memo(function ClusterHeader({ clusterId, isNow }: ClusterH
             <ClusterDataAge clusterId={clusterId} />
             <ActionIcon
               variant="default"
-              aria-label={word("ui/refresh")}
-              title={word("ui/refresh")}
+              aria-label={t("ui/refresh")}
+              title={t("ui/refresh")}
               onClick={() => void unwrapReply(request("cluster:refresh", { clusterId }))}
             >
               <IconRefresh size={16} aria-hidden />
@@ -172,15 +172,15 @@ function ClusterMuteNotice({ clusterId }: { readonly clusterId: string }): React
 
 /** Shows the cluster's environment, with a menu for changing it. */
 function EnvironmentMenu({ clusterId }: { readonly clusterId: string }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const environment = useStore((state) => state.fleet?.get(clusterId)?.environment ?? null);
   return (
     <Menu position="bottom-start">
       <Menu.Target>
-        <button type="button" className="plain-button" aria-label={word("ui/environment")}>
+        <button type="button" className="plain-button" aria-label={t("ui/environment")}>
           {environment === null ? (
             <span className="tag">
-              {word("ui/environment")} <IconChevronDown size={10} aria-hidden />
+              {t("ui/environment")} <IconChevronDown size={10} aria-hidden />
             </span>
           ) : (
             <EnvironmentTag environment={environment} />
@@ -193,7 +193,7 @@ function EnvironmentMenu({ clusterId }: { readonly clusterId: string }): ReactEl
             key={one ?? ""}
             onClick={() => void unwrapReply(request("cluster:set-environment", { clusterId, environment: one }))}
           >
-            {word(`ui/environment.${one ?? "none"}`)}
+            {t(`ui/environment.${one ?? "none"}`)}
           </Menu.Item>
         ))}
       </Menu.Dropdown>

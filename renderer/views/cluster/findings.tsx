@@ -27,15 +27,15 @@ type FindingsData = Pick<Assessment, "clusterId" | "findings" | "recoveries"> & 
  * line each.
  */
 export const Findings = memo(function Findings(assessment: FindingsData): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [worst, ...others] = listRootFindings(assessment.findings);
   if (worst === undefined) return null;
   return (
     <>
       <WorstFinding finding={worst} assessment={assessment} />
       {others.length > 0 && (
-        <section className="card" aria-label={word("ui/findings-more")}>
-          <h2 style={{ padding: "10px 14px 4px" }}>{word("ui/findings-more")}</h2>
+        <section className="card" aria-label={t("ui/findings-more")}>
+          <h2 style={{ padding: "10px 14px 4px" }}>{t("ui/findings-more")}</h2>
           <ul className="plain-list findings">
             {others.map((one) => (
               <OtherFinding key={one.code + JSON.stringify(one.subject)} finding={one} assessment={assessment} />
@@ -53,7 +53,7 @@ interface FindingProps {
 }
 
 function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
-  const { said, has, word } = useTranslator();
+  const { said, has, t } = useTranslator();
   const isNow = useViewedTime().atMs === undefined && !assessment.isOld;
   const shown = selectTopActions(finding, assessment.findings, assessment.recoveries);
   // List the down members separately, because the headline describes the impact and often names the affected servers,
@@ -62,14 +62,14 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   const down = Object.values(finding.facts).includes(all.join(", ")) ? [] : all;
   const best = shown.find(({ objections }) => objections.length === 0);
   return (
-    <section className="incident" data-level={finding.level} aria-label={word("ui/now")}>
+    <section className="incident" data-level={finding.level} aria-label={t("ui/now")}>
       <LevelIcon level={finding.level} size={22} />
       <div style={{ gridColumn: "2 / 4" }}>
         <h2>
           {said(getFindingMessage(finding, has))} <FindingAge sinceMs={finding.firstSeenAt} />
         </h2>
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
-        {down.length > 0 && <p className="strong">{word("ui/servers-down", { members: formatNameList(down) })}</p>}
+        {down.length > 0 && <p className="strong">{t("ui/servers-down", { members: formatNameList(down) })}</p>}
         <ConsequenceChain links={listConsequenceChain(finding, assessment.findings)} />
         <FindingDetails finding={finding} isRemedyShown={isNow && best === undefined} />
         {isNow && <UnmonitoredMemberActions clusterId={assessment.clusterId} code={finding.code} />}
@@ -86,10 +86,10 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
 }
 
 function FindingAge({ sinceMs }: { readonly sinceMs: number }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <span className="dim" style={{ fontWeight: 500 }}>
-      {word("ui/for-age", { age: useBriefAge(sinceMs) })}
+      {t("ui/for-age", { age: useBriefAge(sinceMs) })}
     </span>
   );
 }
@@ -99,7 +99,7 @@ function FindingAge({ sinceMs }: { readonly sinceMs: number }): ReactElement {
  * into the first.
  */
 function ConsequenceChain({ links }: { readonly links: readonly Finding[] }): ReactElement | null {
-  const { said, has, word } = useTranslator();
+  const { said, has, t } = useTranslator();
   if (links.length === 0) return null;
   const kinds = links.filter((one, at) => links.findIndex(({ code }) => code === one.code) === at);
   return (
@@ -114,7 +114,7 @@ function ConsequenceChain({ links }: { readonly links: readonly Finding[] }): Re
                 <Timestamp atMs={one.firstSeenAt} />
               </span>{" "}
               {said(getFindingMessage(one, has))}{" "}
-              {others > 0 && <span className="dim">{word("ui/alike", { count: others })}</span>}
+              {others > 0 && <span className="dim">{t("ui/alike", { count: others })}</span>}
             </span>
           </Fragment>
         );
@@ -134,7 +134,7 @@ function FindingDetails({
   readonly finding: Finding;
   readonly isRemedyShown: boolean;
 }): ReactElement {
-  const { word, said, has } = useTranslator();
+  const { t, said, has } = useTranslator();
   const show = useEvidence();
   const getFindingText = (part: "meaning" | "remedy"): string => {
     const one = getFindingMessage(finding, has, part);
@@ -147,16 +147,16 @@ function FindingDetails({
       {isRemedyShown && remedy !== "" && <p style={{ marginTop: 4 }}>{remedy}</p>}
       {finding.code === "assess/InMaintenance" && (
         <button type="button" className="plain-button link" onClick={() => navigate({ kind: "host", node })}>
-          {word("ui/platform.open", { name: node })}
+          {t("ui/platform.open", { name: node })}
         </button>
       )}
       <details style={{ marginTop: 4 }}>
-        <summary className="small dim">{word("ui/what-it-means")}</summary>
+        <summary className="small dim">{t("ui/what-it-means")}</summary>
         <p style={{ marginTop: 4 }}>{getFindingText("meaning")}</p>
         {!isRemedyShown && <p>{remedy}</p>}
         {finding.evidence.length > 0 && (
           <p className="small row wraps" style={{ marginTop: 4 }}>
-            <span className="dim">{word("ui/read-from")}</span>
+            <span className="dim">{t("ui/read-from")}</span>
             {finding.evidence.slice(0, maxEvidencePerFinding).map((id) => (
               <button key={id} type="button" className="plain-button link" onClick={() => show(id)}>
                 {id}
@@ -176,10 +176,10 @@ interface ActionRowProps {
 }
 
 function ActionRow({ act, isBest, clusterId }: ActionRowProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { title, effect } = useActionLabels();
   const { action, target, objections } = act;
-  const name = target === null ? word(action) : title({ action, target });
+  const name = target === null ? t(action) : title({ action, target });
   const isAvailable = objections.length === 0 && target !== null;
   return (
     <div>
@@ -191,17 +191,17 @@ function ActionRow({ act, isBest, clusterId }: ActionRowProps): ReactElement {
         </span>
       ) : (
         <span className="dim">
-          {word("ui/not-now-because", { reason: said(objections[0] ?? { code: "", facts: {} }) })}
+          {t("ui/not-now-because", { reason: said(objections[0] ?? { code: "", facts: {} }) })}
         </span>
       )}
       {isAvailable ? (
         <Button
           variant={isBest ? "filled" : "default"}
           size="compact-sm"
-          aria-label={word("ui/plan-of", { act: name })}
+          aria-label={t("ui/plan-of", { act: name })}
           onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery", wanted: { action, target } })}
         >
-          {word("ui/plan-it")}
+          {t("ui/plan-it")}
         </Button>
       ) : (
         <span />
@@ -234,7 +234,7 @@ function RecoveryCostDetails({ assessment, act }: { readonly assessment: Assessm
 }
 
 function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
-  const { word, said, has } = useTranslator();
+  const { t, said, has } = useTranslator();
   const { title } = useActionLabels();
   const { clusterId, findings, recoveries } = assessment;
   const [act] = listSuggestedActions(finding, findings, recoveries).filter(({ objections }) => objections.length === 0);
@@ -261,7 +261,7 @@ function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
         <Button
           variant="default"
           size="compact-sm"
-          aria-label={word("ui/plan-of", { act: title(wanted) })}
+          aria-label={t("ui/plan-of", { act: title(wanted) })}
           onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery", wanted })}
         >
           {title(wanted)}…

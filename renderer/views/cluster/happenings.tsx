@@ -20,10 +20,10 @@ interface EventListProps {
 
 /** Lists a cluster's events, newest first. */
 export function EventList({ clusterId, all, show, showLogs }: EventListProps): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const describeEvent = useEventText();
   const [isExpanded, setExpanded] = useState(false);
-  if (all.length === 0) return <p className="dim small">{word("ui/happened-nothing")}</p>;
+  if (all.length === 0) return <p className="dim small">{t("ui/happened-nothing")}</p>;
   const newest = all.toReversed();
   // Always show the latest leader change, which the events that follow a failover would otherwise push out of the
   // collapsed list.
@@ -32,7 +32,7 @@ export function EventList({ clusterId, all, show, showLogs }: EventListProps): R
   const shown = isExpanded ? newest : few;
   return (
     <>
-      <ul className="events timed" aria-label={word("ui/what-happened")}>
+      <ul className="events timed" aria-label={t("ui/what-happened")}>
         {shown.map((one) => (
           <li key={`${one.fromMs} ${one.kind} ${describeEvent(one)}`}>
             <button type="button" className="plain-button link" onClick={() => show(one.fromMs)}>
@@ -44,10 +44,10 @@ export function EventList({ clusterId, all, show, showLogs }: EventListProps): R
               <button
                 type="button"
                 className="plain-button link small"
-                aria-label={word("ui/log-of", { what: describeEvent(one) })}
+                aria-label={t("ui/log-of", { what: describeEvent(one) })}
                 onClick={() => showLogs(one.fromMs)}
               >
-                {word("ui/log")}
+                {t("ui/log")}
               </button>{" "}
               {one.kind === "leads" && <FailoverCauseToggle clusterId={clusterId} takeover={one} />}
             </div>
@@ -56,7 +56,7 @@ export function EventList({ clusterId, all, show, showLogs }: EventListProps): R
       </ul>
       {all.length > few.length && (
         <button type="button" className="plain-button link small" onClick={() => setExpanded(!isExpanded)}>
-          {isExpanded ? word("ui/happened-fewer") : word("ui/happened-more", { count: all.length - few.length })}
+          {isExpanded ? t("ui/happened-fewer") : t("ui/happened-more", { count: all.length - few.length })}
         </button>
       )}
     </>
@@ -64,7 +64,7 @@ export function EventList({ clusterId, all, show, showLogs }: EventListProps): R
 }
 
 function FailoverCauseToggle(props: { readonly clusterId: string; readonly takeover: Takeover }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [isOpen, setOpen] = useState(false);
   return (
     <>
@@ -75,7 +75,7 @@ function FailoverCauseToggle(props: { readonly clusterId: string; readonly takeo
         aria-expanded={isOpen}
         onClick={() => setOpen(!isOpen)}
       >
-        {word("ui/why")}
+        {t("ui/why")}
       </button>
       {isOpen && <FailoverCause {...props} />}
     </>
@@ -90,14 +90,14 @@ function EventIcon({ happening }: { readonly happening: TimelineEvent }): ReactE
 
 /** Shows how long a finding lasted. It is described as finished only if its end was observed. */
 function FindingDuration({ fromMs, untilMs, end, times }: Extract<TimelineEvent, { kind: "finding" }>): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   // An ongoing finding shows the same live age as the incident card.
   const age = useBriefAge(fromMs);
   const length = end === "lasts" ? age : formatUnit(Math.max(1_000, untilMs - fromMs), "duration", language);
   return (
     <span className="dim">
-      {word(`ui/happened.${end}`, { length })}
-      {times > 1 && `${word("ui/comma")}${word("ui/happened-times", { times })}`}
+      {t(`ui/happened.${end}`, { length })}
+      {times > 1 && `${t("ui/comma")}${t("ui/happened-times", { times })}`}
     </span>
   );
 }

@@ -8,7 +8,7 @@ import { TransportSelect } from "../../components/transport-select";
 
 /** A link that opens a dialog for changing a host's SSH user, port and client. */
 export function HostLogin({ clusterId, node }: { readonly clusterId: string; readonly node: string }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [nodes, setNodes] = useState<readonly Node[] | null>(null);
   const kept = nodes?.find((one) => one.node === node);
   const open = async (): Promise<void> => setNodes(await unwrapReply(request("logins:read", { clusterId })));
@@ -18,16 +18,16 @@ export function HostLogin({ clusterId, node }: { readonly clusterId: string; rea
         component="button"
         type="button"
         size="xs"
-        aria-label={word("ui/login.change-of", { node })}
+        aria-label={t("ui/login.change-of", { node })}
         onClick={() => void open()}
       >
-        {word("ui/login.change")}
+        {t("ui/login.change")}
       </Anchor>
       <Modal
         opened={kept !== undefined}
         onClose={() => setNodes(null)}
-        title={word("ui/login.change-of", { node })}
-        closeButtonProps={{ "aria-label": word("ui/close") }}
+        title={t("ui/login.change-of", { node })}
+        closeButtonProps={{ "aria-label": t("ui/close") }}
       >
         {kept !== undefined && (
           <LoginForm
@@ -51,7 +51,7 @@ function LoginForm({
   readonly kept: Login;
   readonly save: (change: LoginChange, isForAll: boolean) => Promise<void>;
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [user, setUser] = useState(kept.user ?? "");
   const [port, setPort] = useState<number | string>(kept.port ?? "");
   const [transport, setTransport] = useState(kept.transport ?? "auto");
@@ -75,12 +75,12 @@ function LoginForm({
       }}
     >
       <Stack>
-        <Text size="sm">{word("ui/login.help", { host: kept.host })}</Text>
+        <Text size="sm">{t("ui/login.help", { host: kept.host })}</Text>
         <TransportSelect value={transport} change={setTransport} isFirst />
         <Group grow>
-          <TextInput label={word("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
+          <TextInput label={t("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
           <NumberInput
-            label={word("ui/port")}
+            label={t("ui/port")}
             value={port}
             onChange={setPort}
             min={1}
@@ -89,13 +89,13 @@ function LoginForm({
           />
         </Group>
         <Checkbox
-          label={word("ui/login.for-all")}
-          description={word("ui/login.for-all-help")}
+          label={t("ui/login.for-all")}
+          description={t("ui/login.for-all-help")}
           checked={isForAll}
           onChange={(event) => setForAll(event.currentTarget.checked)}
         />
         <Button type="submit" disabled={Object.keys(change).length === 0}>
-          {word("ui/login.save")}
+          {t("ui/login.save")}
         </Button>
       </Stack>
     </form>

@@ -10,9 +10,9 @@ import { pickKeyMetrics, summarizeMetric } from "../metrics/key-metrics";
 
 /** Shows the engine's key metrics as tiles. Clicking a tile opens the metric's history. */
 export function KeyMetricTiles({ assessment }: { readonly assessment: Assessment }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
-    <div className="tiles" role="group" aria-label={word("ui/key-figures")}>
+    <div className="tiles" role="group" aria-label={t("ui/key-figures")}>
       {pickKeyMetrics(assessment.engine, listMetrics(assessment)).map((metric) => (
         <MetricTile key={metric.id} metric={metric} clusterId={assessment.clusterId} />
       ))}
@@ -21,7 +21,7 @@ export function KeyMetricTiles({ assessment }: { readonly assessment: Assessment
 }
 
 function MetricTile({ metric, clusterId }: { readonly metric: ChartMetric; readonly clusterId: string }): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const label = useMetricLabel()(metric);
   const timeFields = useViewedTime();
   const { value, isTotal, subject, unreadCount } = summarizeMetric(metric);
@@ -29,10 +29,10 @@ function MetricTile({ metric, clusterId }: { readonly metric: ChartMetric; reado
     value === null || metric.lines.length === 1
       ? subject
       : unreadCount > 0
-        ? word("ui/key-figures.partial", { count: unreadCount })
+        ? t("ui/key-figures.partial", { count: unreadCount })
         : isTotal
-          ? word("ui/key-figures.total")
-          : word("ui/key-figures.highest", { subject });
+          ? t("ui/key-figures.total")
+          : t("ui/key-figures.highest", { subject });
   return (
     <button
       type="button"
@@ -42,7 +42,7 @@ function MetricTile({ metric, clusterId }: { readonly metric: ChartMetric; reado
     >
       <span className="dim small cut">{label}</span>
       <span className={value === null ? "big dim" : "big"}>
-        {value !== null ? formatCompactValue(value, metric.unit, language) : unreadCount > 0 ? word("ui/missing") : "–"}
+        {value !== null ? formatCompactValue(value, metric.unit, language) : unreadCount > 0 ? t("ui/missing") : "–"}
       </span>
       <span className="dim small cut">{note}</span>
     </button>

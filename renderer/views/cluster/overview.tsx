@@ -58,7 +58,7 @@ function describeHealthy({ level, members, setAside }: Assessment): AspectVerdic
 }
 
 function HealthSummary({ assessment }: { readonly assessment: Assessment }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { clusterId, findings, recoveries, tolerances, ifGone } = assessment;
   const isOld = useIsStale(assessment);
   const topology = useStableValue(buildTopology(isOld ? { ...assessment, recoveries: noRecoveries } : assessment));
@@ -76,7 +76,7 @@ function HealthSummary({ assessment }: { readonly assessment: Assessment }): Rea
       <KeyMetricTiles assessment={assessment} />
       <div className="columns">
         <section className="card pad">
-          <h2 style={{ marginBottom: 10 }}>{word(hasReplication ? "ui/topology" : "ui/topology-roles")}</h2>
+          <h2 style={{ marginBottom: 10 }}>{t(hasReplication ? "ui/topology" : "ui/topology-roles")}</h2>
           <TopologyDiagram topology={topology} members={members} />
         </section>
         <FailureImpactCard clusterId={clusterId} tolerances={tolerances} ifGone={ifGone} />

@@ -30,17 +30,17 @@ export const LikelyCauses = memo(function LikelyCauses({ clusterId }: { readonly
 });
 
 function LikelyCause({ cluster }: { readonly cluster: ClusterSummary }): ReactElement | null {
-  const { word, said, has } = useTranslator();
+  const { t, said, has } = useTranslator();
   const { clusterId, name, engine, worstFinding } = cluster;
   if (useIsStale(cluster)) return null;
   return (
-    <Alert color="orange" title={word("ui/platform.cause", { name, engine: `${engine}/title` })}>
+    <Alert color="orange" title={t("ui/platform.cause", { name, engine: `${engine}/title` })}>
       <div className="row between">
         <span>
-          {worstFinding !== null && said(getFindingMessage(worstFinding, has))} {word("ui/platform.cause.help")}
+          {worstFinding !== null && said(getFindingMessage(worstFinding, has))} {t("ui/platform.cause.help")}
         </span>
         <Button variant="default" flex="none" onClick={() => navigate({ kind: "cluster", clusterId, page: "overview" })}>
-          {word("ui/platform.open", { name })}
+          {t("ui/platform.open", { name })}
         </Button>
       </div>
     </Alert>
@@ -49,26 +49,26 @@ function LikelyCause({ cluster }: { readonly cluster: ClusterSummary }): ReactEl
 
 /** Lists the other clusters that run on this cluster's hosts. */
 export const ColocatedClusters = memo(function ColocatedClusters({ clusterId }: { readonly clusterId: string }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const neighbours = useNeighbours(clusterId);
   if (neighbours.length === 0) return null;
   return (
     <section className="card pad">
-      <h2>{word("ui/platform")}</h2>
+      <h2>{t("ui/platform")}</h2>
       <ul className="events named">
         {neighbours.slice(0, maxNeighbours).map((one) => (
           <NeighbourRow key={one.cluster.clusterId} {...one} />
         ))}
       </ul>
       {neighbours.length > maxNeighbours && (
-        <p className="dim small">{word("ui/and-more", { count: neighbours.length - maxNeighbours })}</p>
+        <p className="dim small">{t("ui/and-more", { count: neighbours.length - maxNeighbours })}</p>
       )}
     </section>
   );
 });
 
 function NeighbourRow({ cluster, sharedHosts, relation }: Neighbour<ClusterSummary>): ReactElement {
-  const { word, has } = useTranslator();
+  const { t, has } = useTranslator();
   const { clusterId, name, engine } = cluster;
   return (
     <li>
@@ -81,11 +81,11 @@ function NeighbourRow({ cluster, sharedHosts, relation }: Neighbour<ClusterSumma
         >
           {name}
         </button>
-        <span className="dim small">{has(`${engine}/title`) ? word(`${engine}/title`) : engine}</span>
+        <span className="dim small">{has(`${engine}/title`) ? t(`${engine}/title`) : engine}</span>
       </span>
       <span className="row">
         <span className="dim">{formatNameList(sharedHosts)}</span>
-        {relation !== "none" && <span className="tag">{word(`ui/platform.${relation}`)}</span>}
+        {relation !== "none" && <span className="tag">{t(`ui/platform.${relation}`)}</span>}
       </span>
     </li>
   );

@@ -23,10 +23,10 @@ const levelByStatus: Readonly<Record<PreflightStatus, HealthLevel>> = {
 const wrappingStyle = { whiteSpace: "pre-wrap", overflowWrap: "anywhere" } as const;
 
 export function PreflightCard({ clusterId }: { readonly clusterId: string }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <Group component="section" className="card" justify="space-between" wrap="nowrap" px={14} py={10}>
-      <Text size="sm">{word("discover/preflight.purpose")}</Text>
+      <Text size="sm">{t("discover/preflight.purpose")}</Text>
       <PreflightButton clusterId={clusterId} />
     </Group>
   );
@@ -39,19 +39,19 @@ interface ReportProps {
 }
 
 function PreflightButton(props: ReportProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [isOpen, setOpen] = useState(false);
   return (
     <>
       <Button variant="default" flex="none" onClick={() => setOpen(true)}>
-        {word("discover/preflight.title")}
+        {t("discover/preflight.title")}
       </Button>
       <Modal
         opened={isOpen}
         onClose={() => setOpen(false)}
-        title={word("discover/preflight.title")}
+        title={t("discover/preflight.title")}
         size="xl"
-        closeButtonProps={{ "aria-label": word("ui/close") }}
+        closeButtonProps={{ "aria-label": t("ui/close") }}
       >
         <PreflightReport {...props} />
       </Modal>
@@ -60,12 +60,12 @@ function PreflightButton(props: ReportProps): ReactElement {
 }
 
 function PreflightReport({ clusterId, result }: ReportProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const [reply, runAgain] = usePreflight(clusterId, result);
   if (reply === null) return <PreflightRunning />;
   const again = (
     <Button variant="default" size="xs" onClick={runAgain}>
-      {word("discover/preflight.again")}
+      {t("discover/preflight.again")}
     </Button>
   );
   if (!reply.ok)
@@ -79,10 +79,10 @@ function PreflightReport({ clusterId, result }: ReportProps): ReactElement {
   return (
     <Stack gap="sm">
       <Group justify="space-between" wrap="nowrap">
-        <Text fw={600}>{word("discover/preflight.summary", { name, ...countByStatus(reply.value) })}</Text>
+        <Text fw={600}>{t("discover/preflight.summary", { name, ...countByStatus(reply.value) })}</Text>
         {again}
       </Group>
-      <Text size="sm">{word("discover/preflight.method")}</Text>
+      <Text size="sm">{t("discover/preflight.method")}</Text>
       {problems.map((problem, at) => (
         <Alert key={at} color="orange" style={wrappingStyle}>
           {said(problem)}
@@ -99,7 +99,7 @@ function PreflightReport({ clusterId, result }: ReportProps): ReactElement {
 
 /** A one-line preflight summary for a newly added cluster, with a button that opens the full report. */
 export function PreflightNotice(props: { readonly clusterId: string; readonly dismiss: () => void }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const [reply] = usePreflight(props.clusterId);
   const counts = reply?.ok === true ? countByStatus(reply.value) : null;
   const isMissing = reply !== null && (!reply.ok || counts?.blocked !== 0 || reply.value.problems.length > 0);
@@ -108,7 +108,7 @@ export function PreflightNotice(props: { readonly clusterId: string; readonly di
       role="status"
       color={isMissing ? "orange" : "gray"}
       withCloseButton
-      closeButtonLabel={word("discover/preflight.dismiss")}
+      closeButtonLabel={t("discover/preflight.dismiss")}
       onClose={props.dismiss}
       mb="sm"
     >
@@ -118,7 +118,7 @@ export function PreflightNotice(props: { readonly clusterId: string; readonly di
         <Group justify="space-between" wrap="nowrap">
           <Text size="sm">
             {reply.ok
-              ? word("discover/preflight.summary", { name: reply.value.name, ...counts })
+              ? t("discover/preflight.summary", { name: reply.value.name, ...counts })
               : said(reply.sentence)}{" "}
             {reply.ok && reply.value.problems.slice(0, 1).map(said)}
           </Text>
@@ -145,33 +145,33 @@ function usePreflight(
 }
 
 function PreflightRunning(): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <Group gap="xs" aria-live="polite">
       <Loader size="xs" />
-      <Text size="sm">{word("discover/preflight.running")}</Text>
+      <Text size="sm">{t("discover/preflight.running")}</Text>
     </Group>
   );
 }
 
 function RecoveryRow({ recovery }: { readonly recovery: PreflightRecovery }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { action, status, checks, reasons } = recovery;
   const working = listWorkingTargets(recovery);
   const scenarios = new Set(checks.flatMap(({ scenario }) => (scenario === null ? [] : [said(scenario)])));
   const warnings = new Set(checks.flatMap((check) => check.warnings.map(said)));
-  const planned = working.length === 0 ? [] : [word("discover/preflight.planned-for", { targets: working.join(", ") })];
+  const planned = working.length === 0 ? [] : [t("discover/preflight.planned-for", { targets: working.join(", ") })];
   return (
-    <Group component="li" align="start" wrap="nowrap" gap="xs" aria-label={word(action)}>
+    <Group component="li" align="start" wrap="nowrap" gap="xs" aria-label={t(action)}>
       <Group gap={6} w={150} wrap="nowrap" flex="none">
         <LevelIcon level={levelByStatus[status]} size={16} />
         <Text size="sm" fw={600}>
-          {word(`discover/preflight.${status}`)}
+          {t(`discover/preflight.${status}`)}
         </Text>
       </Group>
       <div style={{ minWidth: 0 }}>
         <Text size="sm" fw={600}>
-          {word(action)}
+          {t(action)}
         </Text>
         {groupBlockers(recovery).map(({ blocker, targets }, at) => (
           <Text key={at} size="sm" style={wrappingStyle}>
@@ -183,7 +183,7 @@ function RecoveryRow({ recovery }: { readonly recovery: PreflightRecovery }): Re
         </Text>
         {warnings.size > 0 && (
           <details>
-            <summary className="small dim">{word("discover/preflight.warnings", { count: warnings.size })}</summary>
+            <summary className="small dim">{t("discover/preflight.warnings", { count: warnings.size })}</summary>
             {[...warnings].map((warning) => (
               <Text key={warning} size="sm" style={wrappingStyle}>
                 {warning}

@@ -11,13 +11,13 @@ import { ServerTable } from "./servers";
 
 /** The Servers tab: the members, and their hosts with SSH connection details. */
 export function ServersPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <>
       <ServerTable assessment={assessment} />
       <section className="card">
-        <h2 style={{ padding: "10px 14px 4px" }}>{word("ui/nodes")}</h2>
-        <div className="rows hosts" role="table" aria-label={word("ui/nodes")}>
+        <h2 style={{ padding: "10px 14px 4px" }}>{t("ui/nodes")}</h2>
+        <div className="rows hosts" role="table" aria-label={t("ui/nodes")}>
           {assessment.nodes.map((node) => (
             <HostRow key={node.node} node={node} clusterId={assessment.clusterId} />
           ))}
@@ -32,7 +32,7 @@ export function ServersPage({ assessment }: { readonly assessment: Assessment })
  * attempt.
  */
 function HostRow({ node, clusterId }: { readonly node: NodeView; readonly clusterId: string }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { reachability, transport, address } = node;
   const how = transport === null ? "" : said(transport.how);
   return (
@@ -49,21 +49,21 @@ function HostRow({ node, clusterId }: { readonly node: NodeView; readonly cluste
             {said(reachability.reason)} <Timestamp atMs={reachability.since} />
           </span>
         ) : (
-          <span className="dim">{word(`ui/${reachability.state}`)}</span>
+          <span className="dim">{t(`ui/${reachability.state}`)}</span>
         )}
       </span>
       <span role="cell" className="dim small">
-        {transport === null || transport.isOpen ? how : word("ui/transport-not-open", { how })}
+        {transport === null || transport.isOpen ? how : t("ui/transport-not-open", { how })}
       </span>
       <span role="cell" className="row right">
         <Anchor
           component="button"
           type="button"
           size="xs"
-          aria-label={word("ui/stop-host.of", { node: node.node })}
+          aria-label={t("ui/stop-host.of", { node: node.node })}
           onClick={() => navigate({ kind: "host", node: node.node })}
         >
-          {word("ui/stop-host")}
+          {t("ui/stop-host")}
         </Anchor>
         <HostLogin clusterId={clusterId} node={node.node} />
       </span>

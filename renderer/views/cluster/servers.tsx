@@ -21,7 +21,7 @@ import { useSavedColumns } from "./kept-columns";
 
 /** A sortable table with one row per member and user-selectable columns. */
 export function ServerTable({ assessment }: { readonly assessment: Assessment }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const rows = buildServerRows(assessment);
   const all = useStableValue(listColumns(rows));
   const [columns, saveColumns] = useSavedColumns(assessment.engine, all, getDefaultColumns);
@@ -35,16 +35,16 @@ export function ServerTable({ assessment }: { readonly assessment: Assessment })
   return (
     <section className="card">
       <div className="row between" style={{ padding: "10px 14px 4px" }}>
-        <h2>{word("ui/servers")}</h2>
+        <h2>{t("ui/servers")}</h2>
         <ColumnPicker all={all} chosen={columns} choose={saveColumns} />
       </div>
-      <div className="scrolls" tabIndex={0} role="group" aria-label={word("ui/servers")}>
-        <div className="rows" role="table" aria-label={word("ui/servers")} style={style}>
+      <div className="scrolls" tabIndex={0} role="group" aria-label={t("ui/servers")}>
+        <div className="rows" role="table" aria-label={t("ui/servers")} style={style}>
           <div className="head" role="row">
-            <SortableHeader column={null} label={word("ui/server")} order={order} turn={turn} />
-            <span role="columnheader">{word("ui/role")}</span>
+            <SortableHeader column={null} label={t("ui/server")} order={order} turn={turn} />
+            <span role="columnheader">{t("ui/role")}</span>
             {columns.map((name) => (
-              <SortableHeader key={name} column={name} label={word(name)} order={order} turn={turn} />
+              <SortableHeader key={name} column={name} label={t(name)} order={order} turn={turn} />
             ))}
           </div>
           {sortServerRows(rows, order).map((row) => (
@@ -136,13 +136,13 @@ interface ColumnPickerProps {
 }
 
 const ColumnPicker = memo(function ColumnPicker(props: ColumnPickerProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { all, chosen, choose } = props;
   return (
     <Menu closeOnItemClick={false}>
       <Menu.Target>
         <Button variant="subtle" size="compact-sm" leftSection={<IconColumns3 size={14} aria-hidden />}>
-          {word("ui/columns", { shown: chosen.length, all: all.length })}
+          {t("ui/columns", { shown: chosen.length, all: all.length })}
         </Button>
       </Menu.Target>
       <Menu.Dropdown mah={420} style={{ overflowY: "auto" }}>
@@ -156,7 +156,7 @@ const ColumnPicker = memo(function ColumnPicker(props: ColumnPickerProps): React
               leftSection={<IconCheck size={14} aria-hidden style={{ visibility: isChosen ? "visible" : "hidden" }} />}
               onClick={() => choose(all.filter((one) => (one === name ? !isChosen : chosen.includes(one))))}
             >
-              {word(name)}
+              {t(name)}
             </Menu.Item>
           );
         })}

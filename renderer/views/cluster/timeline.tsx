@@ -33,7 +33,7 @@ interface TimelineProps {
 
 /** Shows health, workload and events on one time axis. Clicking the axis opens the cluster's state at that time. */
 export const Timeline = memo(function Timeline({ clusterId, load, atMs }: TimelineProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const [span, setSpan] = useState<SpanName>("hour");
   const history = useMetricHistory(clusterId, [levelSeriesId, ...(load?.series ?? [])], spansMs[span]);
   const past = useEventHistory(clusterId, spansMs[span]);
@@ -44,10 +44,10 @@ export const Timeline = memo(function Timeline({ clusterId, load, atMs }: Timeli
     <section className="card pad">
       <div className="row between" style={{ marginBottom: 8 }}>
         <h2>
-          {word(`ui/last.${span}`)}
-          {atMs !== null && <span className="dim"> {word("ui/until-now")}</span>}
+          {t(`ui/last.${span}`)}
+          {atMs !== null && <span className="dim"> {t("ui/until-now")}</span>}
         </h2>
-        <div className="row" role="group" aria-label={word("ui/history-span")}>
+        <div className="row" role="group" aria-label={t("ui/history-span")}>
           {(["hour", "day", "week"] as const).map((name) => (
             <button
               key={name}
@@ -56,13 +56,13 @@ export const Timeline = memo(function Timeline({ clusterId, load, atMs }: Timeli
               aria-pressed={span === name}
               onClick={() => setSpan(name)}
             >
-              {word(`ui/history-span.${name}`)}
+              {t(`ui/history-span.${name}`)}
             </button>
           ))}
           {atMs === null && (
             <button type="button" className="chip" onClick={() => showClusterAtTime(clusterId, Date.now() - defaultLookbackMs)}>
               <IconHistory size={14} aria-hidden />
-              {word("ui/look-back")}
+              {t("ui/look-back")}
             </button>
           )}
         </div>
@@ -76,7 +76,7 @@ export const Timeline = memo(function Timeline({ clusterId, load, atMs }: Timeli
           ),
       )}
       {history === null ? (
-        <p className="dim">{word("ui/loading")}</p>
+        <p className="dim">{t("ui/loading")}</p>
       ) : (
         <TimelineChart
           history={history}
@@ -122,7 +122,7 @@ interface TimelineChartProps {
 }
 
 function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineChartProps): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const { ref, width } = useElementSize();
   const x = (atMs: number): number => ((atMs - whole.fromMs) / (whole.untilMs - whole.fromMs)) * width;
   const points = load === null ? [] : computeWorkloadPoints(history, load);
@@ -144,7 +144,7 @@ function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineCh
     <div
       ref={ref}
       className="chooses"
-      title={word("ui/look-back.hint")}
+      title={t("ui/look-back.hint")}
       onClick={({ clientX, currentTarget }) => {
         const share = (clientX - currentTarget.getBoundingClientRect().left) / width;
         choose(Math.round(whole.fromMs + Math.min(1, Math.max(0, share)) * (whole.untilMs - whole.fromMs)));
@@ -167,9 +167,9 @@ function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineCh
         <AreaLine points={points} gapMs={history.gapMs} x={x} y={y} bottom={bottom} />
         {load !== null && now !== undefined && (
           <text x={0} y={top - 7}>
-            {word(load.figure)}
-            {word("ui/comma")}
-            {word("ui/now-and-most", {
+            {t(load.figure)}
+            {t("ui/comma")}
+            {t("ui/now-and-most", {
               now: formatValue(now.value),
               most: formatValue(maxValue / 1.1),
             })}

@@ -15,10 +15,10 @@ export const FailureImpactCard = memo(function FailureImpactCard({
   tolerances,
   ifGone,
 }: Pick<Assessment, "clusterId" | "tolerances" | "ifGone">): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   return (
     <section className="card pad">
-      <h2>{word("ui/what-if")}</h2>
+      <h2>{t("ui/what-if")}</h2>
       <ul className="events named outcomes">
         {groupByImpact(ifGone)
           .slice(0, maxOutcomes)
@@ -26,7 +26,7 @@ export const FailureImpactCard = memo(function FailureImpactCard({
             <li key={members[0]}>
               <span className="strong" title={members.join(", ")}>
                 {members.slice(0, maxNames).join(", ")}
-                {members.length > maxNames && ` ${word("ui/and-more", { count: members.length - maxNames })}`}
+                {members.length > maxNames && ` ${t("ui/and-more", { count: members.length - maxNames })}`}
               </span>
               <span className={level === "ok" ? undefined : "told"} data-level={level}>
                 {said(outcome)}
@@ -55,19 +55,19 @@ function LastRunDuration({ clusterId, action }: { readonly clusterId: string; re
 }
 
 function ToleranceRow({ object, tolerates, needs, has, isAside }: FaultTolerance): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const isExhausted = tolerates !== null && tolerates <= 0;
   const level = tolerates === null ? "unknown" : tolerates < 0 ? "critical" : "watch";
   const labels = { unknown: "ui/tolerates-unknown", critical: "ui/tolerates-lost", watch: "ui/tolerates-none" } as const;
   return (
-    <li title={has === null ? undefined : word("ui/needs-has", { needs, has })}>
+    <li title={has === null ? undefined : t("ui/needs-has", { needs, has })}>
       <span>{said(object)}</span>
       {tolerates === null || isExhausted ? (
         <span className={isAside ? undefined : isExhausted ? "told strong" : "told"} data-level={level}>
-          {word(labels[level])}
+          {t(labels[level])}
         </span>
       ) : (
-        <span className="strong">{word("ui/tolerates", { count: tolerates })}</span>
+        <span className="strong">{t("ui/tolerates", { count: tolerates })}</span>
       )}
     </li>
   );

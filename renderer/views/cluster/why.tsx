@@ -22,35 +22,35 @@ interface FailoverCauseProps {
  * Explains a failover: the previous leader, the first sign of failure, the new leader, and the time without a leader.
  */
 export function FailoverCause({ clusterId, takeover }: FailoverCauseProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const describeEvent = useEventText();
   const runs = Object.values(useStore((state) => state.runs)).filter((run) => run.clusterId === clusterId);
   const { fromMs, member, before, unwatchedFromMs } = takeover;
   const read = useFailoverEvents(clusterId, (unwatchedFromMs ?? fromMs) - lookbackMs, fromMs);
-  if (read === null) return <p className="dim">{word("ui/loading")}</p>;
+  if (read === null) return <p className="dim">{t("ui/loading")}</p>;
   const { steps, noticed, isFromHere } = explainTakeover(takeover, read, runs);
   const gap = before?.gapMs ?? 0;
   const rows = [
-    ["ui/why.led", before?.member ?? word("ui/missing"), before === null ? null : fromMs - gap],
-    ["ui/why.noticed", noticed === null ? word("ui/why.no-line") : describeEvent(noticed), noticed?.fromMs ?? null],
-    ["ui/why.took-over", word(isFromHere ? "ui/why.from-here" : "ui/why.not-from-here", { member }), fromMs],
+    ["ui/why.led", before?.member ?? t("ui/missing"), before === null ? null : fromMs - gap],
+    ["ui/why.noticed", noticed === null ? t("ui/why.no-line") : describeEvent(noticed), noticed?.fromMs ?? null],
+    ["ui/why.took-over", t(isFromHere ? "ui/why.from-here" : "ui/why.not-from-here", { member }), fromMs],
     [
       "ui/why.gap",
-      word(before === null ? "ui/missing" : gap < 1_000 ? "ui/why.gap-unseen" : "ui/why.gap-seen", { gap }),
+      t(before === null ? "ui/missing" : gap < 1_000 ? "ui/why.gap-unseen" : "ui/why.gap-seen", { gap }),
       null,
     ],
   ] as const;
   return (
-    <section className="card pad why" aria-label={word("ui/why.title")}>
+    <section className="card pad why" aria-label={t("ui/why.title")}>
       {unwatchedFromMs !== undefined && (
         <p className="dim">
-          {word("ui/why.unwatched")} <Timestamp atMs={unwatchedFromMs} /> – <Timestamp atMs={fromMs} />
+          {t("ui/why.unwatched")} <Timestamp atMs={unwatchedFromMs} /> – <Timestamp atMs={fromMs} />
         </p>
       )}
       <ul className="events named">
         {rows.map(([code, text, atMs]) => (
           <li key={code}>
-            <span className="strong">{word(code)}</span>
+            <span className="strong">{t(code)}</span>
             <span>
               {text} <span className="dim">{atMs !== null && <Timestamp atMs={atMs} withSeconds />}</span>
             </span>

@@ -19,28 +19,28 @@ export const AgreementTable = memo(function AgreementTable({
 }: {
   readonly tables: readonly MemberAgreement[];
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const all = [...new Set(tables.flatMap(({ witnesses }) => witnesses.map(({ member }) => member)))];
   const members = all.length <= maxColumns ? all : [];
   return (
     <section className="card">
       <div className="card-head">
         <h2>
-          {word("ui/agreement")} <span className="dim count">{word("ui/agreement.note")}</span>
+          {t("ui/agreement")} <span className="dim count">{t("ui/agreement.note")}</span>
         </h2>
       </div>
-      <div className="scrolls" tabIndex={0} role="group" aria-label={word("ui/agreement")}>
+      <div className="scrolls" tabIndex={0} role="group" aria-label={t("ui/agreement")}>
         <table className="facts agreement">
           <thead>
             <tr>
-              <th>{word("ui/agreement.check")}</th>
-              <th>{word("ui/agreement.value")}</th>
+              <th>{t("ui/agreement.check")}</th>
+              <th>{t("ui/agreement.value")}</th>
               {members.map((member) => (
                 <th key={member} className="mark">
                   {member}
                 </th>
               ))}
-              <th>{word("ui/agreement.result")}</th>
+              <th>{t("ui/agreement.result")}</th>
             </tr>
           </thead>
           <tbody>
@@ -61,7 +61,7 @@ function AgreementRow({
   readonly table: MemberAgreement;
   readonly members: readonly string[];
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { claim, verdict, witnesses } = table;
   const common = findMostCommonValue(table);
   const all = witnesses.length;
@@ -71,17 +71,17 @@ function AgreementRow({
   const count = (agrees: boolean | null): number => witnesses.filter((one) => one.agrees === agrees).length;
   return (
     <tr>
-      <th scope="row">{word(claim)}</th>
+      <th scope="row">{t(claim)}</th>
       <td>
-        {common === null ? <span className="dim">{word("ui/missing")}</span> : <MetricValueText figure={common} />}
+        {common === null ? <span className="dim">{t("ui/missing")}</span> : <MetricValueText figure={common} />}
         {exceptions.slice(0, maxExceptions).map(({ member, says, agrees }) => (
           <div key={member} className="told" data-level={agrees === null ? "unknown" : "degraded"}>
             <b>{member}</b>
-            {word("ui/colon")}
+            {t("ui/colon")}
             <MetricValueText figure={says} />
           </div>
         ))}
-        {exceptions.length > maxExceptions && word("ui/and-more", { count: exceptions.length - maxExceptions })}
+        {exceptions.length > maxExceptions && t("ui/and-more", { count: exceptions.length - maxExceptions })}
       </td>
       {members.map((member) => (
         <td key={member} className="mark">
@@ -90,24 +90,24 @@ function AgreementRow({
       ))}
       <td className="told nowrap" data-level={{ holds: undefined, broken: "degraded", unknown: "unknown" }[verdict]}>
         {verdict === "unknown"
-          ? word("ui/heard-of", { heard: all - count(null), all })
-          : word("ui/agreement.match", { count: count(true), all })}
+          ? t("ui/heard-of", { heard: all - count(null), all })
+          : t("ui/agreement.match", { count: count(true), all })}
       </td>
     </tr>
   );
 }
 
 function AgreementMark({ witness }: { readonly witness: MemberAgreement["witnesses"][number] | undefined }): ReactElement | null {
-  const { word, said, known } = useTranslator();
+  const { t, said, known } = useTranslator();
   const showEvidence = useEvidence();
   if (witness === undefined) return null;
   const { member, says, agrees } = witness;
   const { evidence } = says;
   const result =
     says.state === "known"
-      ? `${word(agrees === true ? "ui/agrees" : "ui/differs")} (${known(says)})`
+      ? `${t(agrees === true ? "ui/agrees" : "ui/differs")} (${known(says)})`
       : said(says.reason);
-  const text = member + word("ui/colon") + result;
+  const text = member + t("ui/colon") + result;
   return (
     <button
       type="button"

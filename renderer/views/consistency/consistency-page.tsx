@@ -19,7 +19,7 @@ import { TopicTable } from "./topics";
 
 /** The Consistency tab: the state of the data, the agreement between servers, and the engine's detail tables. */
 export function ConsistencyPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { witnesses, tables, maps, states = [], partitions } = assessment.consistency;
   const { full, empty } = partitionEmptyTables(tables);
   // Tables about data integrity come first. The partition table is omitted if the partition map shows the same data.
@@ -37,7 +37,7 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
           <Partitions key={one.of} states={one} map={partitions} />
         ) : (
           <section key={one.of} className="card pad stack tight">
-            <h2>{word(`report/data.${one.of}`)}</h2>
+            <h2>{t(`report/data.${one.of}`)}</h2>
             <StateCounts states={one} />
           </section>
         ),
@@ -59,8 +59,8 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
           <ul className="events named">
             {empty.map((table) => (
               <li key={table.name}>
-                <span className="strong">{word(table.name)}</span>
-                <span className="dim">{word(table.complete ? `${table.name}.empty` : "ui/incomplete")}</span>
+                <span className="strong">{t(table.name)}</span>
+                <span className="dim">{t(table.complete ? `${table.name}.empty` : "ui/incomplete")}</span>
               </li>
             ))}
           </ul>
@@ -73,23 +73,23 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
 type DetailRow = DetailTableData["rows"][number];
 
 const DetailTable = memo(function DetailTable({ table }: { readonly table: DetailTableData }): ReactElement {
-  const { word, known } = useTranslator();
+  const { t, known } = useTranslator();
   const columns = useMemo(
     (): readonly DataColumn<DetailRow>[] => [
-      { label: word("ui/name"), value: ({ subject }) => subject },
+      { label: t("ui/name"), value: ({ subject }) => subject },
       ...table.columns.map(({ name }, at): DataColumn<DetailRow> => ({
-        label: word(name),
+        label: t(name),
         value: ({ cells: { [at]: figure } }) =>
           figure?.state !== "known" ? undefined : typeof figure.value === "number" ? figure.value : known(figure),
         cell: ({ cells: { [at]: figure } }) => figure !== undefined && <MetricValueText figure={figure} />,
       })),
     ],
-    [table.columns, word, known],
+    [table.columns, t, known],
   );
   const note = !table.complete && (
     <span className="told small" data-level="degraded">
-      {word("ui/incomplete")}
+      {t("ui/incomplete")}
     </span>
   );
-  return <DataTable title={word(table.name)} note={note} columns={columns} rows={table.rows} />;
+  return <DataTable title={t(table.name)} note={note} columns={columns} rows={table.rows} />;
 });

@@ -30,7 +30,7 @@ interface PartitionsProps {
  * Shows each partition as a cell, grouped by topic with the least healthy first, and the selected partition's replicas.
  */
 export const Partitions = memo(function Partitions({ states, map }: PartitionsProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [text, setText] = useState("");
   const [picked, pick] = useState<SelectedPartition | null>(null);
   const { ref, width } = useElementSize();
@@ -64,10 +64,10 @@ export const Partitions = memo(function Partitions({ states, map }: PartitionsPr
       <section className="card pad stack tight">
         <div className="row between" ref={ref}>
           <h2>
-            {word("report/data.partitions")}{" "}
-            <span className="dim count">{word("ui/partitions.count", { count, topics: map.topics.length })}</span>
+            {t("report/data.partitions")}{" "}
+            <span className="dim count">{t("ui/partitions.count", { count, topics: map.topics.length })}</span>
           </h2>
-          <SearchField label={word("ui/partitions.filter")} text={text} setText={setText} />
+          <SearchField label={t("ui/partitions.filter")} text={text} setText={setText} />
         </div>
         <StateCounts states={states} />
         <div
@@ -75,7 +75,7 @@ export const Partitions = memo(function Partitions({ states, map }: PartitionsPr
           className="partition-map"
           tabIndex={0}
           role="group"
-          aria-label={word("ui/partitions.map")}
+          aria-label={t("ui/partitions.map")}
           onKeyDown={moveSelection}
         >
           <div style={{ height: virtual.getTotalSize(), position: "relative" }}>
@@ -94,7 +94,7 @@ export const Partitions = memo(function Partitions({ states, map }: PartitionsPr
               );
             })}
           </div>
-          {lines.length === 0 && <p className="dim">{word(text === "" ? "ui/partitions.none" : "ui/find.nothing")}</p>}
+          {lines.length === 0 && <p className="dim">{t(text === "" ? "ui/partitions.none" : "ui/find.nothing")}</p>}
         </div>
       </section>
       {selected !== null && <PartitionDetails selected={selected} map={map} states={states} />}
@@ -109,7 +109,7 @@ const PartitionLine = memo(function PartitionLine(props: {
   readonly pick: (selected: SelectedPartition) => void;
 }): ReactElement {
   const { line, top, selectedIndex, pick } = props;
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { topic, firstIndex, states } = line;
   const isFirst = firstIndex === 0;
   return (
@@ -135,29 +135,29 @@ const PartitionLine = memo(function PartitionLine(props: {
         })}
       </span>
       <span className="dim small right nowrap">
-        {isFirst && word("ui/n-of-m", { count: line.inSyncCount, all: line.partitionCount })}
+        {isFirst && t("ui/n-of-m", { count: line.inSyncCount, all: line.partitionCount })}
       </span>
     </div>
   );
 });
 
 function PartitionDetails({ selected, map, states }: PartitionsProps & { readonly selected: SelectedPartition }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const showEvidence = useEvidence();
   const { topic, index } = selected;
   const state = readPartitionState(map.topics.find((one) => one.topic === topic)?.states ?? "", index);
   const level = states.counts.find((one) => one.state === state)?.level ?? "unknown";
   const detail = map.details.find((one) => one.topic === topic && one.index === index);
   return (
-    <section className="card pad stack tight" aria-live="polite" aria-label={word("ui/partitions.selected")}>
+    <section className="card pad stack tight" aria-live="polite" aria-label={t("ui/partitions.selected")}>
       <div className="row between wraps">
         <h2 style={{ overflowWrap: "anywhere" }}>{`${topic}-${index}`}</h2>
         <span className="told strong" data-level={level} style={{ color: "var(--level-text)" }}>
-          {state === undefined ? word("ui/missing") : word(`report/state.${state}`)}
+          {state === undefined ? t("ui/missing") : t(`report/state.${state}`)}
         </span>
       </div>
       {detail === undefined ? (
-        <p className="dim">{word("ui/partitions.no-detail")}</p>
+        <p className="dim">{t("ui/partitions.no-detail")}</p>
       ) : (
         <ul className="events named">
           {detail.replicas.map((broker) => {
@@ -169,27 +169,27 @@ function PartitionDetails({ selected, map, states }: PartitionsProps & { readonl
                   <LevelIcon level={isInSync ? "ok" : "critical"} />
                   {broker}
                 </span>
-                <span className="right">{word(`ui/partitions.${role}`)}</span>
+                <span className="right">{t(`ui/partitions.${role}`)}</span>
               </li>
             );
           })}
           <li>
-            <span className="dim">{word("ui/partitions.in-sync")}</span>
+            <span className="dim">{t("ui/partitions.in-sync")}</span>
             <span className="right">
-              {word("ui/n-of-m", { count: detail.inSync.length, all: detail.replicas.length })}
+              {t("ui/n-of-m", { count: detail.inSync.length, all: detail.replicas.length })}
             </span>
           </li>
           <li>
             <span className="dim">min.insync.replicas</span>
-            <span className="right">{detail.minInSync ?? word("ui/missing")}</span>
+            <span className="right">{detail.minInSync ?? t("ui/missing")}</span>
           </li>
         </ul>
       )}
       {detail?.leader != null && detail.inSync.length === 1 && (
-        <p>{word("ui/partitions.last-replica", { member: detail.leader })}</p>
+        <p>{t("ui/partitions.last-replica", { member: detail.leader })}</p>
       )}
       <button type="button" className="plain-button link small" onClick={() => showEvidence(map.evidence)}>
-        {word("ui/evidence")}
+        {t("ui/evidence")}
       </button>
     </section>
   );

@@ -9,7 +9,7 @@ import { MetricValueText } from "../../components/figure-text";
  * zero.
  */
 export function StateCounts({ states }: { readonly states: DataStates }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <div className="state-counts">
       {states.counts.map(({ state, level, count }) => (
@@ -18,7 +18,7 @@ export function StateCounts({ states }: { readonly states: DataStates }): ReactE
           <span className={count.state === "known" ? "big" : undefined}>
             <MetricValueText figure={count} />
           </span>
-          <span className="small">{word(`report/state.${state}`)}</span>
+          <span className="small">{t(`report/state.${state}`)}</span>
         </div>
       ))}
     </div>

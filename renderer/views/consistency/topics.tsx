@@ -7,17 +7,17 @@ type Topic = PartitionMap["topics"][number];
 
 /** A table of topics with their partition counts by state. */
 export const TopicTable = memo(function TopicTable({ topics }: Pick<PartitionMap, "topics">): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const columns = useMemo(
     (): readonly DataColumn<Topic>[] => [
-      { label: word("ui/name"), value: ({ topic }) => topic },
-      { label: word("report/data.partitions"), value: ({ states }) => states.length },
+      { label: t("ui/name"), value: ({ topic }) => topic },
+      { label: t("report/data.partitions"), value: ({ states }) => states.length },
       ...partitionStates.map((state, at): DataColumn<Topic> => ({
-        label: word(`report/state.${state}`),
+        label: t(`report/state.${state}`),
         value: ({ states }) => states.split(String(at)).length - 1,
       })),
     ],
-    [word],
+    [t],
   );
-  return <DataTable title={word("ui/topics")} columns={columns} rows={topics} />;
+  return <DataTable title={t("ui/topics")} columns={columns} rows={topics} />;
 });

@@ -22,7 +22,7 @@ interface FleetListProps {
 
 /** Lists the clusters one per row, with those that need attention first and healthy ones de-emphasised. */
 export function FleetList({ parts, cards }: FleetListProps): ReactElement {
-  const { word, said, has } = useTranslator();
+  const { t, said, has } = useTranslator();
   const [environment, setEnvironment] = useState<Environment | null>(null);
   const [text, setText] = useState("");
   const isNow = useViewedTime().atMs === undefined;
@@ -34,7 +34,7 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
     (environment === null || one.environment === environment) &&
     (text === "" ||
       matchesSearch(text, [one.name, getEngineTitle(one), one.worstFinding === null ? "" : said(getFindingMessage(one.worstFinding, has))]));
-  const getEngineTitle = ({ engine }: ClusterSummary): string => (has(`${engine}/title`) ? word(`${engine}/title`) : engine);
+  const getEngineTitle = ({ engine }: ClusterSummary): string => (has(`${engine}/title`) ? t(`${engine}/title`) : engine);
   const critical = parts.critical.filter((one) => text !== "" || !cards.includes(one));
   const groups = [
     { code: "ui/part.need-look", rows: [...critical, ...parts.needLook].filter(isShown) },
@@ -42,7 +42,7 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
     { code: "ui/part.well", rows: parts.well.filter(isShown) },
   ].filter(({ rows }) => rows.length > 0);
   return (
-    <section className="card" aria-label={word("ui/clusters")}>
+    <section className="card" aria-label={t("ui/clusters")}>
       <div className="row between wraps" style={{ padding: "10px 14px 6px" }}>
         <div className="row wraps">
           {used.length > 0 &&
@@ -54,7 +54,7 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
                 aria-pressed={environment === one}
                 onClick={() => setEnvironment(one)}
               >
-                {word(`ui/environment.${one ?? "all"}`)}{" "}
+                {t(`ui/environment.${one ?? "all"}`)}{" "}
                 {one === null ? all.length : all.filter((cluster) => cluster.environment === one).length}
               </button>
             ))}
@@ -64,36 +64,36 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
             ref={filter}
             value={text}
             onChange={(event) => setText(event.currentTarget.value)}
-            placeholder={word("ui/filter")}
-            aria-label={word("ui/filter")}
+            placeholder={t("ui/filter")}
+            aria-label={t("ui/filter")}
           />
           <kbd>/</kbd>
         </label>
       </div>
-      <div className="rows fleet-list" role="table" aria-label={word("ui/clusters")}>
+      <div className="rows fleet-list" role="table" aria-label={t("ui/clusters")}>
         <div className="head" role="row">
           {["ui/cluster", "ui/now"].map((code) => (
             <span key={code} role="columnheader">
-              {word(code)}
+              {t(code)}
             </span>
           ))}
           {(["balance", "consistency"] as const).map((aspect) => (
             <span key={aspect} role="columnheader" className="aspect">
-              {word(`ui/${aspect}`)}
+              {t(`ui/${aspect}`)}
             </span>
           ))}
           {/* The 24-hour strip always ends at the present, so historical views omit it. */}
-          {isNow ? <span role="columnheader">{word("ui/health-day")}</span> : <span role="cell" />}
+          {isNow ? <span role="columnheader">{t("ui/health-day")}</span> : <span role="cell" />}
           {["ui/spare", "ui/hosts"].map((code) => (
-            <span key={code} role="columnheader" className="right" title={word(`${code}-help`)}>
-              {word(code)}
+            <span key={code} role="columnheader" className="right" title={t(`${code}-help`)}>
+              {t(code)}
             </span>
           ))}
         </div>
         {groups.map(({ code, rows }) => (
           <div key={code} role="rowgroup">
             <div className="part" role="row">
-              <span role="cell">{word(code, { count: rows.length })}</span>
+              <span role="cell">{t(code, { count: rows.length })}</span>
             </div>
             {rows.map((one) => (
               <FleetRow key={one.clusterId} cluster={one} engine={getEngineTitle(one)} />
@@ -102,7 +102,7 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
         ))}
       </div>
       {groups.length === 0 && (text !== "" || environment !== null) && (
-        <p className="pad dim">{word("ui/filter-none")}</p>
+        <p className="pad dim">{t("ui/filter-none")}</p>
       )}
     </section>
   );
@@ -115,7 +115,7 @@ const FleetRow = memo(function FleetRow({
   readonly cluster: ClusterSummary;
   readonly engine: string;
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const level = useCurrentLevel(cluster);
   const timeFields = useViewedTime();
   const { clusterId, nodes } = cluster;
@@ -135,8 +135,8 @@ const FleetRow = memo(function FleetRow({
           {cluster.name}
         </button>
         {cluster.environment === "production" && (
-          <span className="tag production" title={word("ui/environment.production")}>
-            {word("ui/environment-short.production")}
+          <span className="tag production" title={t("ui/environment.production")}>
+            {t("ui/environment-short.production")}
           </span>
         )}
         {timeFields.atMs === undefined && <AutomaticTag clusterId={clusterId} isShort />}
@@ -156,7 +156,7 @@ const FleetRow = memo(function FleetRow({
         className={tolerates !== null && tolerates <= 0 ? "right strong told" : "right"}
         data-level="degraded"
       >
-        {tolerates === null ? <span title={word("ui/missing")}>?</span> : Math.max(0, tolerates)}
+        {tolerates === null ? <span title={t("ui/missing")}>?</span> : Math.max(0, tolerates)}
       </span>
       <span role="cell" className={areAllReachable ? "right dim" : "right strong"}>
         {reachableNodeCount ?? "?"}/{nodes.length}
@@ -170,9 +170,9 @@ function AspectCell(props: {
   readonly aspect: "balance" | "consistency";
 }): ReactElement {
   const { cluster, aspect } = props;
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const level = useClock((now) => applyStaleness(cluster.status ?? unknownStatus, cluster, now)[aspect]);
-  const text = word(`ui/${aspect}`) + word("ui/colon") + word(`ui/level.${level}`);
+  const text = t(`ui/${aspect}`) + t("ui/colon") + t(`ui/level.${level}`);
   return (
     <span role="cell" className="aspect" aria-label={text}>
       <span className="row" aria-hidden>
@@ -184,17 +184,17 @@ function AspectCell(props: {
 
 /** Shows a cluster's worst finding or, for a healthy cluster, the members that have no failover candidate. */
 function ClusterStatusCell({ cluster, isOld }: { readonly cluster: ClusterSummary; readonly isOld: boolean }): ReactElement | null {
-  const { word, said, has } = useTranslator();
+  const { t, said, has } = useTranslator();
   const { worstFinding, takenAt } = cluster;
   // In a very large fleet, healthy clusters are polled minutes apart.
   const isPolledRarely = cluster.staleAfterMs > 120_000;
-  if (takenAt === null) return <span className="dim">{word("ui/never")}</span>;
-  const text = worstFinding === null ? word(`ui/level.${cluster.level}`) : said(getFindingMessage(worstFinding, has));
+  if (takenAt === null) return <span className="dim">{t("ui/never")}</span>;
+  const text = worstFinding === null ? t(`ui/level.${cluster.level}`) : said(getFindingMessage(worstFinding, has));
   if (isOld)
     return (
       <div className="dim cut" title={text}>
-        {word("ui/last-read")} <Timestamp atMs={takenAt} />
-        {word("ui/colon")}
+        {t("ui/last-read")} <Timestamp atMs={takenAt} />
+        {t("ui/colon")}
         {text}
       </div>
     );
@@ -216,9 +216,9 @@ function ClusterStatusCell({ cluster, isOld }: { readonly cluster: ClusterSummar
 }
 
 function NoCandidateNote({ members }: { readonly members: readonly string[] }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   if (members.length === 0) return null;
-  const text = word("ui/no-successor", { members: members.join(", ") });
+  const text = t("ui/no-successor", { members: members.join(", ") });
   return (
     <span className="dim cut" title={text}>
       {text}
@@ -227,10 +227,10 @@ function NoCandidateNote({ members }: { readonly members: readonly string[] }): 
 }
 
 function LastPollTime({ atMs }: { readonly atMs: number }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return useClock((now) => now - atMs > 60_000) ? (
     <span className="dim small">
-      {word("ui/last-read")} <Timestamp atMs={atMs} />
+      {t("ui/last-read")} <Timestamp atMs={atMs} />
     </span>
   ) : null;
 }

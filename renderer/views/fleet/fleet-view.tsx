@@ -22,7 +22,7 @@ const maxIncidentCards = 4;
 
 /** The fleet overview: overall status, current incidents with recommended actions, and the list of clusters. */
 export function FleetView(): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const known = useStore((state) => state.fleet);
   const fleet = useMemo(() => known && [...known.values()], [known]);
   const levels = useClock((now) => (fleet ?? []).map((one) => getCurrentLevel(one, now)).join(" "));
@@ -45,18 +45,18 @@ export function FleetView(): ReactElement {
             leftSection={<IconFileImport size={16} aria-hidden />}
             onClick={() => setDialog("import")}
           >
-            {word("ui/import")}
+            {t("ui/import")}
           </Button>
           <Button
             variant={fleet?.length === 0 ? "filled" : "default"}
             leftSection={<IconPlus size={16} aria-hidden />}
             onClick={() => setDialog("add")}
           >
-            {word("ui/add")}
+            {t("ui/add")}
           </Button>
         </div>
       </div>
-      {fleet?.length === 0 && <p className="card pad">{word("ui/empty-help")}</p>}
+      {fleet?.length === 0 && <p className="card pad">{t("ui/empty-help")}</p>}
       {cards.map((one) => (
         <IncidentCard key={one.clusterId} cluster={one} />
       ))}
@@ -81,7 +81,7 @@ export function FleetView(): ReactElement {
 }
 
 function FleetCounts({ fleet }: { readonly fleet: readonly ClusterSummary[] }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const hosts = fleet.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const unreachableCount = fleet.reduce(
     (sum, { nodes, reachableNodeCount }) => sum + nodes.length - (reachableNodeCount ?? nodes.length),
@@ -89,10 +89,10 @@ function FleetCounts({ fleet }: { readonly fleet: readonly ClusterSummary[] }): 
   );
   return (
     <p className="dim" style={{ marginTop: 3 }}>
-      {word("ui/count-clusters", { count: fleet.length })}
-      {word("ui/comma")}
-      {word("ui/count-hosts", { count: hosts })}
-      {unreachableCount > 0 && `${word("ui/comma")}${word("ui/count-silent", { count: unreachableCount })}`}
+      {t("ui/count-clusters", { count: fleet.length })}
+      {t("ui/comma")}
+      {t("ui/count-hosts", { count: hosts })}
+      {unreachableCount > 0 && `${t("ui/comma")}${t("ui/count-silent", { count: unreachableCount })}`}
     </p>
   );
 }

@@ -18,7 +18,7 @@ export const IncidentCard = memo(function IncidentCard({
 }: {
   readonly cluster: ClusterSummary;
 }): ReactElement {
-  const { word, said, has } = useTranslator();
+  const { t, said, has } = useTranslator();
   const actionLabels = useActionLabels();
   const timeFields = useViewedTime();
   const { clusterId, worstFinding, consequences } = cluster;
@@ -45,14 +45,14 @@ export const IncidentCard = memo(function IncidentCard({
         {act !== null && (
           <p className="dim" style={{ marginTop: 2 }}>
             {actionLabels.title(act)}
-            {word("ui/colon")}
+            {t("ui/colon")}
             {actionLabels.effect(act)}
           </p>
         )}
       </div>
       <div className="row">
         <Button variant="default" onClick={() => navigate({ kind: "cluster", clusterId, page: "overview", ...timeFields })}>
-          {word("ui/open")}
+          {t("ui/open")}
         </Button>
         {act !== null && (
           <Button onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery", wanted: act })}>
@@ -65,12 +65,12 @@ export const IncidentCard = memo(function IncidentCard({
 });
 
 function IncidentAge({ sinceMs }: { readonly sinceMs: number }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <span className="dim" style={{ fontWeight: 500 }}>
-      {word("ui/for-age", { age: useBriefAge(sinceMs) })}
-      {word("ui/comma")}
-      {word("ui/since-time")} <Timestamp atMs={sinceMs} />
+      {t("ui/for-age", { age: useBriefAge(sinceMs) })}
+      {t("ui/comma")}
+      {t("ui/since-time")} <Timestamp atMs={sinceMs} />
     </span>
   );
 }

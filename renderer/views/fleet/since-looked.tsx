@@ -14,7 +14,7 @@ const maxProblems = 8;
 
 /** Lists the problems that occurred since the user's last visit, for example at the start of a shift. */
 export function SinceLastVisit({ fleet }: { readonly fleet: readonly ClusterSummary[] }): ReactElement | null {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const days = useAllDailyHealth();
   const lastVisitMs = useLastVisit(({ atMs }) => atMs);
   useLoadDailyHealth(fleet.map(({ clusterId }) => clusterId));
@@ -32,24 +32,24 @@ export function SinceLastVisit({ fleet }: { readonly fleet: readonly ClusterSumm
   return (
     <section className="card pad">
       <div className="row between">
-        <h2>{word("ui/since-looked")}</h2>
+        <h2>{t("ui/since-looked")}</h2>
         <button
           type="button"
           className="plain-button link small"
-          title={word("ui/look-back.hint")}
+          title={t("ui/look-back.hint")}
           onClick={() => navigate({ kind: "fleet", atMs: lastVisitMs })}
         >
           <Timestamp atMs={lastVisitMs} />
         </button>
       </div>
-      {problems.length === 0 && <p className="dim">{word(isRead ? "ui/since-looked-nothing" : "ui/loading")}</p>}
+      {problems.length === 0 && <p className="dim">{t(isRead ? "ui/since-looked-nothing" : "ui/loading")}</p>}
       <ul className="events timed">
         {problems.slice(0, maxProblems).map(({ cluster, span, end }) => (
           <li key={`${cluster.clusterId} ${span.fromMs}`}>
             <button
               type="button"
               className="plain-button link"
-              title={word("ui/look-back.hint")}
+              title={t("ui/look-back.hint")}
               onClick={() => showClusterAtTime(cluster.clusterId, span.fromMs)}
             >
               <Timestamp atMs={span.fromMs} />
@@ -63,7 +63,7 @@ export function SinceLastVisit({ fleet }: { readonly fleet: readonly ClusterSumm
               >
                 {cluster.name}
               </button>{" "}
-              {word(`ui/since-looked.${end}`, {
+              {t(`ui/since-looked.${end}`, {
                 level: `ui/level.${span.level}`,
                 age: formatUnit(Math.max(1_000, span.untilMs - span.fromMs), "duration", language),
               })}
@@ -72,7 +72,7 @@ export function SinceLastVisit({ fleet }: { readonly fleet: readonly ClusterSumm
         ))}
       </ul>
       {problems.length > maxProblems && (
-        <p className="dim small">{word("ui/import.more", { count: problems.length - maxProblems })}</p>
+        <p className="dim small">{t("ui/import.more", { count: problems.length - maxProblems })}</p>
       )}
     </section>
   );

@@ -23,20 +23,20 @@ interface HistoricalClusterViewProps {
 
 /** Shows a cluster's tabs as of a past time. No actions are offered, because the state may have changed since. */
 export function HistoricalClusterView({ clusterId, page, atMs }: HistoricalClusterViewProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const known = useHistoricalAssessment(clusterId, atMs);
-  if (known === null) return <p className="dim">{word("ui/loading")}</p>;
+  if (known === null) return <p className="dim">{t("ui/loading")}</p>;
   if ("code" in known) return <p>{said(known)}</p>;
   const { assessment, problem } = known;
   return (
     <>
       {problem !== null && <p>{said(problem)}</p>}
       {assessment === null ? (
-        <section className="card pad">{word("ui/as-of.unwatched")}</section>
+        <section className="card pad">{t("ui/as-of.unwatched")}</section>
       ) : (
         <ViewedTimeContext.Provider value={atMs}>
           <p className="dim small">
-            {word("ui/as-of.read")} <Timestamp atMs={assessment.takenAt} withSeconds />
+            {t("ui/as-of.read")} <Timestamp atMs={assessment.takenAt} withSeconds />
           </p>
           <HistoricalTab page={page} assessment={assessment} atMs={atMs} />
         </ViewedTimeContext.Provider>
@@ -85,7 +85,7 @@ function HistoricalTab({
 
 /** Lists the runs started by the given time, each with its state at that time. */
 function HistoricalRuns({ clusterId, atMs }: { readonly clusterId: string; readonly atMs: number }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { title } = useActionLabels();
   const runs = useStore((state) => state.runs);
   const own = Object.values(runs)
@@ -95,18 +95,18 @@ function HistoricalRuns({ clusterId, atMs }: { readonly clusterId: string; reado
     endedAt !== null && endedAt <= atMs ? state : "running";
   return (
     <section className="card pad">
-      <h2>{word("ui/runs")}</h2>
-      {own.length === 0 && <p className="dim">{word("ui/no-runs")}</p>}
+      <h2>{t("ui/runs")}</h2>
+      {own.length === 0 && <p className="dim">{t("ui/no-runs")}</p>}
       <ul className="events timed">
         {own.map((run) => (
           <li key={run.runId}>
             <Timestamp atMs={run.approvedAt} />
-            <span className="tag">{word(`ui/run.${getHistoricalState(run)}`)}</span>
+            <span className="tag">{t(`ui/run.${getHistoricalState(run)}`)}</span>
             <span>
               <span className="strong">{title(run)}</span>{" "}
               <span className="dim">
                 {run.operator}
-                {run.reason !== "" && `${word("ui/comma")}${run.reason}`}
+                {run.reason !== "" && `${t("ui/comma")}${run.reason}`}
               </span>
             </span>
           </li>

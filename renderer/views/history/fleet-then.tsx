@@ -13,7 +13,7 @@ import { HistoryTimeBar } from "./moment-bar";
 
 /** Shows the state of all clusters at a past time. */
 export function HistoricalFleetView({ atMs }: { readonly atMs: number }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [loaded, setLoaded] = useState<{ readonly atMs: number; readonly fleet: readonly ClusterSummary[] } | null>(null);
   useEffect(() => {
     let isCancelled = false;
@@ -38,7 +38,7 @@ export function HistoricalFleetView({ atMs }: { readonly atMs: number }): ReactE
     <>
       <HistoryTimeBar atMs={atMs} look={(chosenMs) => ({ kind: "fleet", atMs: chosenMs })} />
       {groups === null ? (
-        <p className="dim">{word("ui/loading")}</p>
+        <p className="dim">{t("ui/loading")}</p>
       ) : (
         <ViewedTimeContext.Provider value={atMs}>
           <FleetHeadline parts={groups} isRead />

@@ -18,7 +18,7 @@ interface HistoryTimeBarProps {
  * return to the live view.
  */
 export function HistoryTimeBar({ atMs, look }: HistoryTimeBarProps): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const time = useClock((now) => formatLocalTime(atMs, now, language, false));
   const latest = useClock(formatInputTime);
   const currentRoute = look(atMs);
@@ -28,18 +28,18 @@ export function HistoryTimeBar({ atMs, look }: HistoryTimeBarProps): ReactElemen
     <div className="then row between wraps" role="status">
       <span className="row strong">
         <IconHistory size={18} aria-hidden />
-        {word("ui/as-of", { time })}
+        {t("ui/as-of", { time })}
       </span>
       <span className="row">
         {currentRoute.kind === "cluster" && (
           <Button size="xs" variant="default" onClick={() => navigate({ kind: "fleet", atMs })}>
-            {word("ui/as-of.fleet")}
+            {t("ui/as-of.fleet")}
           </Button>
         )}
         <TextInput
           type="datetime-local"
           size="xs"
-          aria-label={word("ui/as-of.choose")}
+          aria-label={t("ui/as-of.choose")}
           value={formatInputTime(atMs)}
           max={latest}
           onChange={(event) => {
@@ -48,7 +48,7 @@ export function HistoryTimeBar({ atMs, look }: HistoryTimeBarProps): ReactElemen
           }}
         />
         <Button size="xs" onClick={() => navigate(now)}>
-          {word("ui/as-of.back")}
+          {t("ui/as-of.back")}
         </Button>
       </span>
     </div>

@@ -25,11 +25,11 @@ export function HostMaintenance({
   assessments,
   planBack,
 }: Props & { readonly planBack: ReactElement }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const known = useStore((state) => state.maintenance.find((one) => one.node === node));
   return (
-    <section className="card pad" aria-label={word("ui/maintenance")}>
-      <h2 style={{ marginBottom: 8 }}>{word("ui/maintenance")}</h2>
+    <section className="card pad" aria-label={t("ui/maintenance")}>
+      <h2 style={{ marginBottom: 8 }}>{t("ui/maintenance")}</h2>
       {known === undefined ? (
         <StartMaintenanceForm node={node} />
       ) : (
@@ -40,12 +40,12 @@ export function HostMaintenance({
 }
 
 function StartMaintenanceForm({ node }: { readonly node: string }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [forMs, setForMs] = useState(hourMs);
   const [reason, setReason] = useState("");
   return (
     <>
-      <p className="dim">{word("ui/maintenance.help")}</p>
+      <p className="dim">{t("ui/maintenance.help")}</p>
       <form
         className="row wraps"
         style={{ marginTop: 8 }}
@@ -56,14 +56,14 @@ function StartMaintenanceForm({ node }: { readonly node: string }): ReactElement
       >
         <TextInput
           className="grow"
-          aria-label={word("ui/maintenance.reason")}
-          placeholder={word("ui/maintenance.reason")}
+          aria-label={t("ui/maintenance.reason")}
+          placeholder={t("ui/maintenance.reason")}
           value={reason}
           onChange={(event) => setReason(event.currentTarget.value)}
         />
         <MaintenanceDurationPicker forMs={forMs} choose={setForMs} />
         <Button type="submit" disabled={reason.trim() === ""}>
-          {word("ui/maintenance.begin")}
+          {t("ui/maintenance.begin")}
         </Button>
       </form>
     </>
@@ -77,13 +77,13 @@ export function MaintenanceDurationPicker({
   readonly forMs: number;
   readonly choose: (forMs: number) => void;
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <SegmentedControl
-      aria-label={word("ui/maintenance.for")}
+      aria-label={t("ui/maintenance.for")}
       value={String(forMs)}
       onChange={(value) => choose(Number(value))}
-      data={durationHours.map((one) => ({ value: String(one * hourMs), label: word("ui/maintenance.hours", { hours: one }) }))}
+      data={durationHours.map((one) => ({ value: String(one * hourMs), label: t("ui/maintenance.hours", { hours: one }) }))}
     />
   );
 }
@@ -97,23 +97,23 @@ function ActiveMaintenance({
   readonly known: Maintenance;
   readonly assessments: readonly Assessment[];
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const isOver = useClock((now) => known.untilMs <= now);
   const changed = listChangedMembers(known, assessments);
   return (
     <>
       <div className="row between wraps">
         <span>
-          {word(isOver ? "ui/maintenance.over" : "ui/maintenance.until")} <Timestamp atMs={known.untilMs} />
-          {word("ui/colon")}
+          {t(isOver ? "ui/maintenance.over" : "ui/maintenance.until")} <Timestamp atMs={known.untilMs} />
+          {t("ui/colon")}
           {known.reason} <span className="dim">({known.operator})</span>
         </span>
         <Button variant="default" onClick={() => void unwrapReply(request("maintenance:end", { node: known.node }))}>
-          {word("ui/maintenance.end")}
+          {t("ui/maintenance.end")}
         </Button>
       </div>
       <p className="dim" style={{ margin: "8px 0 4px" }}>
-        {word(`ui/maintenance.${changed === null ? "untold" : changed.length === 0 ? "as-before" : "not-as-before"}`)}
+        {t(`ui/maintenance.${changed === null ? "untold" : changed.length === 0 ? "as-before" : "not-as-before"}`)}
       </p>
       <SuppressedFindings node={known.node} assessments={assessments} />
       {changed !== null && changed.length > 0 && (
@@ -130,7 +130,7 @@ function ActiveMaintenance({
 
 /** Lists the host's findings that are suppressed during maintenance. */
 function SuppressedFindings({ node, assessments }: Props): ReactElement | null {
-  const { word, said, has } = useTranslator();
+  const { t, said, has } = useTranslator();
   const found = assessments.flatMap(({ clusterId, setAside, members }) => {
     const own = members.filter((one) => one.node === node).map(({ member }) => member);
     return setAside
@@ -142,7 +142,7 @@ function SuppressedFindings({ node, assessments }: Props): ReactElement | null {
   if (found.length === 0) return null;
   return (
     <details>
-      <summary>{word("ui/maintenance.aside", { count: found.length })}</summary>
+      <summary>{t("ui/maintenance.aside", { count: found.length })}</summary>
       <ul className="plain-list">
         {found.map(({ key, finding }) => (
           <li key={key}>{said(getFindingMessage(finding, has))}</li>
@@ -157,18 +157,18 @@ function ChangedServer({
 }: {
   readonly changed: ChangedMember;
 }): ReactElement {
-  const { word, has } = useTranslator();
+  const { t, has } = useTranslator();
   const { title } = useActionLabels();
-  const role = (code: string): string => (has(code) ? word(code) : code);
+  const role = (code: string): string => (has(code) ? t(code) : code);
   return (
     <div>
       <span className="strong">
         {name}
-        {word("ui/colon")}
+        {t("ui/colon")}
         {member}
       </span>
       <span className="small">
-        {word("ui/maintenance.was", { before: role(before), now: now === null ? word("ui/level.unknown") : role(now) })}
+        {t("ui/maintenance.was", { before: role(before), now: now === null ? t("ui/level.unknown") : role(now) })}
       </span>
       {act !== null && (
         <Button

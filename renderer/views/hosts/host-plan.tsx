@@ -24,7 +24,7 @@ interface Props extends HostPlanSelection {
 
 /** Shows the plans of all clusters on a host for review and a single approval. */
 export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const [typed, setTyped] = useState("");
   const [reason, setReason] = useState("");
   const [forMs, setForMs] = useState(hourMs);
@@ -39,9 +39,9 @@ export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
   return (
     <>
       <div>
-        <h1 style={{ overflowWrap: "anywhere" }}>{word(`ui/host-plan.${way}`, { node })}</h1>
+        <h1 style={{ overflowWrap: "anywhere" }}>{t(`ui/host-plan.${way}`, { node })}</h1>
         <p className="dim">
-          {word(parts.length + objections.length === 0 ? "ui/host-plan.nothing" : `ui/host-plan.${way}.help`)}
+          {t(parts.length + objections.length === 0 ? "ui/host-plan.nothing" : `ui/host-plan.${way}.help`)}
         </p>
       </div>
       {parts.map((part, at) => (
@@ -51,14 +51,14 @@ export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
         {objections.map((one, at) => (
           <Alert key={at} color="orange">
             {one.name}
-            {word("ui/colon")}
+            {t("ui/colon")}
             {said(one.reason)}
           </Alert>
         ))}
         <fieldset className="approval" disabled={isRunning} style={{ border: 0, margin: 0, padding: 0 }}>
           <TextInput
             className="grow"
-            label={word("ui/maintenance.reason")}
+            label={t("ui/maintenance.reason")}
             required
             value={reason}
             onChange={(event) => setReason(event.currentTarget.value)}
@@ -66,14 +66,14 @@ export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
           {way === "away" && <MaintenanceDurationPicker forMs={forMs} choose={setForMs} />}
           <TypedConfirmation text={node} typed={typed} type={setTyped} />
           <Button variant="default" size="sm" onClick={() => close(null)}>
-            {word("ui/cancel")}
+            {t("ui/cancel")}
           </Button>
           <ApproveButton
             isOpen={typed === node && reason.trim() !== "" && parts.length > 0 && objections.length === 0}
             isAsking={isRunning}
             approve={approve}
           >
-            {word("ui/host-plan.run")}
+            {t("ui/host-plan.run")}
           </ApproveButton>
         </fieldset>
       </div>
@@ -82,7 +82,7 @@ export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
 }
 
 function ClusterPlanSection({ name, plan, number }: HostPlan["parts"][number] & { readonly number: number }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { title, effect } = useActionLabels();
   const { clusterId } = plan;
   const state = useStore(
@@ -95,7 +95,7 @@ function ClusterPlanSection({ name, plan, number }: HostPlan["parts"][number] & 
       <section className="card pad" aria-label={name}>
         <h2>
           {number}. {name}
-          {word("ui/colon")}
+          {t("ui/colon")}
           {title(plan)}
         </h2>
         <p className="small">
@@ -111,7 +111,7 @@ function ClusterPlanSection({ name, plan, number }: HostPlan["parts"][number] & 
             size="compact-sm"
             onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery" })}
           >
-            {word(`ui/run.${state}`)}
+            {t(`ui/run.${state}`)}
           </Button>
         )}
       </section>

@@ -19,7 +19,7 @@ import { RiskText } from "../recovery/offers";
  * The host page: the impact of stopping the host on each of its clusters, and the actions to take before maintenance.
  */
 export function HostView({ node }: { readonly node: string }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const isReadOnly = useStore((state) => state.preferences.readOnly);
   const [planned, setPlanned] = useState<HostPlanSelection | "asked" | null>(null);
   const [problem, setProblem] = useState<Message | null>(null);
@@ -37,7 +37,7 @@ export function HostView({ node }: { readonly node: string }): ReactElement {
   if (planned !== null && planned !== "asked") return <HostPlanView node={node} {...planned} close={close} />;
   const buttonOf: HostStopImpactProps["buttonOf"] = (way) => (
     <Button disabled={isReadOnly} loading={planned === "asked"} onClick={() => void requestPlan(way)}>
-      {word(`ui/host-plan.${way}`, { node })}…
+      {t(`ui/host-plan.${way}`, { node })}…
     </Button>
   );
   return (
@@ -56,7 +56,7 @@ interface HostStopImpactProps {
 }
 
 function HostStopImpact({ node, buttonOf }: HostStopImpactProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const now = useNow();
   const assessments = useStore((state) => state.assessments);
   const clusterIdsKey = useStore(({ fleet }) =>
@@ -70,7 +70,7 @@ function HostStopImpact({ node, buttonOf }: HostStopImpactProps): ReactElement {
   }, [clusterIdsKey]);
   const known = clusterIdsKey.split("\n").map((clusterId) => assessments[clusterId]);
   // Wait for all assessments, because a partial result could wrongly report that stopping the host is safe.
-  if (clusterIdsKey !== "" && known.includes(undefined)) return <p className="dim">{word("ui/loading")}</p>;
+  if (clusterIdsKey !== "" && known.includes(undefined)) return <p className="dim">{t("ui/loading")}</p>;
   const assessed = known.filter((one) => one !== undefined);
   const stops = assessHostStop(assessed, node, now);
   const first = stops.flatMap((stop) => stop.first.map((act) => ({ act, stop })));
@@ -78,19 +78,19 @@ function HostStopImpact({ node, buttonOf }: HostStopImpactProps): ReactElement {
   return (
     <>
       <div>
-        <h1 style={{ overflowWrap: "anywhere" }}>{word("ui/stop-host.title", { node })}</h1>
+        <h1 style={{ overflowWrap: "anywhere" }}>{t("ui/stop-host.title", { node })}</h1>
         <p aria-live="polite" className="row" style={{ marginTop: 4 }}>
           <LevelIcon level={level} />
           <span className="strong">
-            {word(stops.length === 0 ? "ui/stop-host.nothing" : `assess/may-stop.${getHostStopVerdict(stops)}`)}
+            {t(stops.length === 0 ? "ui/stop-host.nothing" : `assess/may-stop.${getHostStopVerdict(stops)}`)}
           </span>
         </p>
       </div>
-      {stops.length > 0 && <p className="dim small">{word("assess/may-stop.by-name")}</p>}
+      {stops.length > 0 && <p className="dim small">{t("assess/may-stop.by-name")}</p>}
       {first.length > 0 && (
         <section className="card">
           <div className="row between" style={{ padding: "10px 14px 6px" }}>
-            <h2>{word("ui/stop-host.first")}</h2>
+            <h2>{t("ui/stop-host.first")}</h2>
             {buttonOf("away")}
           </div>
           <div className="acts">

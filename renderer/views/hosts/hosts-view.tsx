@@ -16,7 +16,7 @@ const redrawMs = 2_000;
 
 /** Lists the hosts of all clusters with their roles, resource usage and maintenance status. */
 export function HostsView(): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const known = useThrottledValue(
     useStore((state) => state.fleet),
     redrawMs,
@@ -34,18 +34,18 @@ export function HostsView(): ReactElement {
   const columns = useColumns();
   return (
     <>
-      <h1>{word("ui/hosts")}</h1>
+      <h1>{t("ui/hosts")}</h1>
       {rows.length === 0 ? (
-        <p className="card pad">{word(known === null ? "ui/loading" : "ui/hosts.none")}</p>
+        <p className="card pad">{t(known === null ? "ui/loading" : "ui/hosts.none")}</p>
       ) : (
-        <DataTable title={word("ui/hosts.all")} columns={columns} rows={rows} maxHeight="calc(100vh - 140px)" />
+        <DataTable title={t("ui/hosts.all")} columns={columns} rows={rows} maxHeight="calc(100vh - 140px)" />
       )}
     </>
   );
 }
 
 function useColumns(): readonly DataColumn<HostRow>[] {
-  const { word, has, language } = useTranslator();
+  const { t, has, language } = useTranslator();
   const maintenance = useStore((state) => state.maintenance);
   const activeNodes = useClock((now) => maintenance.flatMap((one) => (one.untilMs > now ? [one.node] : [])).join("\n"));
   return useMemo(() => {
@@ -55,16 +55,16 @@ function useColumns(): readonly DataColumn<HostRow>[] {
     const describeRoles = ({ clusters }: HostRow): string =>
       clusters
         .map(({ name, roles }) => {
-          const names = roles.map((role) => (has(role) ? word(role) : role));
-          return names.length === 0 ? name : `${name} (${names.join(word("ui/comma"))})`;
+          const names = roles.map((role) => (has(role) ? t(role) : role));
+          return names.length === 0 ? name : `${name} (${names.join(t("ui/comma"))})`;
         })
-        .join(word("ui/semicolon"));
+        .join(t("ui/semicolon"));
     const createMetricColumn = (key: "cpu" | "memory" | "disk" | "load", code: string, unit: MetricUnit): DataColumn<HostRow> => ({
-      label: word(code),
+      label: t(code),
       value: (row) => row[key] ?? undefined,
       cell: ({ [key]: value }) =>
         value === null ? (
-          <span className="figure missing">{word("ui/missing")}</span>
+          <span className="figure missing">{t("ui/missing")}</span>
         ) : (
           <span className="row nowrap number">
             {unit === "ratio" && (
@@ -78,7 +78,7 @@ function useColumns(): readonly DataColumn<HostRow>[] {
     });
     return [
       {
-        label: word("ui/import.host"),
+        label: t("ui/import.host"),
         value: ({ node }) => node,
         cell: ({ node, level }) => (
           <span className="row">
@@ -90,7 +90,7 @@ function useColumns(): readonly DataColumn<HostRow>[] {
         ),
       },
       {
-        label: word("ui/hosts.roles"),
+        label: t("ui/hosts.roles"),
         value: describeRoles,
         cell: (row) => (
           <div className="cut" style={{ maxWidth: 280 }} title={describeRoles(row)}>
@@ -103,19 +103,19 @@ function useColumns(): readonly DataColumn<HostRow>[] {
       createMetricColumn("disk", "linux/figure.fullestDisk", "ratio"),
       createMetricColumn("load", "linux/figure.load", "count"),
       {
-        label: word("ui/maintenance"),
+        label: t("ui/maintenance"),
         value: ({ node }) => active.get(node)?.untilMs,
         cell: ({ node }) => {
           const own = active.get(node);
           return (
             own !== undefined && (
               <span className="nowrap" title={own.reason}>
-                {word("ui/maintenance.until")} <Timestamp atMs={own.untilMs} />
+                {t("ui/maintenance.until")} <Timestamp atMs={own.untilMs} />
               </span>
             )
           );
         },
       },
     ];
-  }, [word, has, language, maintenance, activeNodes]);
+  }, [t, has, language, maintenance, activeNodes]);
 }

@@ -16,7 +16,7 @@ interface ImportColumnsProps {
 
 /** Shows the detected meaning of each column in an imported table, and lets the user correct it. */
 export function ImportColumns({ columns, change }: ImportColumnsProps): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   if (columns.length === 0) return null;
   // A meaning can belong to only one column, so the column that had it is set to "ignore".
   const choose = (changed: number, chosen: ColumnMeaning): void =>
@@ -27,19 +27,19 @@ export function ImportColumns({ columns, change }: ImportColumnsProps): ReactEle
       })),
     );
   return (
-    <section aria-label={word("ui/import.columns")}>
+    <section aria-label={t("ui/import.columns")}>
       <Title order={3} size="h5" mb={4}>
-        {word("ui/import.columns")}
+        {t("ui/import.columns")}
       </Title>
       <SimpleGrid cols={5} spacing="xs" style={{ overflowWrap: "anywhere" }}>
         {columns.map(({ heading, meaning, example }, index) =>
           heading === "" && example === "" ? null : (
             <NativeSelect
               key={index}
-              label={escapeInvisibleChars(heading) || word("ui/import.column", { number: index + 1 })}
+              label={escapeInvisibleChars(heading) || t("ui/import.column", { number: index + 1 })}
               description={escapeInvisibleChars(example)}
               inputWrapperOrder={["label", "input", "description"]}
-              data={columnMeanings.map((value) => ({ value, label: word(`ui/import.meaning.${value}`) }))}
+              data={columnMeanings.map((value) => ({ value, label: t(`ui/import.meaning.${value}`) }))}
               value={meaning}
               onChange={(event) => choose(index, columnMeanings[event.currentTarget.selectedIndex] ?? meaning)}
             />

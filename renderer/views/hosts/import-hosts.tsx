@@ -33,16 +33,16 @@ import { countImportChanges, formatSshLogin } from "./import-hosts-model";
 
 /** The dialog for importing hosts from a file. It shows a preview and changes nothing until the user accepts it. */
 export function ImportHosts({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <Modal
       opened={isOpen}
       // The caller restores the focus, because this lazily loaded dialog cannot know which element had it.
       returnFocus={false}
       onClose={close}
-      title={word("ui/import")}
+      title={t("ui/import")}
       size="min(72rem, 92vw)"
-      closeButtonProps={{ "aria-label": word("ui/close") }}
+      closeButtonProps={{ "aria-label": t("ui/close") }}
       scrollAreaComponent={ScrollArea.Autosize}
     >
       <ImportForm />
@@ -51,7 +51,7 @@ export function ImportHosts({ isOpen, close }: { readonly isOpen: boolean; reado
 }
 
 function ImportForm(): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const [format, setFormat] = useState("");
   const [preview, setPreview] = useState<ImportPreview | null>(null);
   const [outcome, setOutcome] = useState<ImportOutcome | null>(null);
@@ -95,15 +95,15 @@ function ImportForm(): ReactElement {
   const hasChanges = changes !== null && changes.total > 0;
   return (
     <Stack>
-      <Text size="sm">{word("ui/import.help")}</Text>
+      <Text size="sm">{t("ui/import.help")}</Text>
       <Group align="end">
         <NativeSelect
-          label={word("ui/import.format")}
+          label={t("ui/import.format")}
           value={format}
           onChange={(event) => setFormat(event.currentTarget.value)}
           data={[
-            { value: "", label: word("ui/import.format-any") },
-            ...importFormats.map((value) => ({ value, label: word(`ui/import.format.${value}`) })),
+            { value: "", label: t("ui/import.format-any") },
+            ...importFormats.map((value) => ({ value, label: t(`ui/import.format.${value}`) })),
           ]}
         />
         <Button
@@ -114,16 +114,16 @@ function ImportForm(): ReactElement {
           disabled={work === "accepting"}
           onClick={() => void choose()}
         >
-          {word("ui/import.choose")}
+          {t("ui/import.choose")}
         </Button>
         {work === "reading" && (
           <Text size="sm" lh="36px">
-            {word("ui/import.reading")}
+            {t("ui/import.reading")}
           </Text>
         )}
       </Group>
       <div aria-live="polite">
-        {outcome !== null && <Alert color="green">{word("ui/import.done", { ...outcome })}</Alert>}
+        {outcome !== null && <Alert color="green">{t("ui/import.done", { ...outcome })}</Alert>}
         {preview !== null && <ImportPreviewPanel preview={preview} changeColumns={(columns) => void choose(columns)} />}
       </div>
       {(refusal !== null || hasChanges) && (
@@ -135,13 +135,13 @@ function ImportForm(): ReactElement {
           )}
           {preview !== null && hasChanges && (
             <Group justify="space-between">
-              <Text size="sm">{word("ui/import.summary", { ...changes })}</Text>
+              <Text size="sm">{t("ui/import.summary", { ...changes })}</Text>
               <Button
                 loading={work === "accepting"}
                 disabled={work === "reading"}
                 onClick={() => void accept(preview.importId)}
               >
-                {word("ui/import.accept")}
+                {t("ui/import.accept")}
               </Button>
             </Group>
           )}
@@ -158,21 +158,21 @@ function ImportPreviewPanel({
   readonly preview: ImportPreview;
   readonly changeColumns: (columns: readonly ColumnChoice[]) => void;
 }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { added, changed, gone, unchangedCount, unreadable, notTaken } = preview;
   const isSame = countImportChanges(preview).total === 0;
   const isNothing = isSame && unchangedCount === 0 && gone.length === 0;
   return (
     <Stack>
       <Text size="sm">
-        <Code>{escapeInvisibleChars(preview.path)}</Code> {word(`ui/import.format.${preview.format}`)}
+        <Code>{escapeInvisibleChars(preview.path)}</Code> {t(`ui/import.format.${preview.format}`)}
         {preview.encoding !== null && ` · ${preview.encoding}`}
       </Text>
       <ImportColumns columns={preview.columns} change={changeColumns} />
       {isNothing && (
-        <Alert color="orange">{word(unreadable.length > 0 ? "ui/import.nothing-read" : "ui/import.no-hosts")}</Alert>
+        <Alert color="orange">{t(unreadable.length > 0 ? "ui/import.nothing-read" : "ui/import.no-hosts")}</Alert>
       )}
-      {isSame && !isNothing && <Alert color="blue">{word("ui/import.no-change", { count: unchangedCount })}</Alert>}
+      {isSame && !isNothing && <Alert color="blue">{t("ui/import.no-change", { count: unchangedCount })}</Alert>}
       <ImportProblems code="ui/import.unreadable" colour="red" problems={unreadable} />
       <HostTable
         code="ui/import.added"
@@ -190,7 +190,7 @@ function ImportPreviewPanel({
         code="ui/import.gone"
         about="ui/import.fate"
         colour="orange"
-        rows={gone.map(({ host, kept }) => ({ host, about: kept === null ? word("ui/import.removed") : said(kept) }))}
+        rows={gone.map(({ host, kept }) => ({ host, about: kept === null ? t("ui/import.removed") : said(kept) }))}
       />
       <ImportProblems code="ui/import.not-taken" colour="gray" problems={notTaken} />
     </Stack>
@@ -211,20 +211,20 @@ function PreviewSection({
   readonly count: number;
   readonly children: ReactNode;
 }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   if (count === 0) return null;
   return (
-    <section aria-label={word(code)}>
+    <section aria-label={t(code)}>
       <Group gap="xs" mb={4}>
         <Title order={3} size="h5">
-          {word(code)}
+          {t(code)}
         </Title>
         <Badge color={colour} variant="light" autoContrast c="var(--mantine-color-text)">
           {count}
         </Badge>
       </Group>
       {children}
-      {count > maxRows && <Text size="sm">{word("ui/import.more", { count: count - maxRows })}</Text>}
+      {count > maxRows && <Text size="sm">{t("ui/import.more", { count: count - maxRows })}</Text>}
     </section>
   );
 }
@@ -241,15 +241,15 @@ function HostTable({
   readonly colour: string;
   readonly rows: readonly { readonly host: ImportedHost; readonly about: ReactNode }[];
 }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <PreviewSection code={code} colour={colour} count={rows.length}>
       <Table verticalSpacing={4} layout="fixed">
         <Table.Thead>
           <Table.Tr>
-            <Table.Th w="28%">{word("ui/import.host")}</Table.Th>
-            <Table.Th>{word(about)}</Table.Th>
-            <Table.Th w="24%">{word("ui/import.groups")}</Table.Th>
+            <Table.Th w="28%">{t("ui/import.host")}</Table.Th>
+            <Table.Th>{t(about)}</Table.Th>
+            <Table.Th w="24%">{t("ui/import.groups")}</Table.Th>
           </Table.Tr>
         </Table.Thead>
         <Table.Tbody>
@@ -269,14 +269,14 @@ function HostTable({
 }
 
 function FieldChanges({ changes }: { readonly changes: readonly HostChange[] }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const formatValue = (value: string | null): string =>
-    value === null || value === "" ? word("ui/import.left-out") : escapeInvisibleChars(value);
+    value === null || value === "" ? t("ui/import.left-out") : escapeInvisibleChars(value);
   return (
     <>
       {changes.map(({ field, before, after }) => (
         <Text key={field} size="sm">
-          {`${word(`ui/import.field.${field}`)}: ${formatValue(before)} → ${formatValue(after)}`}
+          {`${t(`ui/import.field.${field}`)}: ${formatValue(before)} → ${formatValue(after)}`}
         </Text>
       ))}
     </>

@@ -29,7 +29,7 @@ export function LevelBadge({
   readonly level: HealthLevel;
   readonly size?: "sm" | "md" | "lg";
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const Icon = icons[level];
   return (
     <Badge
@@ -39,7 +39,7 @@ export function LevelBadge({
       miw="max-content"
       leftSection={<Icon size={13} aria-hidden />}
     >
-      {word(`ui/level.${level}`)}
+      {t(`ui/level.${level}`)}
     </Badge>
   );
 }

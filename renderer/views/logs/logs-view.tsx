@@ -31,7 +31,7 @@ interface LogsViewProps {
 
 /** The Logs tab: all members' logs merged by time, with explanations for recognised lines and live updates. */
 export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const [isLive, setLive] = useState(true);
   const { logs, isReading, readAgain, readings } = useLogs(assessment.clusterId, isLive, atMs);
   const [filter, setFilter] = useState<LogFilter>({ member: null, text: "", onlyExplained: false });
@@ -43,29 +43,29 @@ export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
       <Group align="end">
         <TextInput
           ref={field}
-          label={word("ui/log-filter")}
+          label={t("ui/log-filter")}
           value={filter.text}
           onChange={(event) => setFilter({ ...filter, text: event.currentTarget.value })}
           flex="1 1 140px"
         />
         <Select
-          label={word("ui/log-member")}
-          placeholder={word("ui/log-all")}
+          label={t("ui/log-member")}
+          placeholder={t("ui/log-all")}
           w={150}
           data={assessment.members.map(({ member }) => member)}
           value={filter.member}
           onChange={(member) => setFilter({ ...filter, member })}
           clearable
-          clearButtonProps={{ "aria-label": word("ui/log-all") }}
+          clearButtonProps={{ "aria-label": t("ui/log-all") }}
         />
         <Checkbox
-          label={word("ui/log-explained")}
+          label={t("ui/log-explained")}
           checked={filter.onlyExplained}
           onChange={(event) => setFilter({ ...filter, onlyExplained: event.currentTarget.checked })}
           mb={8}
         />
         <Switch
-          label={word("ui/log-live")}
+          label={t("ui/log-live")}
           checked={isLive}
           onChange={(event) => setLive(event.currentTarget.checked)}
           mb={8}
@@ -76,7 +76,7 @@ export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
           loading={isReading}
           onClick={readAgain}
         >
-          {word("ui/log-read")}
+          {t("ui/log-read")}
         </Button>
       </Group>
       {logs?.sources
@@ -86,13 +86,13 @@ export function LogsView({ assessment, atMs }: LogsViewProps): ReactElement {
             {reason === null ? "" : said(reason)} {command !== "" && <Code>{escapeInvisibleChars(command)}</Code>}
           </Alert>
         ))}
-      {logs === null && isReading && <Loader role="status" aria-label={word("ui/loading")} />}
+      {logs === null && isReading && <Loader role="status" aria-label={t("ui/loading")} />}
       {logs !== null && <LogCoverageNotes logs={logs} atMs={atMs} isLive={isLive} />}
       {logs?.lines.some((line) => isHiddenStackFrame(line, filter)) === true && (
-        <Text size="sm">{word("ui/log-frames-hidden")}</Text>
+        <Text size="sm">{t("ui/log-frames-hidden")}</Text>
       )}
       {logs?.sources.some(({ reason }) => reason === null) === true && shown.length === 0 && (
-        <Text>{word("ui/log-none")}</Text>
+        <Text>{t("ui/log-none")}</Text>
       )}
       {shown.length > 0 && <LogLineList key={JSON.stringify([readings, filter])} lines={shown} atMs={atMs} />}
     </Stack>
@@ -107,17 +107,17 @@ interface LogCoverageNotesProps {
 
 /** Names the members whose logs are incomplete, so that missing lines are not mistaken for inactivity. */
 function LogCoverageNotes({ logs, atMs, isLive }: LogCoverageNotesProps): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const time = useClock((now) => formatLocalTime(atMs ?? now, now, language, true));
   const late = atMs === null ? [] : listMembersStartingAfter(atMs, logs);
   const untimed = listUntimedMembers(logs.lines);
   const unfollowed = isLive ? listNonLiveMembers(logs) : [];
   return (
     <>
-      {late.length > 0 && <Text size="sm">{word("ui/log-begins-later", { time, members: late.join(", ") })}</Text>}
-      {untimed.length > 0 && <Text size="sm">{word("ui/log-without-time", { members: untimed.join(", ") })}</Text>}
+      {late.length > 0 && <Text size="sm">{t("ui/log-begins-later", { time, members: late.join(", ") })}</Text>}
+      {untimed.length > 0 && <Text size="sm">{t("ui/log-without-time", { members: untimed.join(", ") })}</Text>}
       {unfollowed.length > 0 && (
-        <Text size="sm">{word("ui/log-not-followed", { members: unfollowed.join(", ") })}</Text>
+        <Text size="sm">{t("ui/log-not-followed", { members: unfollowed.join(", ") })}</Text>
       )}
     </>
   );
@@ -133,7 +133,7 @@ interface LogLineListProps {
  * new lines.
  */
 function LogLineList({ lines: all, atMs }: LogLineListProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const frame = useRef<HTMLDivElement>(null);
   const [frozenLines, setFrozenLines] = useState<readonly LogLine[] | null>(null);
   const lines = frozenLines ?? all;
@@ -158,7 +158,7 @@ function LogLineList({ lines: all, atMs }: LogLineListProps): ReactElement {
     <div className="log-frame">
       {newLineCount !== 0 && (
         <Button size="xs" className="log-news" onClick={() => frame.current?.scrollTo(0, 0)}>
-          {newLineCount === null ? word("ui/log-news-many") : word("ui/log-news", { count: newLineCount })}
+          {newLineCount === null ? t("ui/log-news-many") : t("ui/log-news", { count: newLineCount })}
         </Button>
       )}
       <div
@@ -170,7 +170,7 @@ function LogLineList({ lines: all, atMs }: LogLineListProps): ReactElement {
         style={{ "--member-width": `${memberWidth}ch`, "--time-width": isOfToday ? "80px" : "155px" } as CSSProperties}
         role="log"
         tabIndex={0}
-        aria-label={word("ui/logs")}
+        aria-label={t("ui/logs")}
       >
         <div style={{ height: rows.getTotalSize(), position: "relative" }}>
           {rows.getVirtualItems().map((row) => {
@@ -194,7 +194,7 @@ function LogLineList({ lines: all, atMs }: LogLineListProps): ReactElement {
 }
 
 function LogLineRow({ line }: { readonly line: LogLine }): ReactElement {
-  const { word, has, language } = useTranslator();
+  const { t, has, language } = useTranslator();
   const at = toValidDate(line.at ?? Number.NaN)?.getTime();
   const time = useClock((now) => (at === undefined ? "" : formatPreciseTime(at, now)));
   const { explanation } = line;
@@ -219,9 +219,9 @@ function LogLineRow({ line }: { readonly line: LogLine }): ReactElement {
           <Group gap="xs" pt={2} pb={6}>
             <LevelBadge level={explanation.level} size="sm" />
             <Text size="xs" fw={600}>
-              {word(explanation.code)}
+              {t(explanation.code)}
             </Text>
-            {has(`${explanation.code}.remedy`) && <Text size="xs">{word(`${explanation.code}.remedy`)}</Text>}
+            {has(`${explanation.code}.remedy`) && <Text size="xs">{t(`${explanation.code}.remedy`)}</Text>}
           </Group>
         )}
       </div>

@@ -35,7 +35,7 @@ interface ChartsProps {
 
 /** The metric charts and their controls. The props stay the same across ordinary polls, which avoids re-rendering. */
 export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...picker }: ChartsProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const label = useMetricLabel();
   const [span, setSpan] = useState<SpanName>("hour");
   const [zoom, setZoom] = useState<TimeSpan | null>(null);
@@ -60,11 +60,11 @@ export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...pi
   }
 
   return (
-    <section className="card pad charts" aria-label={word("ui/history")}>
+    <section className="card pad charts" aria-label={t("ui/history")}>
       <div className="row between wraps">
         <ServerPicker {...picker} />
         <div className="row">
-          <div className="row" style={{ gap: 4 }} role="group" aria-label={word("ui/history-span")}>
+          <div className="row" style={{ gap: 4 }} role="group" aria-label={t("ui/history-span")}>
             {spanNames.map((name) => (
               <button
                 key={name}
@@ -76,7 +76,7 @@ export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...pi
                   setZoom(null);
                 }}
               >
-                {word(`ui/history-span.${name}`)}
+                {t(`ui/history-span.${name}`)}
               </button>
             ))}
           </div>
@@ -87,7 +87,7 @@ export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...pi
               leftSection={<IconZoomReset size={14} aria-hidden />}
               onClick={() => setZoom(null)}
             >
-              {word("ui/chart.reset-zoom")}
+              {t("ui/chart.reset-zoom")}
             </Button>
           )}
           <Button
@@ -97,13 +97,13 @@ export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...pi
             leftSection={<IconDownload size={14} aria-hidden />}
             onClick={() => void exportCsv()}
           >
-            {word("ui/chart.csv")}
+            {t("ui/chart.csv")}
           </Button>
         </div>
       </div>
       {history?.problem != null && <Alert color="orange">{said(history.problem)}</Alert>}
       {!isReady ? (
-        <p className="chart-empty grow">{word(first === undefined ? "ui/metrics.choose" : "ui/loading")}</p>
+        <p className="chart-empty grow">{t(first === undefined ? "ui/metrics.choose" : "ui/loading")}</p>
       ) : (
         <div className="charts" onPointerEnter={() => setHovered(true)} onPointerLeave={() => setHovered(false)}>
           <HealthStrip history={history} window={window} />
@@ -116,7 +116,7 @@ export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...pi
             />
           ))}
           <ZoomBar spec={first} {...{ history, whole, zoom, setZoom }} />
-          <p className="dim small">{word("ui/chart.key")}</p>
+          <p className="dim small">{t("ui/chart.key")}</p>
         </div>
       )}
     </section>
@@ -136,7 +136,7 @@ function useEvents(clusterId: string, spanMs: number): readonly ChartEvent[] {
 }
 
 function HealthStrip({ history, window }: { readonly history: MetricHistory; readonly window: TimeSpan }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { ref, width } = useElementSize();
   const spans = buildLevelSpans(findPoints(history, levelSeries), history.stepMs, history.gapMs).filter(
     ({ fromMs, untilMs }) => untilMs > window.fromMs && fromMs < window.untilMs,
@@ -144,7 +144,7 @@ function HealthStrip({ history, window }: { readonly history: MetricHistory; rea
   return (
     <div className="row" style={{ gap: 0, paddingRight: plotMargin.right }}>
       <span className="dim small" style={{ width: plotMargin.left }}>
-        {word("ui/health")}
+        {t("ui/health")}
       </span>
       <div ref={ref} className="grow" style={{ overflow: "hidden" }}>
         {width > 0 && <LevelStrip whole={window} spans={spans} width={width} height={8} />}
@@ -154,7 +154,7 @@ function HealthStrip({ history, window }: { readonly history: MetricHistory; rea
 }
 
 function ServerPicker({ members, servers, setServers }: Omit<ChartsProps, "clusterId" | "specs">): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   if (members.length > maxLines)
     return (
       <MultiSelect
@@ -164,8 +164,8 @@ function ServerPicker({ members, servers, setServers }: Omit<ChartsProps, "clust
         searchable
         limit={50}
         maxValues={maxLines}
-        aria-label={word("ui/servers")}
-        placeholder={servers === null ? word("ui/metrics.servers-pick") : ""}
+        aria-label={t("ui/servers")}
+        placeholder={servers === null ? t("ui/metrics.servers-pick") : ""}
         data={[...members]}
         value={[...(servers ?? [])]}
         onChange={(next) => setServers(next.length === 0 ? null : next)}
@@ -173,7 +173,7 @@ function ServerPicker({ members, servers, setServers }: Omit<ChartsProps, "clust
     );
   const shown = servers ?? members;
   return (
-    <div className="row wraps" style={{ gap: 4 }} role="group" aria-label={word("ui/servers")}>
+    <div className="row wraps" style={{ gap: 4 }} role="group" aria-label={t("ui/servers")}>
       {members.map((member, at) => (
         <button
           key={member}

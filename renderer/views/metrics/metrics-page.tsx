@@ -62,23 +62,23 @@ function MetricList(props: {
   readonly toggle: (id: string) => void;
 }): ReactElement {
   const { metrics, ids, toggle } = props;
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const label = useMetricLabel();
   const [text, setText] = useState("");
   const found = metrics.filter((metric) => matchesSearch(text, [label(metric)]));
   return (
-    <section className="card metric-list" aria-label={word("ui/page-of.metrics")}>
-      <SearchField label={word("ui/metrics.find")} text={text} setText={setText} />
+    <section className="card metric-list" aria-label={t("ui/page-of.metrics")}>
+      <SearchField label={t("ui/metrics.find")} text={text} setText={setText} />
       <div className="metric-groups">
         {groups.map((group) => {
           const own = found.filter((metric) => metric.group === group);
           return (
             own.length > 0 && (
-              <div key={group} role="group" aria-label={word(`ui/metrics.${group}`)}>
-                <div className="side-head">{word(`ui/metrics.${group}`)}</div>
+              <div key={group} role="group" aria-label={t(`ui/metrics.${group}`)}>
+                <div className="side-head">{t(`ui/metrics.${group}`)}</div>
                 {own.map((metric) => {
                   const { value } = summarizeMetric(metric);
-                  const name = group === "balance" ? word(metric.labels[0] ?? "") : label(metric);
+                  const name = group === "balance" ? t(metric.labels[0] ?? "") : label(metric);
                   return (
                     <label key={metric.id} title={label(metric)}>
                       <input type="checkbox" checked={ids.includes(metric.id)} onChange={() => toggle(metric.id)} />
@@ -93,9 +93,9 @@ function MetricList(props: {
             )
           );
         })}
-        {found.length === 0 && <p className="dim">{word("ui/find.nothing")}</p>}
+        {found.length === 0 && <p className="dim">{t("ui/find.nothing")}</p>}
       </div>
-      <p className="dim small">{word("ui/metrics.help", { count: maxCharts })}</p>
+      <p className="dim small">{t("ui/metrics.help", { count: maxCharts })}</p>
     </section>
   );
 }

@@ -10,7 +10,7 @@ import { unwrapReply, useStore } from "../../state/store";
 
 /** Shows a cluster's automatic recovery settings and the log of automatic recoveries, including dry runs. */
 export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { title } = useActionLabels();
   const { clusterId, recoveries } = assessment;
   const isOff = useStore(({ preferences }) => preferences.readOnly || preferences.automaticOff === true);
@@ -28,19 +28,19 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
   return (
     <details className="card pad">
       <summary>
-        {word("ui/by-itself")} <span className="dim">{word(`ui/by-itself.${state}`)}</span>
+        {t("ui/by-itself")} <span className="dim">{t(`ui/by-itself.${state}`)}</span>
       </summary>
       <p className="dim" style={{ margin: "8px 0" }}>
-        {word("ui/by-itself.help")}
+        {t("ui/by-itself.help")}
       </p>
       {kinds.map((kind) => (
         <div key={kind} className="row between wraps" style={{ padding: "6px 0" }}>
-          <span>{word(`ui/by-itself.${kind}`)}</span>
+          <span>{t(`ui/by-itself.${kind}`)}</span>
           <SegmentedControl
             size="xs"
-            aria-label={word(`ui/by-itself.${kind}`)}
+            aria-label={t(`ui/by-itself.${kind}`)}
             value={automation.allowed[kind] ?? "off"}
-            data={["off", ...autoRecoveryModes].map((value) => ({ value, label: word(`ui/by-itself.mode-${value}`) }))}
+            data={["off", ...autoRecoveryModes].map((value) => ({ value, label: t(`ui/by-itself.mode-${value}`) }))}
             onChange={(value) => {
               const mode = autoRecoveryModes.find((one) => one === value) ?? null;
               if (kind === "fail-over" && mode === "on") setConfirming(true);
@@ -52,13 +52,13 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
       <Modal
         opened={isConfirming}
         onClose={() => setConfirming(false)}
-        title={word("ui/auto-failover.confirm", { name: assessment.name })}
-        closeButtonProps={{ "aria-label": word("ui/close") }}
+        title={t("ui/auto-failover.confirm", { name: assessment.name })}
+        closeButtonProps={{ "aria-label": t("ui/close") }}
       >
-        <p>{word("ui/auto-failover.warning")}</p>
+        <p>{t("ui/auto-failover.warning")}</p>
         <div className="row right" style={{ marginTop: 16 }}>
           <Button variant="default" data-autofocus onClick={() => setConfirming(false)}>
-            {word("ui/cancel")}
+            {t("ui/cancel")}
           </Button>
           <Button
             onClick={() => {
@@ -66,7 +66,7 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
               allow("fail-over", "on");
             }}
           >
-            {word("ui/auto-failover.turn-on")}
+            {t("ui/auto-failover.turn-on")}
           </Button>
         </div>
       </Modal>
@@ -79,8 +79,8 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
               </span>
               <span>
                 {title({ action, target })}
-                {word("ui/colon")}
-                {word(`ui/by-itself.was-${what}`)} {reason !== null && said(reason)}
+                {t("ui/colon")}
+                {t(`ui/by-itself.was-${what}`)} {reason !== null && said(reason)}
               </span>
             </li>
           ))}

@@ -12,12 +12,12 @@ const blockEvent = (event: { preventDefault: () => void }): void => event.preven
 
 /** A field for the confirmation text, which must be typed. Paste and drop are blocked. */
 export function TypedConfirmation({ text, typed, type }: TypedProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <TextInput
       className="grow"
-      label={word("ui/confirm-type", { text })}
-      aria-label={word("ui/confirm")}
+      label={t("ui/confirm-type", { text })}
+      aria-label={t("ui/confirm")}
       value={typed}
       onChange={(event) => type(event.currentTarget.value)}
       onPaste={blockEvent}

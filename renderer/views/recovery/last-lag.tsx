@@ -16,18 +16,18 @@ const lookbackMs = 86_400_000;
  * recoveries or if no lag was recorded.
  */
 export function useCandidateLagText(assessment: Assessment, { action, target: member }: RecoveryChoice, untilMs: number): string | null {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const own = assessment.members.find((one) => one.member === member)?.figures ?? [];
   const figures = isHandoverAction(action) ? selectLagMetrics(own) : [];
   const series = figures.map(({ name }) => buildSeriesId({ kind: "member", name: member, figure: name }));
   const history = useMetricHistory(assessment.clusterId, series, lookbackMs);
   if (figures.length === 0) return null;
   const formatLag = ({ bytes, ms }: ReplicationLag): string =>
-    ms === null ? formatUnit(bytes, "bytes", language) : word("ui/lag-both", { bytes, ms });
+    ms === null ? formatUnit(bytes, "bytes", language) : t("ui/lag-both", { bytes, ms });
   const now = untilMs >= assessment.takenAt ? getCurrentLag(figures) : null;
-  if (now !== null) return word("ui/lag-now", { member, lag: formatLag(now) });
+  if (now !== null) return t("ui/lag-now", { member, lag: formatLag(now) });
   const last = findLastKnownLag(history?.series ?? [], untilMs);
-  return last && word("ui/lag-last", { member, lag: formatLag(last), at: formatLocalTime(last.atMs, untilMs, language, true) });
+  return last && t("ui/lag-last", { member, lag: formatLag(last), at: formatLocalTime(last.atMs, untilMs, language, true) });
 }
 
 /** Shows the last known lag as a list item, or nothing if it is unknown. */

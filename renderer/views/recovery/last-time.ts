@@ -7,12 +7,12 @@ import { useStore } from "../../state/store";
  * never completed.
  */
 export function useLastRunDuration(clusterId: string, action: string): string | null {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const done = Object.values(useStore((state) => state.runs))
     .filter((run) => run.action === action && run.state === "done")
     .toSorted((one, other) => other.approvedAt - one.approvedAt);
   const before = done.find((run) => run.clusterId === clusterId) ?? done[0];
   if (before?.endedAt == null) return null;
   const took = formatUnit(before.endedAt - before.approvedAt, "duration", language);
-  return word("ui/took-last-time", { took, cluster: before.clusterName });
+  return t("ui/took-last-time", { took, cluster: before.clusterName });
 }

@@ -21,7 +21,7 @@ interface OffersProps {
  * blocked ones with reasons.
  */
 export function RecoveryOfferList({ assessment, isBlocked, draw }: OffersProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { recoveries, findings } = assessment;
   const suggested = useMemo(() => suggestTargets(findings, recoveries), [findings, recoveries]);
   const possible = recoveries.filter(isOfferAvailable);
@@ -33,10 +33,10 @@ export function RecoveryOfferList({ assessment, isBlocked, draw }: OffersProps):
   const others = recoveries.filter((one) => !isOfferAvailable(one));
   return (
     <>
-      {groups.length === 0 && <p>{word("ui/no-offers")}</p>}
+      {groups.length === 0 && <p>{t("ui/no-offers")}</p>}
       {groups.map(({ code, offers }) => (
         <section key={code} className="card">
-          <h2 style={{ padding: "10px 14px 4px" }}>{word(code)}</h2>
+          <h2 style={{ padding: "10px 14px 4px" }}>{t(code)}</h2>
           <div className="acts">
             {offers.map((offer) => (
               <RecoveryOfferRow
@@ -52,7 +52,7 @@ export function RecoveryOfferList({ assessment, isBlocked, draw }: OffersProps):
       ))}
       {others.length > 0 && (
         <details className="card pad">
-          <summary>{word("ui/offers-not-now", { count: others.length })}</summary>
+          <summary>{t("ui/offers-not-now", { count: others.length })}</summary>
           <BlockedOffers offers={others} />
         </details>
       )}
@@ -82,18 +82,18 @@ interface OfferProps extends Pick<OffersProps, "isBlocked" | "draw"> {
 }
 
 function RecoveryOfferRow({ offer, suggested, isBlocked, draw }: OfferProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { action, targets } = offer;
   const blocked = targets.filter(({ objections }) => objections.length > 0);
   const first = targets.find(({ objections }) => objections.length === 0)?.target ?? "";
   return (
     <div data-action={action}>
-      <span className="strong">{word(action)}</span>
+      <span className="strong">{t(action)}</span>
       <div className="small">
         <RiskText risk={offer.risk} />
         {blocked.length > 0 && (
           <details className="dim">
-            <summary>{word("ui/targets-blocked", { count: blocked.length })}</summary>
+            <summary>{t("ui/targets-blocked", { count: blocked.length })}</summary>
             <Blockers targets={blocked} />
           </details>
         )}
@@ -104,40 +104,40 @@ function RecoveryOfferRow({ offer, suggested, isBlocked, draw }: OfferProps): Re
 }
 
 function Blockers({ targets }: Pick<RecoveryOffer, "targets">): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   return (
     <>
       {targets.slice(0, maxBlockers).map(({ target, objections }) => {
         const text = objections.map(said).join(" ");
         return (
           <span key={target} style={{ display: "block" }}>
-            {text.startsWith(`${target} `) ? text : target + word("ui/colon") + text}
+            {text.startsWith(`${target} `) ? text : target + t("ui/colon") + text}
           </span>
         );
       })}
-      {targets.length > maxBlockers && word("ui/and-more", { count: targets.length - maxBlockers })}
+      {targets.length > maxBlockers && t("ui/and-more", { count: targets.length - maxBlockers })}
     </>
   );
 }
 
 export function RiskText({ risk }: { readonly risk: Risk }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const level = risk === "R3" ? "critical" : risk === "R2" ? "degraded" : "ok";
   return (
     <span className="told" data-level={level}>
-      {word(`ui/risk.${risk}`)}
+      {t(`ui/risk.${risk}`)}
     </span>
   );
 }
 
 function BlockedOffers({ offers }: { readonly offers: readonly RecoveryOffer[] }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   return (
     <ul className="events named">
       {offers.map(({ action, objections, targets }) => (
         <li key={action}>
           <span className="dim" style={{ maxWidth: 240 }}>
-            {word(action)}
+            {t(action)}
           </span>
           <span>
             {objections.map(said).join(" ")}

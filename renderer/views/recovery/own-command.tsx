@@ -12,16 +12,16 @@ interface CustomCommandFieldProps {
 
 /** A field for a custom command, such as an upgrade, that runs on each host while the plan has its server stopped. */
 export function CustomCommandField({ command, typed, type, draw }: CustomCommandFieldProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <details className="card pad" open={command !== ""}>
-      <summary>{word("ui/own-command")}</summary>
+      <summary>{t("ui/own-command")}</summary>
       <p className="dim" style={{ margin: "6px 0" }}>
-        {word("ui/own-command.help")}
+        {t("ui/own-command.help")}
       </p>
       <Textarea
         autosize
-        aria-label={word("ui/own-command")}
+        aria-label={t("ui/own-command")}
         classNames={{ input: "mono" }}
         placeholder="apt-get install -y --only-upgrade …"
         value={typed}
@@ -29,7 +29,7 @@ export function CustomCommandField({ command, typed, type, draw }: CustomCommand
         spellCheck={false}
       />
       <Button variant="default" style={{ marginTop: 8 }} disabled={typed.trim() === command} onClick={draw}>
-        {word("ui/own-command.plan")}
+        {t("ui/own-command.plan")}
       </Button>
     </details>
   );

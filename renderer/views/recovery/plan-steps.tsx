@@ -8,21 +8,21 @@ import { CommandBlock } from "../../components/shown-command";
 
 /** Lists a plan's steps. Each step expands to show its exact command and its checks. */
 export function PlanSteps({ steps }: { readonly steps: readonly PlanStep[] }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   // Expand the first step as an example, unless its command is long.
   const [open, setOpen] = useState<ReadonlySet<number>>(() => new Set(hasShortCommand(steps[0]) ? [0] : []));
   const areAllOpen = open.size === steps.length;
   return (
-    <section className="card" aria-label={word("ui/steps")}>
+    <section className="card" aria-label={t("ui/steps")}>
       <div className="row between" style={{ padding: "8px 14px" }}>
-        <h2>{word("ui/count-steps", { count: steps.length })}</h2>
+        <h2>{t("ui/count-steps", { count: steps.length })}</h2>
         <Button
           variant="subtle"
           size="compact-sm"
           leftSection={<IconCode size={14} aria-hidden />}
           onClick={() => setOpen(new Set(areAllOpen ? [] : steps.keys()))}
         >
-          {word(areAllOpen ? "ui/commands-fold" : "ui/commands-all")}
+          {t(areAllOpen ? "ui/commands-fold" : "ui/commands-all")}
         </Button>
       </div>
       <ol className="plain-list steps">
@@ -63,7 +63,7 @@ interface StepProps {
 }
 
 function PlanStepItem({ number, step, back, isOpen, turn }: StepProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   return (
     <li>
       <button type="button" className="plain-button step-head" aria-expanded={isOpen} onClick={turn}>
@@ -73,7 +73,7 @@ function PlanStepItem({ number, step, back, isOpen, turn }: StepProps): ReactEle
         <span className="grow" />
         {step.undo.kind === "none" && step.changes && (
           <span className="small told" data-level="degraded">
-            {word("ui/cannot-be-undone")}
+            {t("ui/cannot-be-undone")}
           </span>
         )}
         <IconChevronRight size={14} className={isOpen ? "dim turned" : "dim"} aria-hidden />
@@ -83,7 +83,7 @@ function PlanStepItem({ number, step, back, isOpen, turn }: StepProps): ReactEle
           <CommandBlock text={step.shown} />
           <CommandLocation {...step} />
           <ConditionList code="ui/only-while" claims={[...step.preconditions, ...step.awaited]} />
-          {step.withinMs !== null && <p className="small">{word("ui/sent-within", { withinMs: step.withinMs })}</p>}
+          {step.withinMs !== null && <p className="small">{t("ui/sent-within", { withinMs: step.withinMs })}</p>}
           <ConditionList code="ui/done-when" claims={step.postconditions} />
           <RollbackCommands steps={back} isFinal={step.undo.kind === "none"} />
           <UndoDetails undo={step.undo} />
@@ -101,12 +101,12 @@ function RollbackCommands({
   readonly steps: readonly PlanStep[];
   readonly isFinal: boolean;
 }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const undos = steps.flatMap(({ undo }) => (undo.kind === "by" ? [undo] : []));
   if (undos.length === 0) return null;
   return (
     <>
-      <p className="small">{word(isFinal ? "ui/takes-back-unsent" : "ui/takes-back")}</p>
+      <p className="small">{t(isFinal ? "ui/takes-back-unsent" : "ui/takes-back")}</p>
       {undos.map((undo, at) => (
         <div key={at}>
           <CommandBlock text={undo.shown} />
@@ -118,17 +118,17 @@ function RollbackCommands({
 }
 
 function UndoDetails({ undo }: Pick<PlanStep, "undo">): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   if (undo.kind !== "by")
     return (
       <p className="small dim">
-        {word(undo.kind === "none" ? "ui/no-undo" : "ui/undo-needless")} {said(undo.reason)}
+        {t(undo.kind === "none" ? "ui/no-undo" : "ui/undo-needless")} {said(undo.reason)}
       </p>
     );
   return (
     <details>
       <summary className="small dim">
-        {word("ui/undo")} {said(undo.title)}
+        {t("ui/undo")} {said(undo.title)}
       </summary>
       <CommandBlock text={undo.shown} />
     </details>
@@ -142,11 +142,11 @@ export function CommandLocation({
   isConnected,
   runsAs,
 }: Pick<PlanStep, "node" | "reachedAs" | "isConnected" | "runsAs">): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <p className="small dim" style={{ overflowWrap: "anywhere" }}>
-      {word("ui/where", { node, account: runsAs })}{" "}
-      {word(isConnected === false ? "ui/over-configured" : "ui/over", { login: reachedAs })}
+      {t("ui/where", { node, account: runsAs })}{" "}
+      {t(isConnected === false ? "ui/over-configured" : "ui/over", { login: reachedAs })}
     </p>
   );
 }
@@ -158,11 +158,11 @@ function ConditionList({
   readonly code: string;
   readonly claims: readonly Message[];
 }): ReactElement | null {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   if (claims.length === 0) return null;
   return (
     <p className="small">
-      <span className="dim">{word(code)}</span> {claims.map(said).join(word("ui/semicolon"))}
+      <span className="dim">{t(code)}</span> {claims.map(said).join(t("ui/semicolon"))}
     </p>
   );
 }

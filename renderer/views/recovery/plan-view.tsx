@@ -40,7 +40,7 @@ interface PlanViewProps {
  * fixed footer.
  */
 export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { title } = useActionLabels();
   const isExpired = useClock((now) => now >= plan.expiresAt);
   const newBlockers = findNewPlanBlockers(plan, assessment);
@@ -53,7 +53,7 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
     <>
       <div className="row between wraps">
         <h2 style={{ fontSize: 18 }}>
-          {plan.undoes === null ? title(plan) : word("ui/undo-plan-for", { action: plan.action, target: plan.target })}
+          {plan.undoes === null ? title(plan) : t("ui/undo-plan-for", { action: plan.action, target: plan.target })}
         </h2>
         <RecoveryStages now="plan" />
       </div>
@@ -72,11 +72,11 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
       <div className="foot">
         {obstacle !== null && <Alert color="orange">{said(obstacle)}</Alert>}
         {newBlockers.length > 0 && (
-          <Alert color="orange" title={word("ui/plan-overtaken")}>
+          <Alert color="orange" title={t("ui/plan-overtaken")}>
             {newBlockers.map((one) => said(one)).join(" ")}
           </Alert>
         )}
-        {isExpired && <Alert color="orange">{word("ui/plan-expired")}</Alert>}
+        {isExpired && <Alert color="orange">{t("ui/plan-expired")}</Alert>}
         <ApprovalForm plan={plan} isOpen={obstacle === null && !isExpired && isPlanned} close={close} />
       </div>
     </>
@@ -84,14 +84,14 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
 }
 
 function PlanImpact({ plan, assessment }: { readonly plan: Plan; readonly assessment: Assessment }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { effect } = useActionLabels();
   const lag = useCandidateLagText(assessment, plan, plan.madeAt);
   const lastTime = useLastRunDuration(assessment.clusterId, plan.action);
   const isFinal = plan.steps.some(({ undo, changes }) => changes && undo.kind === "none");
   return (
     <section className="card pad">
-      <h2>{word("ui/what-it-means")}</h2>
+      <h2>{t("ui/what-it-means")}</h2>
       <ul className="events">
         {plan.warnings.length === 0 && effect(plan) !== "" && (
           <li>
@@ -114,7 +114,7 @@ function PlanImpact({ plan, assessment }: { readonly plan: Plan; readonly assess
         )}
         <li>
           <IconArrowBackUp size={16} aria-hidden />
-          <span>{word(isFinal ? "ui/is-final" : "ui/can-be-undone")}</span>
+          <span>{t(isFinal ? "ui/is-final" : "ui/can-be-undone")}</span>
         </li>
       </ul>
     </section>
@@ -122,13 +122,13 @@ function PlanImpact({ plan, assessment }: { readonly plan: Plan; readonly assess
 }
 
 function PlanChecks({ plan }: { readonly plan: Plan }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const age = useBriefAge(plan.madeAt);
   return (
     <section className="card pad">
       <div className="row between">
-        <h2>{word("ui/rests-on")}</h2>
-        <span className="dim small">{word("ui/ago", { age })}</span>
+        <h2>{t("ui/rests-on")}</h2>
+        <span className="dim small">{t("ui/ago", { age })}</span>
       </div>
       <ul className="events">
         {plan.assumptions.map((one, at) => (
@@ -138,7 +138,7 @@ function PlanChecks({ plan }: { readonly plan: Plan }): ReactElement {
           </li>
         ))}
       </ul>
-      <h2 style={{ marginTop: 10 }}>{word("ui/goal")}</h2>
+      <h2 style={{ marginTop: 10 }}>{t("ui/goal")}</h2>
       <ul className="events">
         {plan.goal.map((one, at) => (
           <li key={at}>
@@ -148,7 +148,7 @@ function PlanChecks({ plan }: { readonly plan: Plan }): ReactElement {
         ))}
       </ul>
       <details>
-        <summary className="small dim">{word("ui/fingerprint")}</summary>
+        <summary className="small dim">{t("ui/fingerprint")}</summary>
         <span className="mono small" style={{ overflowWrap: "anywhere" }}>
           {plan.fingerprint}
         </span>
@@ -165,7 +165,7 @@ interface ApprovalProps {
 
 /** The approval form. Riskier plans require typed confirmation, and neither Enter nor paste can confirm a plan. */
 function ApprovalForm({ plan, isOpen, close }: ApprovalProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { title } = useActionLabels();
   const [typed, setTyped] = useState("");
   const [reason, setReason] = useState("");
@@ -184,7 +184,7 @@ function ApprovalForm({ plan, isOpen, close }: ApprovalProps): ReactElement {
     <div className="approval">
       <TextInput
         className="grow"
-        label={word("ui/reason")}
+        label={t("ui/reason")}
         value={reason}
         onChange={(event) => setReason(event.currentTarget.value)}
       />
@@ -192,10 +192,10 @@ function ApprovalForm({ plan, isOpen, close }: ApprovalProps): ReactElement {
         <TypedConfirmation text={plan.confirmation.text} typed={typed} type={setTyped} />
       )}
       <Button variant="default" size="sm" onClick={close}>
-        {word("ui/cancel")}
+        {t("ui/cancel")}
       </Button>
       <ApproveButton isOpen={isConfirmed && isOpen} isAsking={isAsking} approve={approve}>
-        {plan.undoes === null ? title(plan) : word("ui/run-undo")}
+        {plan.undoes === null ? title(plan) : t("ui/run-undo")}
       </ApproveButton>
     </div>
   );

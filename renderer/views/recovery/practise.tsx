@@ -8,20 +8,20 @@ import { useTranslator } from "../../i18n/words";
  * bundles no servers.
  */
 export function PracticeCard({ recoveries, nodes }: Pick<Assessment, "recoveries" | "nodes">): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [chosen, choose] = useState(recoveries[0]?.action ?? "");
   return (
     <details className="card pad">
-      <summary>{word("ui/practise")}</summary>
+      <summary>{t("ui/practise")}</summary>
       <p className="dim" style={{ margin: "6px 0" }}>
-        {word("ui/practise.help")}
+        {t("ui/practise.help")}
       </p>
       <div className="row wraps">
         <NativeSelect
-          aria-label={word("ui/practise")}
+          aria-label={t("ui/practise")}
           value={chosen}
           onChange={(event) => choose(event.currentTarget.value)}
-          data={recoveries.map(({ action }) => ({ value: action, label: word(action) }))}
+          data={recoveries.map(({ action }) => ({ value: action, label: t(action) }))}
         />
         <code className="mono" style={{ userSelect: "all" }}>
           npm run practise {chosen} {nodes.length}

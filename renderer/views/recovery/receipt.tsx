@@ -51,28 +51,28 @@ interface TimelineEntry {
  * sharing.
  */
 export function RunReceipt({ run, assessment }: ReceiptProps): ReactElement {
-  const { word, said, language } = useTranslator();
+  const { t, said, language } = useTranslator();
   const { title } = useActionLabels();
   const timeline = useRunTimeline(run, assessment);
   const lag = useCandidateLagText(assessment, run, run.approvedAt);
   const took = formatUnit(Math.max(0, (run.endedAt ?? run.approvedAt) - run.approvedAt), "duration", language);
   // The plan's first goal is the most important one, so use it as the headline.
-  const [outcome = word("ui/run.done"), ...alsoSeen] = run.goal.map(said);
-  const costs = [timeline.downFor, word("ui/run-took", { took }), lag].filter((one) => one !== null).join(" ");
+  const [outcome = t("ui/run.done"), ...alsoSeen] = run.goal.map(said);
+  const costs = [timeline.downFor, t("ui/run-took", { took }), lag].filter((one) => one !== null).join(" ");
   const forChat = [
-    `${assessment.name}${word("ui/colon")}${title(run)}`,
+    `${assessment.name}${t("ui/colon")}${title(run)}`,
     outcome,
     costs,
     ...timeline.lines.map(({ atMs, text }) => `${formatLocalTime(atMs, run.approvedAt, language, true)} ${text}`),
   ].join("\n");
   return (
     <>
-      <section className="incident" data-level="ok" aria-label={word("ui/run.done")}>
+      <section className="incident" data-level="ok" aria-label={t("ui/run.done")}>
         <IconCircleCheck size={22} color="var(--ok)" aria-hidden />
         <div>
           <h2>{outcome}</h2>
           <p>{costs}</p>
-          {alsoSeen.length > 0 && <p className="dim small">{alsoSeen.join(word("ui/semicolon"))}</p>}
+          {alsoSeen.length > 0 && <p className="dim small">{alsoSeen.join(t("ui/semicolon"))}</p>}
         </div>
         <div className="row">
           <CopySummaryButton text={forChat} />
@@ -80,13 +80,13 @@ export function RunReceipt({ run, assessment }: ReceiptProps): ReactElement {
             leftSection={<IconFileText size={16} aria-hidden />}
             onClick={() => void saveReport(run.clusterId, "html")}
           >
-            {word("ui/save-report")}
+            {t("ui/save-report")}
           </Button>
         </div>
       </section>
       <div className="beside">
         <section className="card pad">
-          <h2>{word("ui/what-happened")}</h2>
+          <h2>{t("ui/what-happened")}</h2>
           <ul className="events timed">
             {timeline.lines.map(({ atMs, sign, text }) => (
               <li key={`${atMs} ${text}`}>
@@ -97,7 +97,7 @@ export function RunReceipt({ run, assessment }: ReceiptProps): ReactElement {
             ))}
           </ul>
           <details>
-            <summary className="link small">{word("ui/commands-with-answers")}</summary>
+            <summary className="link small">{t("ui/commands-with-answers")}</summary>
             <RunSteps steps={run.steps} nodes={assessment.nodes} />
           </details>
         </section>
@@ -116,7 +116,7 @@ function useRunTimeline(
   run: RunRecord,
   { clusterId }: Assessment,
 ): { readonly downFor: string | null; readonly lines: readonly TimelineEntry[] } {
-  const { word, said, language } = useTranslator();
+  const { t, said, language } = useTranslator();
   const { title } = useActionLabels();
   // For a recent run, load only the last hour, which refreshes more often than the full day.
   const isRecent = useClock((now) => now - run.approvedAt < hourMs / 2);
@@ -131,13 +131,13 @@ function useRunTimeline(
       : {
           atMs: outage.fromMs,
           sign: <IconCircleX size={16} color="var(--critical)" aria-hidden />,
-          text: cause ?? word("ui/became-critical"),
+          text: cause ?? t("ui/became-critical"),
         },
     {
       atMs: run.approvedAt,
       sign: <IconUser size={16} aria-hidden />,
-      text: `${word(run.isAutomatic === true ? "ui/story-automatic" : "ui/story-approved", { operator: run.operator, act: title(run) })}${
-        run.reason === "" ? "" : `${word("ui/comma")}${run.reason}`
+      text: `${t(run.isAutomatic === true ? "ui/story-automatic" : "ui/story-approved", { operator: run.operator, act: title(run) })}${
+        run.reason === "" ? "" : `${t("ui/comma")}${run.reason}`
       }`,
     },
     ...selectKeySteps(run.steps).map((step): TimelineEntry | null =>
@@ -159,11 +159,11 @@ function useRunTimeline(
       : {
           atMs: run.endedAt,
           sign: <IconCircleCheck size={16} color="var(--ok)" aria-hidden />,
-          text: run.verdict === null ? word(`ui/run.${run.state}`) : said(run.verdict),
+          text: run.verdict === null ? t(`ui/run.${run.state}`) : said(run.verdict),
         },
   ];
   return {
-    downFor: length === null ? null : word(outage?.isPlanned === true ? "ui/planned-for" : unplanned, { length }),
+    downFor: length === null ? null : t(outage?.isPlanned === true ? "ui/planned-for" : unplanned, { length }),
     lines: lines.filter((one) => one !== null).sort((one, other) => one.atMs - other.atMs),
   };
 }
@@ -193,7 +193,7 @@ function selectKeySteps(steps: readonly RunStep[]): readonly RunStep[] {
 
 /** A button that copies the run's summary as plain text. */
 function CopySummaryButton({ text }: { readonly text: string }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [isCopied, setCopied] = useState(false);
   const copy = async (): Promise<void> => {
     await navigator.clipboard.writeText(text);
@@ -201,7 +201,7 @@ function CopySummaryButton({ text }: { readonly text: string }): ReactElement {
   };
   return (
     <Button variant="default" leftSection={<IconCopy size={16} aria-hidden />} onClick={() => void copy()}>
-      {word(isCopied ? "ui/copied" : "ui/copy-for-chat")}
+      {t(isCopied ? "ui/copied" : "ui/copy-for-chat")}
     </Button>
   );
 }
@@ -216,7 +216,7 @@ function NextSteps({
   readonly assessment: Assessment;
   readonly isReadSince: boolean;
 }): ReactElement {
-  const { word, said, has } = useTranslator();
+  const { t, said, has } = useTranslator();
   const { title } = useActionLabels();
   const { clusterId, findings, recoveries } = assessment;
   // Ignore findings from before the last step, because they include the problem that the run just fixed.
@@ -224,7 +224,7 @@ function NextSteps({
   // The next run requires this one to be acknowledged, so acknowledge it when the user chooses a follow-up action.
   const planNext = async (wanted: RecoveryChoice): Promise<void> => {
     if (run.needsAcknowledgement) {
-      const note = word("ui/acknowledged-by-next", { act: title(wanted) });
+      const note = t("ui/acknowledged-by-next", { act: title(wanted) });
       const acknowledged = await unwrapReply(request("recovery:acknowledge", { runId: run.runId, note }));
       if (acknowledged === null) return;
       storeRun(acknowledged);
@@ -233,8 +233,8 @@ function NextSteps({
   };
   return (
     <section className="card pad">
-      <h2>{word("ui/left-to-do")}</h2>
-      {left.length === 0 && <p className="dim">{word(isReadSince ? "ui/nothing-left" : "ui/loading")}</p>}
+      <h2>{t("ui/left-to-do")}</h2>
+      {left.length === 0 && <p className="dim">{t(isReadSince ? "ui/nothing-left" : "ui/loading")}</p>}
       <ul className="events">
         {left.slice(0, maxRemainingFindings).map((one) => {
           const [act] = listSuggestedActions(one, findings, recoveries).filter(({ objections }) => objections.length === 0);

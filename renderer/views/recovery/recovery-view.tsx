@@ -29,7 +29,7 @@ interface RecoveryViewProps {
 
 /** The Recoveries tab: available actions, the plan under review, the current run and earlier runs. */
 export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactElement {
-  const { word, language } = useTranslator();
+  const { t, language } = useTranslator();
   const now = useNow();
   const isReadOnly = useStore((state) => state.preferences.readOnly);
   const runs = useStore((state) => state.runs);
@@ -90,11 +90,11 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
       <AutoRecoveryCard assessment={assessment} />
       <PracticeCard key={clusterId} nodes={assessment.nodes} recoveries={assessment.recoveries} />
       <section className="card">
-        <h2 style={{ padding: "10px 14px 6px" }}>{word("ui/runs")}</h2>
-        {journal.problem !== null && <Alert color="orange">{word("ui/runs-not-all")}</Alert>}
+        <h2 style={{ padding: "10px 14px 6px" }}>{t("ui/runs")}</h2>
+        {journal.problem !== null && <Alert color="orange">{t("ui/runs-not-all")}</Alert>}
         {past.length === 0 && journal.problem === null && (
           <p className="dim" style={{ padding: "0 14px 12px" }}>
-            {word(isFirst ? "ui/no-other-runs" : "ui/no-runs")}
+            {t(isFirst ? "ui/no-other-runs" : "ui/no-runs")}
           </p>
         )}
         <ul className="plain-list findings">
@@ -130,7 +130,7 @@ function PastRun(props: {
   readonly assessment: Assessment;
   readonly planAfter: PlanFollowUp;
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { title } = useActionLabels();
   const { run } = props;
   const [isOpen, setOpen] = useState(false);
@@ -138,12 +138,12 @@ function PastRun(props: {
     <li>
       <details onToggle={(event) => setOpen(event.currentTarget.open)}>
         <summary>
-          <span className="strong">{title(run)}</span> <span className="tag">{word(`ui/run.${run.state}`)}</span>{" "}
+          <span className="strong">{title(run)}</span> <span className="tag">{t(`ui/run.${run.state}`)}</span>{" "}
           <span className="dim">
             <Timestamp atMs={run.approvedAt} />
-            {word("ui/comma")}
+            {t("ui/comma")}
             {run.operator}
-            {run.reason !== "" && `${word("ui/comma")}${run.reason}`}
+            {run.reason !== "" && `${t("ui/comma")}${run.reason}`}
           </span>
         </summary>
         {isOpen && <RunView {...props} />}
@@ -173,9 +173,9 @@ function getStalenessBlocker(assessment: Assessment, now: number, language: Lang
 }
 
 function BlockerAlert({ reasons }: { readonly reasons: readonly Message[] }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   return (
-    <Alert color="orange" title={word("ui/not-now")}>
+    <Alert color="orange" title={t("ui/not-now")}>
       {reasons.map((one, at) => (
         <p key={at}>{said(one)}</p>
       ))}

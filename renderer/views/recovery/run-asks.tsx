@@ -20,7 +20,7 @@ interface RunControlsProps {
 
 /** The controls available for a run in its current state: stop, resolve, continue, roll back and acknowledge. */
 export function RunControls({ run, planAfter }: RunControlsProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { runId, undoObstacle, state } = run;
   const isStopRequested = run.acts.at(-1)?.kind === "stop-asked";
   const put = async (reply: ReturnType<typeof request<"recovery:stop">>): Promise<void> => {
@@ -32,41 +32,41 @@ export function RunControls({ run, planAfter }: RunControlsProps): ReactElement 
       {activeRunStates.includes(state) && state !== "verifying" && (
         <div className="row">
           <Button color="red.9" disabled={isStopRequested} onClick={() => void put(request("recovery:stop", { runId }))}>
-            {word(isStopRequested ? "ui/stopping" : "ui/stop")}
+            {t(isStopRequested ? "ui/stopping" : "ui/stop")}
           </Button>
-          <span className="dim">{word(run.rolling === undefined ? "ui/stop-help" : "ui/stop-help.rolling")}</span>
+          <span className="dim">{t(run.rolling === undefined ? "ui/stop-help" : "ui/stop-help.rolling")}</span>
         </div>
       )}
       {state === "in-doubt" && (
         <div className="row">
-          <Button onClick={() => void put(request("recovery:resolve", { runId }))}>{word("ui/resolve")}</Button>
+          <Button onClick={() => void put(request("recovery:resolve", { runId }))}>{t("ui/resolve")}</Button>
         </div>
       )}
       <ContinueButton run={run} planAfter={planAfter} />
       {finishedRunStates.includes(state) && undoObstacle === null && (
         <div className="row">
           <Button variant="default" onClick={() => void planAfter(run, "undo")}>
-            {word("ui/plan-undo")}
+            {t("ui/plan-undo")}
           </Button>
         </div>
       )}
       {finishedRunStates.includes(state) && undoObstacle !== null && (
         <p className="dim">
-          {word("ui/no-undo")} {said(undoObstacle)}
+          {t("ui/no-undo")} {said(undoObstacle)}
         </p>
       )}
       {run.needsAcknowledgement && <AcknowledgeForm run={run} put={put} />}
-      {run.acknowledgement !== null && <p className="dim">{word("ui/acknowledged", { note: run.acknowledgement })}</p>}
+      {run.acknowledgement !== null && <p className="dim">{t("ui/acknowledged", { note: run.acknowledgement })}</p>}
     </>
   );
 }
 
 /** A button that continues a rolling operation. It also acknowledges the run, which the next run requires. */
 function ContinueButton({ run, planAfter }: RunControlsProps): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const turns = getRollingProgress(run);
   if (turns === null || (run.state === "in-doubt" && run.needsAcknowledgement)) return null;
-  const note = word("ui/turns", { done: turns.done.join(", "), left: turns.left.join(", ") });
+  const note = t("ui/turns", { done: turns.done.join(", "), left: turns.left.join(", ") });
   const continueRun = async (): Promise<void> => {
     const acknowledged = run.needsAcknowledgement
       ? await unwrapReply(request("recovery:acknowledge", { runId: run.runId, note }))
@@ -77,7 +77,7 @@ function ContinueButton({ run, planAfter }: RunControlsProps): ReactElement | nu
   };
   return (
     <div className="row">
-      <Button onClick={() => void continueRun()}>{word("ui/plan-rest")}</Button>
+      <Button onClick={() => void continueRun()}>{t("ui/plan-rest")}</Button>
       <span className="dim">{note}</span>
     </div>
   );
@@ -93,7 +93,7 @@ interface AcknowledgeProps {
  * unacknowledged.
  */
 export function AcknowledgePreviousRun({ run }: { readonly run: RunRecord }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { title } = useActionLabels();
   const put: AcknowledgeProps["put"] = async (reply) => {
     const next = await unwrapReply(reply);
@@ -101,7 +101,7 @@ export function AcknowledgePreviousRun({ run }: { readonly run: RunRecord }): Re
   };
   return (
     <section className="card pad stack tight">
-      <p className="strong">{word("ui/acknowledge-first", { act: title(run), state: `ui/run.${run.state}` })}</p>
+      <p className="strong">{t("ui/acknowledge-first", { act: title(run), state: `ui/run.${run.state}` })}</p>
       <AcknowledgeForm run={run} put={put} />
     </section>
   );
@@ -109,13 +109,13 @@ export function AcknowledgePreviousRun({ run }: { readonly run: RunRecord }): Re
 
 /** The acknowledgement form. The note is prefilled with the run's outcome, so editing it is optional. */
 function AcknowledgeForm({ run, put }: AcknowledgeProps): ReactElement {
-  const { word, said } = useTranslator();
-  const [note, setNote] = useState(() => (run.verdict === null ? word(`ui/run.${run.state}`) : said(run.verdict)));
+  const { t, said } = useTranslator();
+  const [note, setNote] = useState(() => (run.verdict === null ? t(`ui/run.${run.state}`) : said(run.verdict)));
   return (
     <div className="approval">
       <TextInput
         className="grow"
-        label={word("ui/note")}
+        label={t("ui/note")}
         value={note}
         onChange={(event) => setNote(event.currentTarget.value)}
       />
@@ -125,7 +125,7 @@ function AcknowledgeForm({ run, put }: AcknowledgeProps): ReactElement {
         disabled={note.trim() === ""}
         onClick={() => void put(request("recovery:acknowledge", { runId: run.runId, note }))}
       >
-        {word("ui/acknowledge")}
+        {t("ui/acknowledge")}
       </Button>
     </div>
   );

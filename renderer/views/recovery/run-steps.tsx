@@ -54,7 +54,7 @@ function RunStepLine({
   readonly number: number;
   readonly nodes: Assessment["nodes"];
 }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const { startedAt, output, reason, undoes } = step;
   return (
     <li className="run-step">
@@ -62,9 +62,9 @@ function RunStepLine({
       <div>
         <div className="row between">
           <span>
-            <span className="dim">{number}</span> {undoes !== null && `${word("ui/undo-of", { number: undoes + 1 })} `}
+            <span className="dim">{number}</span> {undoes !== null && `${t("ui/undo-of", { number: undoes + 1 })} `}
             <span className="strong">{said(step.step.title)}</span> <span className="tag">{step.step.node}</span>{" "}
-            <span className="dim">{word(`ui/step.${step.state}`)}</span>
+            <span className="dim">{t(`ui/step.${step.state}`)}</span>
           </span>
           <span className="dim small nowrap">
             {startedAt !== null && <Timestamp atMs={startedAt} withSeconds />} <StepDuration step={step} />
@@ -74,13 +74,13 @@ function RunStepLine({
         <NoResponseNotice step={step} nodes={nodes} />
         <details>
           <summary className="small dim">
-            {word(startedAt === null ? "ui/what-is-to-be-sent" : "ui/what-was-sent")}
+            {t(startedAt === null ? "ui/what-is-to-be-sent" : "ui/what-was-sent")}
           </summary>
           <CommandBlock text={step.step.shown} />
           <CommandLocation {...step.step} />
           {output !== null && output.trim() !== "" && (
             <>
-              <p className="small dim">{word("ui/answered")}</p>
+              <p className="small dim">{t("ui/answered")}</p>
               <CommandBlock text={output.trimEnd()} />
             </>
           )}
@@ -112,7 +112,7 @@ function NoResponseNotice({
   readonly step: RunStep;
   readonly nodes: Assessment["nodes"];
 }): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { node } = step.step;
   const isUnreachable = nodes.some((one) => one.node === node && one.reachability.state !== "reachable");
   const isLate = useClock((now) => step.state === "sent" && now - (step.startedAt ?? now) > slowResponseMs);
@@ -121,12 +121,12 @@ function NoResponseNotice({
   if (!isUnreachable)
     return isLate && step.reason === null ? (
       <p className="dim" role="status">
-        {word("ui/no-answer-yet", { node })}
+        {t("ui/no-answer-yet", { node })}
       </p>
     ) : null;
   return (
     <p className="told" data-level="degraded" role="status">
-      {word(step.step.isRemembered ? "ui/host-silent-goes-on" : "ui/host-silent", { node })}
+      {t(step.step.isRemembered ? "ui/host-silent-goes-on" : "ui/host-silent", { node })}
     </p>
   );
 }

@@ -21,20 +21,20 @@ interface RunViewProps {
 
 /** Shows a run: live progress while it is active, and a receipt once it has been verified. */
 export function RunView({ run, assessment, planAfter }: RunViewProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { title } = useActionLabels();
   const isDone = run.state === "done" || run.state === "undone";
   return (
     <section className="stack" aria-label={title(run)}>
       <div className="row between wraps">
         <h2 style={{ fontSize: 18 }}>
-          {title(run)} <span className="tag">{word(`ui/run.${run.state}`)}</span>
+          {title(run)} <span className="tag">{t(`ui/run.${run.state}`)}</span>
         </h2>
         <RecoveryStages now={isDone ? "proven" : "runs"} />
       </div>
       {run.state === "in-doubt" && (
-        <Alert color="red" variant="light" icon={<IconHelpCircle aria-hidden />} title={word("ui/in-doubt-title")}>
-          {word("ui/in-doubt")} {word("ui/in-doubt-banner")}
+        <Alert color="red" variant="light" icon={<IconHelpCircle aria-hidden />} title={t("ui/in-doubt-title")}>
+          {t("ui/in-doubt")} {t("ui/in-doubt-banner")}
         </Alert>
       )}
       {run.state === "stopped" && <StoppedRunNotice run={run} />}
@@ -55,12 +55,12 @@ interface RunProgressProps {
 }
 
 function RunProgress({ run, isLive, assessment }: RunProgressProps): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   return (
     <section className="card" aria-live={isLive ? "polite" : "off"}>
       <p className="dim" style={{ padding: "10px 14px" }}>
-        {word("ui/approved-by", { operator: run.operator })} <Timestamp atMs={run.approvedAt} withSeconds />
-        {run.reason !== "" && `${word("ui/comma")}${run.reason}`}
+        {t("ui/approved-by", { operator: run.operator })} <Timestamp atMs={run.approvedAt} withSeconds />
+        {run.reason !== "" && `${t("ui/comma")}${run.reason}`}
       </p>
       {run.verdict !== null && (
         <p className="strong" style={{ padding: "0 14px 10px" }}>
@@ -80,13 +80,13 @@ function RunProgress({ run, isLive, assessment }: RunProgressProps): ReactElemen
 
 /** Shows what to check and which commands to run to restore a server that a failed recovery left stopped. */
 function ManualRecoverySteps({ isUnsent, commands }: NonNullable<RunRecord["byHand"]>): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <Alert color="orange" icon={<IconAlertTriangle aria-hidden />} style={{ margin: "0 14px 10px" }}>
-      <p>{word(isUnsent ? "ui/by-hand-unsent" : "ui/by-hand-unknown")}</p>
+      <p>{t(isUnsent ? "ui/by-hand-unsent" : "ui/by-hand-unknown")}</p>
       {commands.map(({ node, runsAs, shown }, at) => (
         <div key={at}>
-          <p className="small dim">{word("ui/where", { node, account: runsAs })}</p>
+          <p className="small dim">{t("ui/where", { node, account: runsAs })}</p>
           <CommandBlock text={shown} />
         </div>
       ))}
@@ -95,13 +95,13 @@ function ManualRecoverySteps({ isUnsent, commands }: NonNullable<RunRecord["byHa
 }
 
 function StoppedRunNotice({ run }: { readonly run: RunRecord }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const kept = run.steps.filter(({ state }) => state === "kept").length;
   const unsent = run.steps.filter(({ state }) => state === "skipped").length;
   return (
     <Alert color="orange" icon={<IconAlertTriangle aria-hidden />}>
-      {word("ui/here-you-are", { kept, unsent })}{" "}
-      {getRollingProgress(run) === null && word(run.undoObstacle === null ? "ui/here-undo" : "ui/here-onward")}
+      {t("ui/here-you-are", { kept, unsent })}{" "}
+      {getRollingProgress(run) === null && t(run.undoObstacle === null ? "ui/here-undo" : "ui/here-onward")}
     </Alert>
   );
 }

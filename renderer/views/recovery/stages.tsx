@@ -5,13 +5,13 @@ const stages = ["plan", "runs", "proven"] as const;
 
 /** Shows the current stage of a recovery: review, running or verified. */
 export function RecoveryStages({ now }: { readonly now: (typeof stages)[number] }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   return (
     <ol className="stages">
       {stages.map((stage, at) => (
         <li key={stage} aria-current={stage === now ? "step" : undefined}>
           <span className="number">{at + 1}</span>
-          {word(`ui/stage.${stage}`)}
+          {t(`ui/stage.${stage}`)}
         </li>
       ))}
     </ol>

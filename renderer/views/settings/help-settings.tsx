@@ -6,7 +6,7 @@ import { unwrapReply, useStore } from "../../state/store";
 
 /** The Help section of Settings: the app version, the debug log switch and the diagnostics export. */
 export function HelpSettings(): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const preferences = useStore((state) => state.preferences);
   const [version, setVersion] = useState<string | null>(null);
   const [savedTo, setSavedTo] = useState<string | null>(null);
@@ -20,27 +20,27 @@ export function HelpSettings(): ReactElement {
   return (
     <Stack mt="xl" gap="xs">
       <Title order={2} size="h3">
-        {word("ui/help")}
+        {t("ui/help")}
       </Title>
-      {version !== null && <Text size="sm">{word("ui/help.version", { version })}</Text>}
+      {version !== null && <Text size="sm">{t("ui/help.version", { version })}</Text>}
       <Switch
-        label={word("ui/help.debug-log")}
+        label={t("ui/help.debug-log")}
         checked={preferences.debugLog === true}
         onChange={(event) =>
           void unwrapReply(request("preferences:write", { ...preferences, debugLog: event.currentTarget.checked }))
         }
       />
       <Text size="sm" c="dimmed">
-        {word("ui/help.diagnostics-hold")}
+        {t("ui/help.diagnostics-hold")}
       </Text>
       <Group>
         <Button variant="default" onClick={() => void save()}>
-          {word("ui/help.save-diagnostics")}
+          {t("ui/help.save-diagnostics")}
         </Button>
       </Group>
       {savedTo !== null && (
         <Text size="sm" role="status" style={{ overflowWrap: "anywhere" }}>
-          {word("ui/help.saved", { path: savedTo })}
+          {t("ui/help.saved", { path: savedTo })}
         </Text>
       )}
     </Stack>

@@ -12,7 +12,7 @@ import { unwrapReply } from "../../state/store";
  * password logins.
  */
 export function HostKeysSettings(): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [host, setHost] = useState("");
   const [keys, setKeys] = useState<HostKeys | null>(null);
   const [isBusy, setBusy] = useState(false);
@@ -24,13 +24,13 @@ export function HostKeysSettings(): ReactElement {
   return (
     <Stack mt="xl">
       <Title order={2} size="h3">
-        {word("ui/host-keys")}
+        {t("ui/host-keys")}
       </Title>
       <SuspendedLogins />
-      <Text size="sm">{word("ui/host-keys.help")}</Text>
+      <Text size="sm">{t("ui/host-keys.help")}</Text>
       <Group align="end">
         <TextInput
-          label={word("ui/host-keys.host")}
+          label={t("ui/host-keys.host")}
           value={host}
           onChange={(event) => {
             setHost(event.currentTarget.value);
@@ -38,7 +38,7 @@ export function HostKeysSettings(): ReactElement {
           }}
         />
         <Button variant="default" loading={isBusy} disabled={host === ""} onClick={() => void lookUpKeys()}>
-          {word("ui/host-keys.look")}
+          {t("ui/host-keys.look")}
         </Button>
       </Group>
       {keys !== null && <ReplaceHostKeyForm key={keys.name} host={host} keys={keys} replaced={setKeys} />}
@@ -55,7 +55,7 @@ function ReplaceHostKeyForm({
   readonly keys: HostKeys;
   readonly replaced: (keys: HostKeys) => void;
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [oldFingerprint, setOld] = useState("");
   const [newFingerprint, setNew] = useState("");
   const [typed, setTyped] = useState("");
@@ -69,27 +69,27 @@ function ReplaceHostKeyForm({
   return (
     <Stack>
       <KeyChoice
-        label={word("ui/host-keys.known", { name: keys.name })}
+        label={t("ui/host-keys.known", { name: keys.name })}
         keys={keys.known}
         chosen={oldFingerprint}
         choose={setOld}
       />
-      <KeyChoice label={word("ui/host-keys.presented")} keys={keys.presented} chosen={newFingerprint} choose={setNew} />
+      <KeyChoice label={t("ui/host-keys.presented")} keys={keys.presented} chosen={newFingerprint} choose={setNew} />
       {keys.known.length > 0 && (
         <>
           <TextInput
-            label={word("ui/host-keys.type", { name: keys.name })}
+            label={t("ui/host-keys.type", { name: keys.name })}
             value={typed}
             onChange={(event) => setTyped(event.currentTarget.value)}
           />
           <TextInput
-            label={word("ui/host-keys.reason")}
+            label={t("ui/host-keys.reason")}
             value={reason}
             onChange={(event) => setReason(event.currentTarget.value)}
           />
           <Group>
             <Button color="red" disabled={!isComplete} onClick={() => void replace()}>
-              {word("ui/host-keys.replace")}
+              {t("ui/host-keys.replace")}
             </Button>
           </Group>
         </>
@@ -109,8 +109,8 @@ function KeyChoice({
   readonly chosen: string;
   readonly choose: (fingerprint: string) => void;
 }): ReactElement {
-  const { word } = useTranslator();
-  if (keys.length === 0) return <Text size="sm">{`${label}: ${word("ui/host-keys.none")}`}</Text>;
+  const { t } = useTranslator();
+  if (keys.length === 0) return <Text size="sm">{`${label}: ${t("ui/host-keys.none")}`}</Text>;
   return (
     <Radio.Group label={label} value={chosen} onChange={choose}>
       {keys.map(({ keyType, fingerprint, where }) => (
@@ -126,7 +126,7 @@ function KeyChoice({
 }
 
 function SuspendedLogins(): ReactElement | null {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [stopped, setStopped] = useState<RequestOutput<"logins:stopped">>([]);
   useEffect(() => {
     void unwrapReply(request("logins:stopped", undefined)).then((found) => setStopped(found ?? []));
@@ -139,12 +139,12 @@ function SuspendedLogins(): ReactElement | null {
     <Stack gap="xs">
       <Text size="sm">
         {stopped.length === 0
-          ? word("ui/logins.none-stopped")
-          : word("ui/logins.stopped", { users: stopped.map(({ user }) => escapeInvisibleChars(user)).join(", ") })}
+          ? t("ui/logins.none-stopped")
+          : t("ui/logins.stopped", { users: stopped.map(({ user }) => escapeInvisibleChars(user)).join(", ") })}
       </Text>
       <Group>
         <Button variant="default" onClick={() => void resumeLogins()}>
-          {word("ui/logins.ask-again")}
+          {t("ui/logins.ask-again")}
         </Button>
       </Group>
     </Stack>

@@ -7,7 +7,7 @@ import { unwrapReply } from "../../state/store";
 
 /** Lists the saved passwords and passphrases by name, without their values, and lets the user delete them. */
 export function SavedSecretsSettings(): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const [secrets, setSecrets] = useState<SavedSecrets | null>(null);
   useEffect(() => {
     void unwrapReply(request("secrets:read", undefined)).then(setSecrets);
@@ -19,35 +19,35 @@ export function SavedSecretsSettings(): ReactElement {
   return (
     <Stack mt="xl" gap="xs">
       <Title order={2} size="h3">
-        {word("ui/secrets")}
+        {t("ui/secrets")}
       </Title>
       {secrets !== null && (
         <>
-          <Text size="sm">{describeKeyStorage(secrets, word)}</Text>
+          <Text size="sm">{describeKeyStorage(secrets, t)}</Text>
           {secrets.problem !== null && <Alert color="orange">{said(secrets.problem)}</Alert>}
-          {secrets.kept.length === 0 && <Text size="sm">{word("ui/secrets.none")}</Text>}
+          {secrets.kept.length === 0 && <Text size="sm">{t("ui/secrets.none")}</Text>}
           {secrets.kept.map(({ name, keptAt }) => (
             <Group key={JSON.stringify(name)} justify="space-between" wrap="nowrap">
               <Text size="sm" style={{ overflowWrap: "anywhere" }}>
-                {describeSecret(name, word)}
+                {describeSecret(name, t)}
                 <Text span c="dimmed">
-                  {` · ${word("ui/secrets.kept-at", { keptAt })}`}
+                  {` · ${t("ui/secrets.kept-at", { keptAt })}`}
                 </Text>
               </Text>
               <Button
                 variant="default"
                 flex="none"
-                aria-label={`${word("ui/secrets.forget")}: ${describeSecret(name, word)}`}
+                aria-label={`${t("ui/secrets.forget")}: ${describeSecret(name, t)}`}
                 onClick={() => void forget(name)}
               >
-                {word("ui/secrets.forget")}
+                {t("ui/secrets.forget")}
               </Button>
             </Group>
           ))}
           {secrets.kept.length > 1 && (
             <Group>
               <Button variant="default" onClick={() => void forget(null)}>
-                {word("ui/secrets.forget-all")}
+                {t("ui/secrets.forget-all")}
               </Button>
             </Group>
           )}
@@ -57,15 +57,15 @@ export function SavedSecretsSettings(): ReactElement {
   );
 }
 
-function describeKeyStorage({ storage }: SavedSecrets, word: Translator["word"]): string {
+function describeKeyStorage({ storage }: SavedSecrets, t: Translator["t"]): string {
   return storage.kind === "real"
-    ? word("ui/secrets.storage", { backend: storage.backend })
-    : word(`store/secrets-${storage.why}`);
+    ? t("ui/secrets.storage", { backend: storage.backend })
+    : t(`store/secrets-${storage.why}`);
 }
 
-function describeSecret(name: SecretName, word: Translator["word"]): string {
-  if (name.kind !== "password") return word(`ui/secrets.${name.kind}`, name);
+function describeSecret(name: SecretName, t: Translator["t"]): string {
+  if (name.kind !== "password") return t(`ui/secrets.${name.kind}`, name);
   return name.node === null
-    ? word("ui/secrets.password-all", { user: name.user })
-    : word("ui/secrets.password", { user: name.user, node: name.node });
+    ? t("ui/secrets.password-all", { user: name.user })
+    : t("ui/secrets.password", { user: name.user, node: name.node });
 }

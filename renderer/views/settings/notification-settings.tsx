@@ -11,19 +11,19 @@ interface NotificationSettingsProps {
 
 /** The settings for system notifications, sounds and quiet hours. */
 export function NotificationSettings({ preferences, change }: NotificationSettingsProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { notifies = true, sounds = false, quietHours } = preferences;
   const hours = quietHours ?? { fromMinute: 22 * 60, untilMinute: 7 * 60 };
   return (
     <>
       <Switch
-        label={word("ui/notifies")}
-        description={word("ui/notifies.help")}
+        label={t("ui/notifies")}
+        description={t("ui/notifies.help")}
         checked={notifies}
         onChange={(event) => change({ notifies: event.currentTarget.checked })}
       />
       <Switch
-        label={word("ui/sounds")}
+        label={t("ui/sounds")}
         checked={sounds}
         disabled={!notifies}
         onChange={(event) => {
@@ -32,8 +32,8 @@ export function NotificationSettings({ preferences, change }: NotificationSettin
         }}
       />
       <Switch
-        label={word("ui/quiet-hours")}
-        description={word("ui/quiet-hours.help")}
+        label={t("ui/quiet-hours")}
+        description={t("ui/quiet-hours.help")}
         checked={quietHours !== undefined}
         disabled={!notifies}
         onChange={(event) => change({ quietHours: event.currentTarget.checked ? hours : undefined })}
@@ -44,7 +44,7 @@ export function NotificationSettings({ preferences, change }: NotificationSettin
             <TextInput
               key={edge}
               type="time"
-              label={word(`ui/quiet-hours.${edge}`)}
+              label={t(`ui/quiet-hours.${edge}`)}
               value={formatMinuteOfDay(quietHours[edge])}
               onChange={(event) => {
                 const minute = parseMinuteOfDay(event.currentTarget.value);

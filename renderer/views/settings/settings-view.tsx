@@ -11,17 +11,17 @@ import { SavedSecretsSettings } from "./kept-secrets-settings";
 import { NotificationSettings } from "./notification-settings";
 
 export function SettingsView(): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const preferences = useStore((state) => state.preferences);
   const change = (changed: Partial<Preferences>): void =>
     void unwrapReply(request("preferences:write", { ...preferences, ...changed }));
   return (
     <Stack maw={520}>
-      <Title order={1}>{word("ui/settings")}</Title>
-      <Input.Wrapper label={word("ui/language")} labelElement="div">
+      <Title order={1}>{t("ui/settings")}</Title>
+      <Input.Wrapper label={t("ui/language")} labelElement="div">
         <SegmentedControl
           fullWidth
-          aria-label={word("ui/language")}
+          aria-label={t("ui/language")}
           value={preferences.language}
           onChange={(value) => change({ language: value === "zh-CN" ? "zh-CN" : "en" })}
           data={[
@@ -30,31 +30,31 @@ export function SettingsView(): ReactElement {
           ]}
         />
       </Input.Wrapper>
-      <Input.Wrapper label={word("ui/colours")} labelElement="div">
+      <Input.Wrapper label={t("ui/colours")} labelElement="div">
         <SegmentedControl
           fullWidth
-          aria-label={word("ui/colours")}
+          aria-label={t("ui/colours")}
           value={preferences.colours}
           onChange={(value) => change({ colours: value === "light" || value === "dark" ? value : "system" })}
-          data={(["light", "dark", "system"] as const).map((value) => ({ value, label: word(`ui/${value}`) }))}
+          data={(["light", "dark", "system"] as const).map((value) => ({ value, label: t(`ui/${value}`) }))}
         />
       </Input.Wrapper>
       <NumberInput
-        label={word("ui/cycle")}
-        description={word("ui/cycle.help")}
+        label={t("ui/cycle")}
+        description={t("ui/cycle.help")}
         min={2}
         max={600}
         value={preferences.cycleSeconds}
         onChange={(value) => typeof value === "number" && value >= 2 && change({ cycleSeconds: value })}
       />
       <Switch
-        label={word("ui/read-only")}
+        label={t("ui/read-only")}
         checked={preferences.readOnly}
         onChange={(event) => change({ readOnly: event.currentTarget.checked })}
       />
       <Switch
-        label={word("ui/by-itself.allowed")}
-        description={word("ui/by-itself.allowed-help")}
+        label={t("ui/by-itself.allowed")}
+        description={t("ui/by-itself.allowed-help")}
         checked={preferences.automaticOff !== true}
         disabled={preferences.readOnly}
         onChange={(event) => change({ automaticOff: event.currentTarget.checked ? undefined : true })}

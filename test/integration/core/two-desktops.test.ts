@@ -113,8 +113,8 @@ describe.skipIf(missing !== null)(`two desktops on one real cluster ${missing ??
     expect((await leaving.recover(clusterId, "postgresql/restart-server", "keel-2")).state).toBe("done");
     await leaving.close();
     const [{ core, cluster }] = desks;
-    const wish = { clusterId: cluster.clusterId, action: "postgresql/restart-server", target: "keel-3" };
-    expect(JSON.stringify(await core.ask("recovery:plan", wish))).not.toContain("recovery/lease-held");
+    const planRequest = { clusterId: cluster.clusterId, action: "postgresql/restart-server", target: "keel-3" };
+    expect(JSON.stringify(await core.ask("recovery:plan", planRequest))).not.toContain("recovery/lease-held");
   });
 
   it(`${restarts} times at once: one restarts its server, the other restarts none and is told by whom`, async () => {

@@ -72,7 +72,7 @@ describe("HTTP and word calls to services that misbehave", () => {
   });
   const get = (port: number, more: Partial<HttpCall> = {}): Promise<string> =>
     wire.call(node, { kind: "http", login: loginAt(port), method: "GET", path: "/", ...more }, 500);
-  const word = (port: number, ms = 300): Promise<string> =>
+  const buildMessage = (port: number, ms = 300): Promise<string> =>
     wire.call(node, { kind: "words", service: "ZooKeeper", target: loginAt(port).target, word: "ruok" }, ms);
   const kindOf = async (call: Promise<string>): Promise<string> => {
     const error: unknown = await call.then(
@@ -198,20 +198,20 @@ describe("HTTP and word calls to services that misbehave", () => {
     const port = await listen(
       createServer((socket) => socket.once("data", (asked) => socket.end(`${String(asked)}!`))),
     );
-    expect(await word(port)).toBe("ruok!");
+    expect(await buildMessage(port)).toBe("ruok!");
   });
 
   it("tells a service that says nothing from one that says something else and stays", async () => {
     const port = await listen(createServer(() => undefined));
-    expect(await kindOf(word(port))).toBe("silent");
+    expect(await kindOf(buildMessage(port))).toBe("silent");
     const other = await listen(createServer((socket) => void socket.write("SSH-2.0-OpenSSH_9.2\r\n")));
-    expect(await kindOf(word(other))).toBe("garbled");
+    expect(await kindOf(buildMessage(other))).toBe("garbled");
   });
 
   it("notices an answer to a word that is cut, and one without end", async () => {
     const cut = await listen(createServer((socket) => socket.once("data", () => socket.resetAndDestroy())));
-    expect(await kindOf(word(cut))).toBe("connection-lost");
+    expect(await kindOf(buildMessage(cut))).toBe("connection-lost");
     const port = await listen(createServer((socket) => void socket.write(Buffer.alloc(17 << 20))));
-    expect(await kindOf(word(port, 5_000))).toBe("too-large");
+    expect(await kindOf(buildMessage(port, 5_000))).toBe("too-large");
   });
 });

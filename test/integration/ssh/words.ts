@@ -63,14 +63,14 @@ export function createWords(seed: number, mark: string): Words {
     const point = 1 + below(below(4) === 0 ? 0x10ffff : 0xff);
     return point >= 0xd800 && point <= 0xdfff ? "\ud83d\ude00" : String.fromCodePoint(point);
   };
-  const word = (piece: () => string): string => {
+  const buildMessage = (piece: () => string): string => {
     const start = below(10) === 0 ? "-" : "";
     const length = below(3_000) === 0 ? below(20_000) : below(14);
     return start + Array.from({ length }, piece).join("");
   };
   return {
-    text: () => (below(50) === 0 ? one(run) : word(below(4) === 0 ? character : () => one(pieces))),
-    bytes: () => word(() => (below(3) === 0 ? one(bytePieces) : String.fromCharCode(1 + below(255)))),
+    text: () => (below(50) === 0 ? one(run) : buildMessage(below(4) === 0 ? character : () => one(pieces))),
+    bytes: () => buildMessage(() => (below(3) === 0 ? one(bytePieces) : String.fromCharCode(1 + below(255)))),
   };
 }
 

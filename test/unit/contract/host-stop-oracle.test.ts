@@ -35,7 +35,7 @@ const placings = engines
     engine.open((opened) => {
       const recorded = replay(opened, "healthy");
       return (nextHost: () => string): Assessment => {
-        const members = recorded.map((one) => ({ ...one, site: { ...one.site, node: nextHost() } }));
+        const members = recorded.map((one) => ({ ...one, memberConfig: { ...one.memberConfig, node: nextHost() } }));
         return { ...assessMembers(opened, engine.id, members), staleAfterMs: 10_000 };
       };
     }),

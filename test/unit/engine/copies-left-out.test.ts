@@ -26,8 +26,8 @@ describe("a copy that does not run may have what was acknowledged and the new ma
     const recorded = (name: string): readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] =>
       replay(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
     const killed = recorded("primary-killed");
-    const crashed = recorded("standby-stopped").find(({ site }) => site.member === "pg-3");
-    const both = buildServersSnapshot(killed.map((one) => (one.site.member === "pg-3" ? (crashed ?? one) : one)));
+    const crashed = recorded("standby-stopped").find(({ memberConfig }) => memberConfig.member === "pg-3");
+    const both = buildServersSnapshot(killed.map((one) => (one.memberConfig.member === "pg-3" ? (crashed ?? one) : one)));
     expect(failoverAction.objections(both)).toEqual([]);
     for (const recovery of [failoverAction, attestedFailoverAction])
       expect(told(recovery.plan(both, "pg-2"))).toEqual([{ member: "pg-2", members: "pg-3" }, "R3"]);
@@ -40,12 +40,12 @@ describe("a copy that does not run may have what was acknowledged and the new ma
       parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
       "master-killed",
     );
-    const idOf = (name: string): string => killed.find(({ site }) => site.member === name)?.site.settings.nodeId ?? "";
-    const master = killed.find(({ site }) => site.member === "r1");
+    const idOf = (name: string): string => killed.find(({ memberConfig }) => memberConfig.member === name)?.memberConfig.settings.nodeId ?? "";
+    const master = killed.find(({ memberConfig }) => memberConfig.member === "r1");
     /** r6 copies r1 as well, does not run either, and was heard last so long before it. */
     const goneBefore = (ms: number): unknown => {
       const members = killed.map((one): (typeof killed)[number] => {
-        if (one.site.member === "r6") return { ...one, readings: master?.readings ?? one.readings };
+        if (one.memberConfig.member === "r6") return { ...one, readings: master?.readings ?? one.readings };
         const { nodes } = one.readings;
         if (nodes.kind !== "value") return one;
         const heardAt = (nodes.value.find(({ id }) => id === idOf("r1"))?.heardAt ?? 0) - ms;
@@ -69,9 +69,9 @@ describe("a copy that does not run may have what was acknowledged and the new ma
     const snapshot = buildSentinelSnapshot(killed);
     const [lost = ""] = emergencyFailoverAction.targets(snapshot).map(({ target }) => target);
     expect(told(emergencyFailoverAction.plan(snapshot, lost))).toEqual([undefined, undefined]);
-    const gone = killed.find(({ site }) => site.member === lost)?.readings;
+    const gone = killed.find(({ memberConfig }) => memberConfig.member === lost)?.readings;
     const [first = "", second = ""] = snapshot.data.map(({ member }) => member).filter((member) => member !== lost);
-    const members = killed.map((one) => (one.site.member === first ? { ...one, readings: gone ?? one.readings } : one));
+    const members = killed.map((one) => (one.memberConfig.member === first ? { ...one, readings: gone ?? one.readings } : one));
     expect(told(emergencyFailoverAction.plan(buildSentinelSnapshot(members), lost))).toEqual([
       { member: second, members: first },
       undefined,

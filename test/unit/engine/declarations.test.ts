@@ -30,7 +30,7 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ en
       const codes = opened.health.filter(({ findsUnmonitored }) => findsUnmonitored).map(({ code }) => code);
       const members = replay(opened, "healthy");
       const assessments = members.map((omitted) => ({
-        omitted: omitted.site.member,
+        omitted: omitted.memberConfig.member,
         ...assessMembers(
           opened,
           "healthy",

@@ -10,8 +10,8 @@ function offeredWithout(engineId: string, name: string, action: string, member =
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
   return engine.open((opened) => {
     const members = replay(opened, name).map((one) => {
-      if (one.site.member !== member) return one;
-      const reason = createMessage("ssh/deadline", { node: one.site.node, deadlineMs: 5_000 });
+      if (one.memberConfig.member !== member) return one;
+      const reason = createMessage("ssh/deadline", { node: one.memberConfig.node, deadlineMs: 5_000 });
       const readings = Object.entries<Reading<unknown>>(one.readings).map(([name, reading]) => [
         name,
         probe === "" || name === probe ? { kind: "failed", reason, evidence: reading.evidence } : reading,

@@ -45,8 +45,8 @@ describe("a replaced member", () => {
   const keptBy = (keeper: Partial<ServiceManagerState>): ReplacedMember => ({
     member: "e1",
     node: "a",
-    site: { settings: { control: "systemd:etcd.service", account: "etcd" } },
-    standing: { kind: "stopped" },
+    memberConfig: { settings: { control: "systemd:etcd.service", account: "etcd" } },
+    memberState: { kind: "stopped" },
     liveness: read({ kind: "not-running" } as const),
     keeper: read({
       restartsAfterMs: 30_000,

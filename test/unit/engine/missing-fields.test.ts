@@ -41,8 +41,8 @@ function removeEachField(engine: AnyEngine, name: string, words: ReadonlySet<str
   return engine.open((opened: Parsed) => {
     const members: Parsed[] = [...replay(opened, name)];
     const answers = members.flatMap((member) =>
-      Object.entries<Parsed>(opened.probes(member.site)).flatMap(([probe, definition]) => {
-        const raw = findResponse(engine.id, name, member.site.member, probe);
+      Object.entries<Parsed>(opened.probes(member.memberConfig)).flatMap(([probe, definition]) => {
+        const raw = findResponse(engine.id, name, member.memberConfig.member, probe);
         if (member.readings[probe].kind !== "value" || ["read", "run"].includes(definition.ask.kind) || raw === null)
           return [];
         const fields = new Set(

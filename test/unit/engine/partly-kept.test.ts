@@ -12,14 +12,14 @@ const healthy = engines.flatMap((engine) =>
 it.each(healthy)("$id, $name: a member that is not kept here makes a healthy cluster no worse", ({ engine, name }) => {
   engine.open((opened) => {
     const all = replay(opened, name);
-    for (const { site } of all) {
-      const kept = all.filter((one) => one.site.member !== site.member);
+    for (const { memberConfig } of all) {
+      const kept = all.filter((one) => one.memberConfig.member !== memberConfig.member);
       if (kept.length === 0) continue;
       const { findings } = assessMembers(opened, name, kept);
       const alarms = findings.filter(({ level }) => level === "critical" || level === "degraded");
       expect(
         alarms.map(({ code }) => code),
-        `without ${site.member}`,
+        `without ${memberConfig.member}`,
       ).toEqual([]);
     }
   });

@@ -26,7 +26,7 @@ describe("a save that failed on a master", () => {
   const levelWith = (save: string, stops: string): unknown => {
     const [first] = failing;
     if (first === undefined) throw new Error("the recording has no member");
-    const probe = createRedisClusterProbes(first.site).saving;
+    const probe = createRedisClusterProbes(first.memberConfig).saving;
     const value = probe.parse(JSON.stringify(["save", save, "stop-writes-on-bgsave-error", stops]));
     const told = failing.map((one) => ({
       ...one,

@@ -20,7 +20,7 @@ const recorded: readonly Member[] = replay(
 /** As recorded, but read with a login that may not ask for settings. */
 function withoutSettings(one: Member): Member {
   const { replicasNeeded } = one.readings;
-  const reason = createMessage("wire/permission-denied", { user: "reader", node: one.site.node, problem: "NOPERM" });
+  const reason = createMessage("wire/permission-denied", { user: "reader", node: one.memberConfig.node, problem: "NOPERM" });
   return {
     ...one,
     readings: { ...one.readings, replicasNeeded: { kind: "failed", reason, evidence: replicasNeeded.evidence } },
@@ -30,7 +30,7 @@ function withoutSettings(one: Member): Member {
 /** As recorded, but r1 hears so many replicas. */
 function hearing(one: Member, goodReplicaCount: number): Member {
   const { info } = one.readings;
-  if (one.site.member !== "r1" || info.kind !== "value" || info.value.replication?.role !== "master") return one;
+  if (one.memberConfig.member !== "r1" || info.kind !== "value" || info.value.replication?.role !== "master") return one;
   const replication = { ...info.value.replication, goodReplicaCount };
   return { ...one, readings: { ...one.readings, info: { ...info, value: { ...info.value, replication } } } };
 }

@@ -46,11 +46,11 @@ it("leaves the old file, and nothing else, where the program fails", () => {
 });
 
 it("writes a worker into a list as Hadoop reads it, and takes it off under any of its names", () => {
-  const holds = createMessage("yarn/holds.runs", { member: "y1" });
-  const any = (): typeof holds => holds;
+  const conditions = createMessage("yarn/holds.runs", { member: "y1" });
+  const any = (): typeof conditions => conditions;
   const edit = (how: "exclude" | "include"): number | null => {
-    const master = { member: "y1", node: "y1", site: { settings: { excludeFile: file } } };
-    const asked = { master, name: "y3", ways: ["y3", "10.0.0.3"], othersKept: holds };
+    const master = { member: "y1", node: "y1", memberConfig: { settings: { excludeFile: file } } };
+    const asked = { master, name: "y3", ways: ["y3", "10.0.0.3"], othersKept: conditions };
     const { effect } = buildExcludeEditStep("yarn", { runs: any, listRead: any, excluded: any, notExcluded: any }, how, asked);
     return effect.kind === "run" ? run(effect.command.argv) : null;
   };

@@ -110,10 +110,10 @@ describe("a failover by itself", () => {
   const unfed = recorded("postgresql", "healthy", (raw) => raw.replace(/("receiver_status":)"streaming"/, "$1null"));
   /** Of a primary that is found dead after these looks. */
   const heldAfter = (...looks: readonly Assessment[]): string | undefined => {
-    const wish = chooseAutoRecovery(killed, { "fail-over": "on" });
-    if (wish === null) throw new Error("no failover would help");
+    const planRequest = chooseAutoRecovery(killed, { "fail-over": "on" });
+    if (planRequest === null) throw new Error("no failover would help");
     const ready = [...looks, killed].reduce<FailoverReadiness | null>(updateFailoverReadiness, null);
-    return findAutoRecoveryBlocker(wish, { assessment: killed, fleet: [], runs: [], ready, nowMs: 0 })?.code;
+    return findAutoRecoveryBlocker(planRequest, { assessment: killed, fleet: [], runs: [], ready, nowMs: 0 })?.code;
   };
 
   it("begins where a standby was close behind right before the fault", () => {

@@ -196,7 +196,7 @@ function keyOf({ here, pending, lost }: Table): string {
 
 /** Where a path goes on from: a table with nothing under way, and what happened since. */
 interface Path {
-  readonly from: { readonly standing: Standing; readonly lost: string | null } | null;
+  readonly from: { readonly memberState: Standing; readonly lost: string | null } | null;
   readonly since: readonly Event[];
   readonly whole: readonly Event[];
 }
@@ -204,7 +204,7 @@ interface Path {
 async function layAt(steps: readonly FakeStep[], { from, since }: Path): Promise<Table> {
   const table = lay(steps);
   if (from !== null) {
-    table.here.resume(from.standing);
+    table.here.resume(from.memberState);
     table.lost = from.lost;
   }
   for (const event of since) await happen(table, event);
@@ -215,13 +215,13 @@ function pathOn({ here, pending, lost }: Table, before: Path, event: Event): Pat
   const whole = [...before.whole, event];
   const isUnderWay = pending !== null || here.journal.runs().some(({ endedAt }) => endedAt === null);
   if (isUnderWay) return { from: before.from, since: [...before.since, event], whole };
-  const standing: Standing = {
+  const memberState: Standing = {
     lines: [...here.journal.lines],
     switches: { ...here.service.switches },
     sends: [...here.service.sends],
     monotonicMs: here.clock.monotonicMs(),
   };
-  return { from: { standing, lost }, since: [], whole };
+  return { from: { memberState, lost }, since: [], whole };
 }
 
 /** How often a person may approve: a plan, and an undo. */

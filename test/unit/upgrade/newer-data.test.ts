@@ -92,8 +92,8 @@ describe("data of a newer version", () => {
     expect(await ask("fleet:read")).toMatchObject([{ name: "orders" }]);
     await expect(ask("cluster:set-environment", { clusterId, environment: null })).rejects.toThrow("store/newer");
     await expect(ask("cluster:mute", { clusterId, untilMs: null, reason: "" })).rejects.toThrow("store/newer");
-    const wish = { clusterId, action: "postgresql/failover", target: "keel-3" };
-    await expect(ask("recovery:plan", wish)).rejects.toThrow("recovery/read-only");
+    const planRequest = { clusterId, action: "postgresql/failover", target: "keel-3" };
+    await expect(ask("recovery:plan", planRequest)).rejects.toThrow("recovery/read-only");
     const [notice] = await ask("damage:read");
     expect(await ask("damage:acknowledge", { damageId: notice.damageId })).toMatchObject([{ isNewer: true }]);
     expect(fixture.digests()).toEqual(before);

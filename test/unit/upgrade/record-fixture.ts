@@ -42,8 +42,8 @@ function startCore(watch: boolean) {
     if (!reply.ok) throw new Error(`${name}: ${JSON.stringify(reply.sentence)}`);
     return reply.value;
   }
-  async function recover(wish: RequestInput<"recovery:plan">, reason: string, until: (run: RunRecord) => boolean) {
-    const answer = await ask("recovery:plan", wish);
+  async function recover(planRequest: RequestInput<"recovery:plan">, reason: string, until: (run: RunRecord) => boolean) {
+    const answer = await ask("recovery:plan", planRequest);
     if (answer.state === "refused") throw new Error(JSON.stringify(answer.objections));
     const { planId, fingerprint, confirmation } = answer.plan;
     const reached = new Promise<RunRecord>((done) =>

@@ -18,7 +18,7 @@ const defineNodeRule = createMemberRuleFactory<EvidenceReading, CassandraNode & 
   // Skip stopped nodes, because JVM readings stay cached for a while after the process exits.
   ({ nodes }) =>
     nodes
-      .filter(({ standing }) => standing.kind !== "stopped")
+      .filter(({ memberState }) => memberState.kind !== "stopped")
       .map((node) => ({ ...node, inbound: node.readings.inbound, jvm: node.readings.jvm })),
   "jvm",
 );

@@ -15,7 +15,7 @@ function lacksAuthReplicas({ local }: CassandraNode): boolean {
 
 /** Returns true if every reachable node rejects the login because the replicas of `system_auth` are down. */
 export function areLoginsUnavailable({ nodes }: CassandraSnapshot): boolean {
-  const reachableNodes = nodes.filter((node) => !isConfirmedDown(node) && node.standing.kind !== "unseen");
+  const reachableNodes = nodes.filter((node) => !isConfirmedDown(node) && node.memberState.kind !== "unseen");
   return reachableNodes.length > 0 && reachableNodes.every(lacksAuthReplicas);
 }
 

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { listRoleAssumptions } from "../../shared/member-process";
 import { listClientKeyspaces, type CassandraSnapshot, type CassandraNode } from "../snapshot";
-import { checks, holds, listNodetoolBlockers } from "./judges";
+import { checks, conditions, listNodetoolBlockers } from "./judges";
 import { buildNodetoolCommand } from "./nodetool";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
 
@@ -67,8 +67,8 @@ function buildCleanupStep(target: CassandraNode, newestTableAt: number): Step {
     changes: true,
     deadlineMs: cleanupTimeoutMs,
     // Require a stable ring, so that rows being streamed to a new owner are not removed from the old owner.
-    preconditions: [holds.allUp()],
-    postconditions: [holds.cleaned({ member, after, newestTableAt })],
+    preconditions: [conditions.allUp()],
+    postconditions: [conditions.cleaned({ member, after, newestTableAt })],
     undo: { kind: "none", reason: createMessage("cassandra/no-undo.cleaned", { member }) },
   };
 }

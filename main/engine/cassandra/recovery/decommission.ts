@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { ringUnknownMessage, findRingMember, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
-import { checks, holds, listNodetoolBlockers } from "./judges";
+import { checks, conditions, listNodetoolBlockers } from "./judges";
 import { streamingTimeoutMs, getNodeIdentity, listKeyspacesShortOfNodes, previewNodeRemoval } from "./leaving";
 import { buildNodetoolCommand } from "./nodetool";
 import { nodeSteps } from "./steps";
@@ -20,7 +20,7 @@ export const decommissionNode: RecoveryAction<CassandraSnapshot> = {
   targets: (snapshot) =>
     snapshot.nodes.flatMap((node) => {
       const place = findRingMember(snapshot, node.member);
-      if (place === null || node.standing.kind !== "normal") return [];
+      if (place === null || node.memberState.kind !== "normal") return [];
       return [{ target: node.member, objections: listBlockers(snapshot, place, node) }];
     }),
 
@@ -32,7 +32,7 @@ export const decommissionNode: RecoveryAction<CassandraSnapshot> = {
       steps: [buildDecommissionStep(place, place.node), buildStopStep(place, place.node)],
       warnings: [...preview.warnings, createMessage("cassandra/warning.clients-know", { member: target })],
       assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
-      goal: [holds.left(getNodeIdentity(place)), holds.stopped(target)],
+      goal: [conditions.left(getNodeIdentity(place)), conditions.stopped(target)],
       objections: preview.objections,
     };
   },
@@ -61,8 +61,8 @@ function buildDecommissionStep(place: RingMember, target: CassandraNode): Step {
     effect: { kind: "run", command: buildNodetoolCommand(target, "decommission") },
     changes: true,
     deadlineMs: streamingTimeoutMs,
-    preconditions: [holds.allUp()],
-    postconditions: [holds.left(getNodeIdentity(place))],
+    preconditions: [conditions.allUp()],
+    postconditions: [conditions.left(getNodeIdentity(place))],
     undo: { kind: "none", reason: createMessage("cassandra/no-undo.left", { member }) },
   };
 }
@@ -71,6 +71,6 @@ function buildDecommissionStep(place: RingMember, target: CassandraNode): Step {
  * Stops the process, which keeps running after the decommission although it no longer holds data or serves requests.
  */
 function buildStopStep(place: RingMember, node: CassandraNode): Step {
-  const { takesBack: _, ...stop } = nodeSteps.stop(node, [holds.left(getNodeIdentity(place))]);
+  const { takesBack: _, ...stop } = nodeSteps.stop(node, [conditions.left(getNodeIdentity(place))]);
   return { ...stop, undo: { kind: "none", reason: createMessage("cassandra/no-undo.left", { member: node.member }) } };
 }

@@ -20,7 +20,7 @@ interface RepairParams extends MemberParams {
 
 /** The preconditions and postconditions used by Cassandra's recovery actions. */
 export const {
-  holds,
+  conditions,
   checks,
   judges: cassandraEvaluators,
 } = defineConditions<CassandraSnapshot>("cassandra")({
@@ -29,7 +29,7 @@ export const {
   othersUp: (now, facts: MemberParams): Message | null => ringChecks.othersUp(now, facts) ?? checkGossipRead(now),
   /** Passes when the node responds to CQL. Nothing more can be verified for a started node if gossip cannot be read. */
   answers: (now, { member }: MemberParams) =>
-    findNode(now, member)?.standing.kind === "normal" ? null : createMessage("cassandra/does-not-serve", { member }),
+    findNode(now, member)?.memberState.kind === "normal" ? null : createMessage("cassandra/does-not-serve", { member }),
   /** Passes when the process is running. The node serves requests only after it has joined the ring. */
   runs: (now, { member }: MemberParams) => {
     const liveness = findNode(now, member)?.liveness;
@@ -40,7 +40,7 @@ export const {
   /** Passes when the node accepts requests and every other serving node sees it as up. */
   serves: (now, { member }: MemberParams) => {
     const [node, place] = [findNode(now, member), findRingMember(now, member)];
-    if (node?.standing.kind !== "normal" || place === null) return createMessage("cassandra/does-not-serve", { member });
+    if (node?.memberState.kind !== "normal" || place === null) return createMessage("cassandra/does-not-serve", { member });
     const unawareNodes = now.nodes.filter((one) => one !== node && isServing(one) && !place.heardBy.includes(one));
     return unawareNodes.length === 0
       ? null
@@ -66,7 +66,7 @@ export const {
     const own = members.split(", ");
     const isOwn = (node: MemberParams | null | undefined): boolean => own.includes(node?.member ?? "");
     const away = now.places.filter(({ node, state, missedBy }) =>
-      node === null ? state !== "up" : !isOwn(node) && (node.standing.kind !== "normal" || !missedBy.every(isOwn)),
+      node === null ? state !== "up" : !isOwn(node) && (node.memberState.kind !== "normal" || !missedBy.every(isOwn)),
     );
     if (away.length > 0) return createMessage("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
     const levels = listTolerancesAtLevel(now, level).map((one) => ({
@@ -80,7 +80,7 @@ export const {
   },
   allUp: (now) => {
     const away = now.places.filter(({ node, state, missedBy }) =>
-      node === null ? state !== "up" : node.standing.kind !== "normal" || missedBy.length > 0,
+      node === null ? state !== "up" : node.memberState.kind !== "normal" || missedBy.length > 0,
     );
     if (now.places.length === 0) return createMessage("cassandra/no-ring");
     return away.length === 0
@@ -125,6 +125,6 @@ function checkLevelsWithout(now: CassandraSnapshot, member: string, levels: read
 /** Returns a blocker for each of the given members that has no nodetool path configured. */
 export function listNodetoolBlockers(now: CassandraSnapshot, members: readonly string[]): readonly Message[] {
   return members.flatMap((member) =>
-    (findNode(now, member)?.site.settings.nodetool ?? "") === "" ? [createMessage("cassandra/no-nodetool", { member })] : [],
+    (findNode(now, member)?.memberConfig.settings.nodetool ?? "") === "" ? [createMessage("cassandra/no-nodetool", { member })] : [],
   );
 }

@@ -3,7 +3,7 @@ import type { StepEffect, Operation, Step } from "../../engine";
 import { buildRewriteFileArgv } from "../../shared/rewrite-file";
 import type { CassandraNode } from "../snapshot";
 import { startupBlockLine, type NodeStorage } from "../storage";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 
 const fileEditTimeoutMs = 30_000;
 
@@ -15,7 +15,7 @@ const getStorage = ({ readings: { storage } }: CassandraNode): NodeStorage | nul
  * for recoveries.
  */
 export function listStorageBlockers(node: CassandraNode, neededBytes: number | null): readonly Message[] {
-  const { member, site, readings } = node;
+  const { member, memberConfig, readings } = node;
   if (readings.storage.kind !== "value") return [readings.storage.reason];
   const { directories, seeds, isBarred } = readings.storage.value;
   const availableBytes = directories[0]?.availableBytes ?? null;
@@ -30,7 +30,7 @@ export function listStorageBlockers(node: CassandraNode, neededBytes: number | n
       ? [createMessage("cassandra/no-room", { member, availableBytes, neededBytes })]
       : []),
     ...(seeds?.namesItself === true && seeds.lineWithout === null
-      ? [createMessage("cassandra/only-seed", { member, file: site.settings.configFile })]
+      ? [createMessage("cassandra/only-seed", { member, file: memberConfig.settings.configFile })]
       : []),
   ];
 }
@@ -60,15 +60,15 @@ exit 1`;
 
 /** Builds the step that renames each non-empty data directory by appending `suffix`. Nothing is deleted. */
 export function buildMoveAsideSteps(node: CassandraNode, suffix: string): readonly Step[] {
-  const { member, site } = node;
+  const { member, memberConfig } = node;
   const filled = (getStorage(node)?.directories ?? []).filter(({ holds: content }) => content === "files");
   if (filled.length === 0) return [];
   const paths = filled.map(({ path }) => path);
   const rename = (from: string, to: string): StepEffect => ({
     kind: "run",
-    command: { argv: ["/bin/sh", "-c", renameScript, "sh", from, to, ...paths], runAs: site.settings.account },
+    command: { argv: ["/bin/sh", "-c", renameScript, "sh", from, to, ...paths], runAs: memberConfig.settings.account },
   });
-  const common = { node: node.node, deadlineMs: fileEditTimeoutMs, preconditions: [holds.stopped(member)] };
+  const common = { node: node.node, deadlineMs: fileEditTimeoutMs, preconditions: [conditions.stopped(member)] };
   const kept = `*${suffix}`;
   return [
     {
@@ -76,13 +76,13 @@ export function buildMoveAsideSteps(node: CassandraNode, suffix: string): readon
       title: createMessage("cassandra/step.keepAside", { member, kept }),
       effect: rename("", suffix),
       changes: true,
-      postconditions: [holds.emptied(member)],
+      postconditions: [conditions.emptied(member)],
       undo: {
         ...common,
         kind: "by",
         title: createMessage("cassandra/step.putBack", { member, kept }),
         effect: rename(suffix, ""),
-        postconditions: [holds.hasData(member)],
+        postconditions: [conditions.hasData(member)],
       },
     },
   ];
@@ -101,8 +101,8 @@ const replaceLineProgram = "$0 == word[1] { $0 = word[2]; found++ } { print } EN
 export function wrapWithSeedRemoval(node: CassandraNode, join: readonly Step[]): readonly Step[] {
   const seeds = getStorage(node)?.seeds;
   if (seeds === undefined || seeds === null || seeds.lineWithout === null) return join;
-  const { member, site } = node;
-  const file = site.settings.configFile;
+  const { member, memberConfig } = node;
+  const file = memberConfig.settings.configFile;
   const write = (code: "step.leave-seeds" | "step.return-seeds", before: string, line: string): Operation => ({
     title: createMessage(`cassandra/${code}`, { member, file }),
     node: node.node,
@@ -111,8 +111,8 @@ export function wrapWithSeedRemoval(node: CassandraNode, join: readonly Step[]):
       command: { argv: buildRewriteFileArgv(file, replaceLineProgram, [before, line]), runAs: "root" },
     },
     deadlineMs: fileEditTimeoutMs,
-    preconditions: [holds.seedsAre({ member, line: before })],
-    postconditions: [holds.seedsAre({ member, line })],
+    preconditions: [conditions.seedsAre({ member, line: before })],
+    postconditions: [conditions.seedsAre({ member, line })],
   });
   const leave = write("step.leave-seeds", seeds.line, seeds.lineWithout);
   const back = write("step.return-seeds", seeds.lineWithout, seeds.line);
@@ -129,26 +129,26 @@ export function wrapWithSeedRemoval(node: CassandraNode, join: readonly Step[]):
  */
 export function buildBlockStartupStep(node: CassandraNode): Step | undefined {
   if (getStorage(node) === null) return undefined;
-  const { member, site } = node;
-  const file = site.settings.configFile;
+  const { member, memberConfig } = node;
+  const file = memberConfig.settings.configFile;
   const write = (program: string): StepEffect => ({
     kind: "run",
     command: { argv: buildRewriteFileArgv(file, program, [startupBlockLine]), runAs: "root" },
   });
-  const common = { node: node.node, deadlineMs: fileEditTimeoutMs, preconditions: [holds.stopped(member)] };
+  const common = { node: node.node, deadlineMs: fileEditTimeoutMs, preconditions: [conditions.stopped(member)] };
   return {
     ...common,
     title: createMessage("cassandra/step.bar", { member, file }),
     // Avoid a duplicate, because an earlier failed removal may have added the line already.
     effect: write("$0 != word[1] { print } END { print word[1] }"),
     changes: true,
-    postconditions: [holds.barred(member)],
+    postconditions: [conditions.barred(member)],
     undo: {
       ...common,
       kind: "by",
       title: createMessage("cassandra/step.unbar", { member, file }),
       effect: write("$0 != word[1]"),
-      postconditions: [holds.notBarred(member)],
+      postconditions: [conditions.notBarred(member)],
     },
   };
 }

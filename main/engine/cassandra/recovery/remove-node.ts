@@ -3,7 +3,7 @@ import type { RecoveryAction, Step } from "../../engine";
 import { planMemberFencing } from "../../shared/keep-down";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { isServing, ringUnknownMessage, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
-import { checks, holds, listNodetoolBlockers } from "./judges";
+import { checks, conditions, listNodetoolBlockers } from "./judges";
 import { streamingTimeoutMs, getNodeIdentity, listKeyspacesShortOfNodes, previewNodeRemoval, listDataLossWarnings } from "./leaving";
 import { buildNodetoolScript } from "./nodetool";
 import { buildBlockStartupStep } from "./own-disks";
@@ -29,7 +29,7 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
     if (place === null || by === undefined) return emptyPlannedSteps;
     const { node } = place;
     // If the node's host does not confirm that the process is stopped, the plan relies on the operator's confirmation.
-    const isSeen = node?.standing.kind === "stopped";
+    const isSeen = node?.memberState.kind === "stopped";
     const lock = isSeen ? buildBlockStartupStep(node) : undefined;
     const down = isSeen ? planMemberFencing("cassandra", node, lock && { lock }) : null;
     const lost = listDataLossWarnings(snapshot, target);
@@ -49,9 +49,9 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
       ],
       assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
       goal: [
-        holds.left(getNodeIdentity(place)),
+        conditions.left(getNodeIdentity(place)),
         ...(down?.goal ?? []),
-        ...(lock === undefined ? [] : [holds.barred(target)]),
+        ...(lock === undefined ? [] : [conditions.barred(target)]),
       ],
       objections: preview.objections,
       ...(isRisk || down?.risk === "R3" ? { risk: "R3" as const } : {}),
@@ -62,7 +62,7 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
 
 /** Returns the first serving node that has nodetool configured. */
 function findNodetoolNode(snapshot: CassandraSnapshot): CassandraNode | undefined {
-  return listRingNodes(snapshot).find((node) => isServing(node) && node.site.settings.nodetool !== "");
+  return listRingNodes(snapshot).find((node) => isServing(node) && node.memberConfig.settings.nodetool !== "");
 }
 
 function listBlockers(snapshot: CassandraSnapshot, place: RingMember): readonly Message[] {
@@ -95,8 +95,8 @@ function buildRemoveStep(place: RingMember, by: CassandraNode): Step {
     },
     changes: true,
     deadlineMs: streamingTimeoutMs,
-    preconditions: [holds.isDown(getNodeIdentity(place)), holds.othersUp(member), holds.copiedElsewhere(member)],
-    postconditions: [holds.left(getNodeIdentity(place))],
+    preconditions: [conditions.isDown(getNodeIdentity(place)), conditions.othersUp(member), conditions.copiedElsewhere(member)],
+    postconditions: [conditions.left(getNodeIdentity(place))],
     undo: { kind: "none", reason: createMessage("cassandra/no-undo.left", { member }) },
   };
 }

@@ -5,7 +5,7 @@ import { listSuccessfulRepairs } from "../repaired";
 import { getReplicationFactor } from "../ring";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 import { formatTokenSpan } from "../subranges";
-import { checks, holds, listNodetoolBlockers } from "./judges";
+import { checks, conditions, listNodetoolBlockers } from "./judges";
 import { buildNodetoolScript } from "./nodetool";
 import { listRemainingSubranges, listSubrangesToRepair, type RepairSubrange } from "./repair-round";
 import { listRingNodes } from "./whole-ring";
@@ -105,8 +105,8 @@ function buildRepairStep(by: CassandraNode, keyspace: string, subranges: readonl
     },
     changes: true,
     deadlineMs: repairTimeoutMs,
-    preconditions: [holds.allUp()],
-    postconditions: [holds.repaired({ member, keyspace, after, subranges: subranges.map(formatTokenSpan).join(" ") })],
+    preconditions: [conditions.allUp()],
+    postconditions: [conditions.repaired({ member, keyspace, after, subranges: subranges.map(formatTokenSpan).join(" ") })],
     undo: { kind: "needless", reason: createMessage("cassandra/no-undo.repaired") },
   };
 }

@@ -7,7 +7,7 @@ import { parseServiceControl } from "../../shared/service-control";
 import { isRemoved } from "../away";
 import { findGossipedLoadBytes } from "../moves";
 import { ringUnknownMessage, findRingMember, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { streamingTimeoutMs, getNodeIdentity, listUnknownSpaceWarnings, listDataLossWarnings } from "./leaving";
 import { wrapWithSeedRemoval, isFreeSpaceKnown, buildMoveAsideSteps, getNextBackupSuffix, listStorageBlockers } from "./own-disks";
 
@@ -24,7 +24,7 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
   objections: ({ ring }) => (ring === null ? [ringUnknownMessage] : []),
   targets: (snapshot) =>
     snapshot.nodes
-      .filter(({ standing }) => standing.kind === "stopped")
+      .filter(({ memberState }) => memberState.kind === "stopped")
       .map((node) => ({ target: node.member, objections: listBlockers(snapshot, node) })),
 
   plan: (snapshot, target) => {
@@ -50,7 +50,7 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
         createMessage("cassandra/warning.repair-after", { member: target }),
       ],
       assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
-      goal: [...join.postconditions, holds.serves(target)],
+      goal: [...join.postconditions, conditions.serves(target)],
       objections: listStorageBlockers(node, bytes),
       ...(lost.length > 0 && { risk: "R3" as const }),
     };
@@ -58,10 +58,10 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
 };
 
 function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
-  const { member, site } = node;
+  const { member, memberConfig } = node;
   const place = findRingMember(snapshot, member);
   if (place === null || isRemoved(snapshot, node)) return [createMessage("cassandra/has-no-tokens", { member })];
-  const control = parseServiceControl(site.settings.control);
+  const control = parseServiceControl(memberConfig.settings.control);
   // A systemd system unit is required, because the replace option is passed through a drop-in file.
   const isUnit = control?.kind === "systemd" && control.user === undefined;
   const reasons = [
@@ -105,10 +105,10 @@ done
 echo "$unit ended before it had joined; its log says why." >&2; exit 1`;
 
 function buildReplacementStartStep(place: RingMember, node: CassandraNode): Step {
-  const { member, site } = node;
-  const control = parseServiceControl(site.settings.control);
+  const { member, memberConfig } = node;
+  const control = parseServiceControl(memberConfig.settings.control);
   const unit = control?.kind === "systemd" ? control.unit : "cassandra.service";
-  const port = site.settings.port.toString(16).toUpperCase().padStart(4, "0");
+  const port = memberConfig.settings.port.toString(16).toUpperCase().padStart(4, "0");
   const options = `${buildReplaceOption(node)} -Dcassandra.auto_bootstrap=true`;
   const { tokens } = place.told;
   const taken = { member, firstToken: tokens[0] ?? "", tokenCount: tokens.length };
@@ -119,18 +119,18 @@ function buildReplacementStartStep(place: RingMember, node: CassandraNode): Step
       { argv: ["/bin/sh", "-c", startScript, "sh", unit, options, port], runAs: "root" },
       "start",
       control ?? { kind: "systemd", unit },
-      site.settings.account,
+      memberConfig.settings.account,
     ),
     changes: true,
     deadlineMs: streamingTimeoutMs,
     preconditions: [
-      holds.stopped(member),
-      holds.emptied(member),
-      holds.isDown(getNodeIdentity(place)),
-      holds.othersUp(member),
-      holds.copiedElsewhere(member),
+      conditions.stopped(member),
+      conditions.emptied(member),
+      conditions.isDown(getNodeIdentity(place)),
+      conditions.othersUp(member),
+      conditions.copiedElsewhere(member),
     ],
-    postconditions: [holds.tokensTaken(taken)],
+    postconditions: [conditions.tokensTaken(taken)],
     undo: { kind: "none", reason: createMessage("cassandra/no-undo.started", { member }) },
   };
 }

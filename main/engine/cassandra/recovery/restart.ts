@@ -3,7 +3,7 @@ import type { RecoveryAction } from "../../engine";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { findExcessiveDowntime, hasServedFor, isRemoved, getOldestHintAgeMs } from "../away";
 import { findNode, countSchemaAgreement, type CassandraSnapshot, type CassandraNode } from "../snapshot";
-import { checks, holds, checkGossipRead } from "./judges";
+import { checks, conditions, checkGossipRead } from "./judges";
 import { describeIntolerantKeyspaces } from "./sparing";
 import { buildRestartSteps, startupTimeoutMs } from "./steps";
 import { getTopologyChange } from "./whole-ring";
@@ -31,10 +31,10 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
   plan: (snapshot, target) => {
     const node = findNode(snapshot, target);
     if (node === null) return emptyPlannedSteps;
-    const isRunning = node.standing.kind === "normal";
-    const recoveredConditions = [checkGossipRead(snapshot) === null ? holds.serves(target) : holds.answers(target)];
+    const isRunning = node.memberState.kind === "normal";
+    const recoveredConditions = [checkGossipRead(snapshot) === null ? conditions.serves(target) : conditions.answers(target)];
     return {
-      steps: buildRestartSteps(node, isRunning ? [holds.rowsWithout(target)] : [], recoveredConditions),
+      steps: buildRestartSteps(node, isRunning ? [conditions.rowsWithout(target)] : [], recoveredConditions),
       warnings: isRunning ? listStopWarnings(snapshot, target) : listStartWarnings(snapshot, node),
       assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
       goal: recoveredConditions,
@@ -70,9 +70,9 @@ function sortByRarestSchema({ nodes }: CassandraSnapshot): readonly CassandraNod
 }
 
 function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
-  const { member, standing } = node;
+  const { member, memberState } = node;
   const always = listControlBlockers("cassandra", node);
-  switch (standing.kind) {
+  switch (memberState.kind) {
     case "unseen":
     case "silent":
     case "refusing":
@@ -85,7 +85,7 @@ function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonl
     case "leaving":
     case "moving":
     case "left":
-      return [...always, createMessage("cassandra/ring-changes", { member, standing: `cassandra/role.${standing.kind}` })];
+      return [...always, createMessage("cassandra/ring-changes", { member, standing: `cassandra/role.${memberState.kind}` })];
     case "normal": {
       const risk = checks.rowsWithout(snapshot, { member });
       return risk === null ? always : [...always, risk];

@@ -36,8 +36,8 @@ export function findRingMemberByName({ places }: CassandraSnapshot, name: string
  * Returns true if the node is stopped or unreachable. Any response on its port proves that it is running, even if the
  * host does not show its processes.
  */
-function mayBeDown({ standing }: CassandraNode): boolean {
-  return standing.kind === "stopped" || (standing.kind === "unseen" && !isServiceResponse(standing.reason));
+function mayBeDown({ memberState }: CassandraNode): boolean {
+  return memberState.kind === "stopped" || (memberState.kind === "unseen" && !isServiceResponse(memberState.reason));
 }
 
 /** The conditions that are checked when a node joins or leaves the ring. */
@@ -52,7 +52,7 @@ export const ringChecks = {
     const unavailableNodes = others.filter(({ node, state, missedBy }) =>
       node === null
         ? state !== "up"
-        : node.standing.kind !== "normal" || missedBy.some((witness) => witness.member !== member),
+        : node.memberState.kind !== "normal" || missedBy.some((witness) => witness.member !== member),
     );
     return unavailableNodes.length === 0
       ? checkRingStable(now)
@@ -88,7 +88,7 @@ export const ringChecks = {
   tokensTaken: (now: CassandraSnapshot, { member, firstToken, tokenCount }: TokenParams): Message | null => {
     const holder = now.places.find(({ node }) => node?.member === member);
     const hasTokens = holder?.told.tokens[0] === firstToken && holder.told.tokens.length === tokenCount;
-    return hasTokens && holder.node?.standing.kind === "normal"
+    return hasTokens && holder.node?.memberState.kind === "normal"
       ? null
       : describeStreamingProgress(now, createMessage("cassandra/tokens-not-taken", { member }));
   },

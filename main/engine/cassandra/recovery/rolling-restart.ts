@@ -3,7 +3,7 @@ import type { RecoveryAction } from "../../engine";
 import { listControlBlockers, listRoleAssumptions } from "../../shared/member-process";
 import { groupMembersByRack, toMemberListParams, tagMemberSteps } from "../../shared/one-after-the-other";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { getLevelTolerances, describeIntolerantKeyspaces } from "./sparing";
 import { buildRestartSteps, startupTimeoutMs } from "./steps";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
@@ -41,8 +41,8 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
           node.member,
           buildRestartSteps(
             node,
-            [holds.allUp(), holds.levelWithout({ member: node.member, level })],
-            [holds.serves(node.member)],
+            [conditions.allUp(), conditions.levelWithout({ member: node.member, level })],
+            [conditions.serves(node.member)],
           ),
         ),
       ),
@@ -51,7 +51,7 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
         ...listSkippedNodeWarnings(snapshot),
       ],
       assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
-      goal: [holds.allUp()],
+      goal: [conditions.allUp()],
     };
   },
 };
@@ -68,15 +68,15 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
     const [racks, plan] = [groupNodesByRack(snapshot), rollingRestart.plan(snapshot, level)];
     const steps = racks.flatMap((rack) =>
       rack.flatMap((node, at) => {
-        const earlier = rack.slice(0, at).map(({ member }) => holds.runs(member));
+        const earlier = rack.slice(0, at).map(({ member }) => conditions.runs(member));
         // Also wait for the very first node to serve, so that a startup problem does not spread to other nodes.
         const recoveredConditions =
           node === rack.at(-1) || node === racks[0]?.[0]
-            ? [...rack.map(({ member }) => holds.serves(member)), holds.allUp()]
-            : [holds.runs(node.member)];
+            ? [...rack.map(({ member }) => conditions.serves(member)), conditions.allUp()]
+            : [conditions.runs(node.member)];
         return tagMemberSteps(
           node.member,
-          buildRestartSteps(node, [holds.rackSpared({ ...toMemberListParams(rack), level }), ...earlier], recoveredConditions),
+          buildRestartSteps(node, [conditions.rackSpared({ ...toMemberListParams(rack), level }), ...earlier], recoveredConditions),
         );
       }),
     );

@@ -2,14 +2,14 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition, Step } from "../../engine";
 import { getHungPid, createProcessSteps } from "../../shared/member-process";
 import type { CassandraNode } from "../snapshot";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 import { buildNodetoolCommand } from "./nodetool";
 
 /** A node replays its commit log before it serves requests, which takes minutes if the log is large. */
 export const startupTimeoutMs = 900_000;
 
 /** The stop timeout is long because draining flushes all memtables, which takes time on a slow disk. */
-export const nodeSteps = createProcessSteps("cassandra", holds, { stopMs: 600_000, startMs: startupTimeoutMs });
+export const nodeSteps = createProcessSteps("cassandra", conditions, { stopMs: 600_000, startMs: startupTimeoutMs });
 
 /** Runs the command before `--then` and then, whether or not it succeeded, the command after `--then`. */
 const runInSequenceScript = `(first=1; for word; do [ -z "$first" ] || set --; first=; [ "$word" != --then ] || break; set -- "$@" "$word"; done; "$@")
@@ -22,7 +22,7 @@ while [ "$1" != --then ]; do shift; done; shift; exec "$@"`;
  */
 export function buildDrainAndStopStep(node: CassandraNode, preconditions: readonly Condition[]): Step {
   const stop = nodeSteps.stop(node, preconditions);
-  if (node.site.settings.nodetool === "" || stop.effect.kind !== "run") return stop;
+  if (node.memberConfig.settings.nodetool === "" || stop.effect.kind !== "run") return stop;
   const { command } = stop.effect;
   const { argv, runAs } = buildNodetoolCommand(node, "drain");
   if (runAs !== command.runAs && (runAs === undefined || command.runAs !== "root")) return stop;
@@ -46,6 +46,6 @@ export function buildRestartSteps(
   preconditions: readonly Condition[],
   postconditions: readonly Condition[],
 ): readonly Step[] {
-  if (node.standing.kind === "stopped" || getHungPid(node) !== null) return nodeSteps.restart(node, preconditions, postconditions);
+  if (node.memberState.kind === "stopped" || getHungPid(node) !== null) return nodeSteps.restart(node, preconditions, postconditions);
   return [buildDrainAndStopStep(node, preconditions), nodeSteps.start(node, postconditions)];
 }

@@ -3,7 +3,7 @@ import type { RecoveryAction, Step } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { tagMemberSteps } from "../../shared/one-after-the-other";
 import { findEtcdLeader, type EtcdMember, type EtcdSnapshot } from "../snapshot";
-import { checks, listEtcdControlBlockers, holds, listLayoutAssumptions, chooseNextLeader } from "./judges";
+import { checks, listEtcdControlBlockers, conditions, listLayoutAssumptions, chooseNextLeader } from "./judges";
 import { memberSteps, buildMoveLeaderStep } from "./steps";
 
 /** This recovery has a single target: all members. */
@@ -39,23 +39,23 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
     if (leader === null || candidate === null) return emptyPlannedSteps;
     const restart = (target: EtcdMember): readonly Step[] => [
       memberSteps.stop(target, [
-        holds.allInSync(),
-        holds.majorityWithout(target.member),
+        conditions.allInSync(),
+        conditions.majorityWithout(target.member),
         // The member may have been elected in the meantime, even after transferring leadership.
-        holds.anotherLeads(target.member),
+        conditions.anotherLeads(target.member),
       ]),
-      memberSteps.start(target, [holds.inSync(target.member), holds.allInSync()]),
+      memberSteps.start(target, [conditions.inSync(target.member), conditions.allInSync()]),
     ];
     return {
       steps: [
         ...snapshot.members
           .filter(({ member }) => member !== leader.member)
           .flatMap((one) => tagMemberSteps(one.member, restart(one))),
-        ...tagMemberSteps(leader.member, [buildMoveLeaderStep(leader, candidate, [holds.allInSync()]), ...restart(leader)]),
+        ...tagMemberSteps(leader.member, [buildMoveLeaderStep(leader, candidate, [conditions.allInSync()]), ...restart(leader)]),
       ],
       warnings: [createMessage("etcd/warning.each-moves")],
       assumptions: listLayoutAssumptions(snapshot),
-      goal: [holds.allInSync(), ...snapshot.members.map(({ member }) => holds.inSync(member))],
+      goal: [conditions.allInSync(), ...snapshot.members.map(({ member }) => conditions.inSync(member))],
     };
   },
 };

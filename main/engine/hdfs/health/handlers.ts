@@ -15,7 +15,7 @@ const waitingDegradedPerHandler = 50;
 export const handlersBusyRule = each("hdfs/HandlersBusy", "watch", (daemon) => {
   if (daemon.kind !== "namenode" || daemon.answer.kind !== "value" || daemon.fencing.kind !== "value") return null;
   const { handlers } = daemon.fencing.value;
-  const calls = daemon.answer.value.ports.find(({ port }) => port === daemon.site.settings.port);
+  const calls = daemon.answer.value.ports.find(({ port }) => port === daemon.memberConfig.settings.port);
   if (calls === undefined || handlers === null) return null;
   const { waiting, queueMs } = calls;
   if (waiting < handlers || queueMs < waitWatchMs) return null;

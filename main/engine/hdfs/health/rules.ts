@@ -59,8 +59,8 @@ export function createDataNodeRule(
       if (active === null) return [];
       return (getFileSystemView(snapshot)?.dataNodes ?? []).flatMap((node): readonly Detection[] => {
         const member = findDataNodeMember(snapshot, node);
-        const standing = member === null ? null : findDaemon(snapshot, member)?.standing.kind;
-        const facts = detect(node, standing === "stopped" || standing === "hung", active, snapshot);
+        const state = member === null ? null : findDaemon(snapshot, member)?.memberState.kind;
+        const facts = detect(node, state === "stopped" || state === "hung", active, snapshot);
         if (facts === null) return [];
         return [
           {

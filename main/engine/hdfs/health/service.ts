@@ -57,8 +57,8 @@ export const serviceRules: readonly HdfsRule[] = [
       ? { address }
       : null,
   ),
-  each("hdfs/SecondaryStopped", "degraded", ({ kind, standing }) =>
-    kind === "secondarynamenode" && standing.kind === "stopped" ? { of: "liveness" } : null,
+  each("hdfs/SecondaryStopped", "degraded", ({ kind, memberState }) =>
+    kind === "secondarynamenode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
   createFileSystemRule(
     "hdfs/EditsPileUp",
@@ -74,7 +74,7 @@ export const serviceRules: readonly HdfsRule[] = [
     const unmatched = listed.filter((one) => findDataNodeMember(snapshot, one) === null);
     // A DataNode that did not answer at discovery may be in the inventory under another name.
     const unread = snapshot.dataNodes.filter(
-      ({ answer, site }) => answer.kind !== "value" && !listed.some(({ name }) => name === site.settings.name),
+      ({ answer, memberConfig }) => answer.kind !== "value" && !listed.some(({ name }) => name === memberConfig.settings.name),
     );
     const evidence = snapshot.nameNodes.map(({ answer }) => answer.evidence.id);
     return unmatched.length <= unread.length ? [] : unmatched.map(({ name, address }) => ({ name, address, evidence }));

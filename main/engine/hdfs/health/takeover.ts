@@ -58,7 +58,7 @@ export const takeoverRules: readonly HdfsRule[] = [
               ({
                 subject: { kind: "member", member },
                 level: canFenceWithoutSsh(fencing.value) ? "watch" : "degraded",
-                facts: { member, node: other.node, account: other.site.settings.account },
+                facts: { member, node: other.node, account: other.memberConfig.settings.account },
                 evidence: [fencing.evidence.id, other.fencing.evidence.id],
               }) as const,
           );
@@ -87,7 +87,7 @@ export const takeoverRules: readonly HdfsRule[] = [
     },
   },
   each("hdfs/StandbyNotReady", "degraded", (daemon, snapshot) => {
-    if (daemon.kind !== "namenode" || daemon.standing.kind !== "standby") return null;
+    if (daemon.kind !== "namenode" || daemon.memberState.kind !== "standby") return null;
     const { readiness, health, answer } = daemon;
     // With Kerberos the readiness RPC is unavailable, so the safe mode status from JMX is the only source.
     const safeMode = answer.kind === "value" && answer.value.safeMode !== "" ? answer.value.safeMode : null;

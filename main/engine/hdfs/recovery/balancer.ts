@@ -6,7 +6,7 @@ import { mostRounds, startBalancerScript } from "../balancer-process";
 import { balanceThresholdPercent, listRunningBalancers, estimateBytesToMove } from "../fullness";
 import { findActiveNameNode, getFileSystemView, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { buildDfsAdminEffect } from "./admin";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 
 const deadlineMs = 60_000;
 
@@ -35,7 +35,7 @@ export const startBalancer: RecoveryAction<HdfsSnapshot> = {
     if (active === null || bytesPerSecond === undefined || leftBytes === null) return emptyPlannedSteps;
     return {
       steps: [
-        ...(active.site.settings.kerberos ? [] : [buildBandwidthStep(active, bytesPerSecond)]),
+        ...(active.memberConfig.settings.kerberos ? [] : [buildBandwidthStep(active, bytesPerSecond)]),
         buildStartStep(snapshot, active, bytesPerSecond),
       ],
       warnings: [
@@ -44,7 +44,7 @@ export const startBalancer: RecoveryAction<HdfsSnapshot> = {
         ...listStaleWarnings(snapshot),
       ],
       assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
-      goal: [holds.balancing()],
+      goal: [conditions.balancing()],
     };
   },
 };
@@ -59,7 +59,7 @@ function listBalancerBlockers(snapshot: HdfsSnapshot): readonly Message[] {
   if (active === null) return [createMessage("hdfs/no-one-active")];
   if (estimateBytesToMove(snapshot) === 0) return [createMessage("hdfs/is-balanced", { points: balanceThresholdPercent })];
   return [
-    ...listCliBlockers("hdfs", active.site),
+    ...listCliBlockers("hdfs", active.memberConfig),
     checks.active(snapshot, active),
     checks.safeModeOff(snapshot, active),
     // Re-replication of under-replicated blocks needs the same disks and network as the balancer.
@@ -70,32 +70,32 @@ function listBalancerBlockers(snapshot: HdfsSnapshot): readonly Message[] {
   ].filter((one) => one !== null);
 }
 
-function buildBandwidthStep({ member, node, site }: NameNode, bytesPerSecond: number): Step {
+function buildBandwidthStep({ member, node, memberConfig }: NameNode, bytesPerSecond: number): Step {
   const call = { method: "setBalancerBandwidth", request: { 1: bytesPerSecond } };
   return {
     title: createMessage("hdfs/step.bandwidth", { bytesPerSecond }),
     node,
-    effect: buildDfsAdminEffect(site, call, "-setBalancerBandwidth", String(bytesPerSecond)),
+    effect: buildDfsAdminEffect(memberConfig, call, "-setBalancerBandwidth", String(bytesPerSecond)),
     changes: true,
     deadlineMs,
-    preconditions: [holds.active(member)],
-    postconditions: [holds.bandwidth({ bytesPerSecond })],
+    preconditions: [conditions.active(member)],
+    postconditions: [conditions.bandwidth({ bytesPerSecond })],
     undo: { kind: "needless", reason: createMessage("hdfs/no-undo.bandwidth") },
   };
 }
 
-function buildStartStep({ nameNodes }: HdfsSnapshot, { member, node, site }: NameNode, bytesPerSecond: number): Step {
+function buildStartStep({ nameNodes }: HdfsSnapshot, { member, node, memberConfig }: NameNode, bytesPerSecond: number): Step {
   // With Kerberos the DataNodes' limit cannot be read, so a separate step could not be verified. The limit is set in
   // this step instead.
-  const limitCommand = site.settings.kerberos ? `"$0" dfsadmin -setBalancerBandwidth ${bytesPerSecond} || exit 1\n` : "";
+  const limitCommand = memberConfig.settings.kerberos ? `"$0" dfsadmin -setBalancerBandwidth ${bytesPerSecond} || exit 1\n` : "";
   return {
     title: createMessage("hdfs/step.startBalancer", { node }),
     node,
-    effect: buildCliEffect(site, ["balancer", "-threshold", String(balanceThresholdPercent)], `${limitCommand}${startBalancerScript}`),
+    effect: buildCliEffect(memberConfig, ["balancer", "-threshold", String(balanceThresholdPercent)], `${limitCommand}${startBalancerScript}`),
     changes: true,
     deadlineMs,
-    preconditions: [holds.active(member), holds.blocksWhole(), ...nameNodes.map((one) => holds.noBalancer(one.member))],
-    postconditions: [holds.balancing()],
+    preconditions: [conditions.active(member), conditions.blocksWhole(), ...nameNodes.map((one) => conditions.noBalancer(one.member))],
+    postconditions: [conditions.balancing()],
     undo: { kind: "none", reason: createMessage("hdfs/no-undo.balancing") },
   };
 }
@@ -113,16 +113,16 @@ export const stopBalancer: RecoveryAction<HdfsSnapshot> = {
     const found = listRunningBalancers(snapshot).find(({ beside }) => beside.node === target);
     if (found === undefined) return emptyPlannedSteps;
     const { beside, pid } = found;
-    const { member, node, site } = beside;
+    const { member, node, memberConfig } = beside;
     const step: Step = {
       title: createMessage("hdfs/stop-balancer.on", { target }),
       node,
       // On SIGTERM the balancer removes its lock file, /system/balancer.id.
-      effect: { kind: "run", command: { argv: ["kill", "-TERM", String(pid)], runAs: site.settings.account } },
+      effect: { kind: "run", command: { argv: ["kill", "-TERM", String(pid)], runAs: memberConfig.settings.account } },
       changes: true,
       deadlineMs,
-      preconditions: [holds.balancerIs({ member, pid })],
-      postconditions: [holds.noBalancer(member)],
+      preconditions: [conditions.balancerIs({ member, pid })],
+      postconditions: [conditions.noBalancer(member)],
       undo: { kind: "none", reason: createMessage("hdfs/no-undo.balancer-stopped") },
     };
     return { steps: [step], warnings: [], assumptions: step.preconditions, goal: step.postconditions };

@@ -7,7 +7,7 @@ import { planMemberFencing } from "../../shared/keep-down";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";
 import { findActiveNameNode, hasNoImage, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
-import { holds } from "./conditions";
+import { conditions } from "./conditions";
 import { daemonSteps } from "./restart";
 
 /**
@@ -42,7 +42,7 @@ export const bootstrapStandby: RecoveryAction<HdfsSnapshot> = {
   objections: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
   targets: (snapshot) =>
     snapshot.nameNodes
-      .filter(({ standing }) => standing.kind === "stopped")
+      .filter(({ memberState }) => memberState.kind === "stopped")
       .map((one) => ({ target: one.member, objections: listBootstrapBlockers(one) })),
 
   plan: (snapshot, target) => {
@@ -59,12 +59,12 @@ export const bootstrapStandby: RecoveryAction<HdfsSnapshot> = {
 };
 
 function listBootstrapBlockers(nameNode: NameNode): readonly Message[] {
-  const { member, site } = nameNode;
-  const { nameDirectories, configurationDirectory } = site.settings;
+  const { member, memberConfig } = nameNode;
+  const { nameDirectories, configurationDirectory } = memberConfig.settings;
   return [
     ...listControlBlockers("hdfs", nameNode),
-    ...listCliBlockers("hdfs", site),
-    ...(findContainer(parseServiceControl(site.settings.control)) === null
+    ...listCliBlockers("hdfs", memberConfig),
+    ...(findContainer(parseServiceControl(memberConfig.settings.control)) === null
       ? []
       : [createMessage("hdfs/not-in-container", { member })]),
     ...(nameDirectories === "" || configurationDirectory === ""
@@ -74,9 +74,9 @@ function listBootstrapBlockers(nameNode: NameNode): readonly Message[] {
 }
 
 function buildBootstrapStep(nameNode: NameNode, active: NameNode): Step {
-  const { member, site } = nameNode;
-  const { account, configurationDirectory, tool, nameDirectories } = site.settings;
-  const start = daemonSteps.start(nameNode, [holds.standby(member)]);
+  const { member, memberConfig } = nameNode;
+  const { account, configurationDirectory, tool, nameDirectories } = memberConfig.settings;
+  const start = daemonSteps.start(nameNode, [conditions.standby(member)]);
   if (start.effect.kind !== "run") return start;
   const { argv, runAs } = start.effect.command;
   const startArgv = runAs === "root" || runAs === undefined ? argv : ["runuser", "-u", runAs, "--", ...argv];
@@ -85,7 +85,7 @@ function buildBootstrapStep(nameNode: NameNode, active: NameNode): Step {
     ...start,
     title: createMessage("hdfs/step.bootstrap", { member, active: active.member }),
     effect: { ...start.effect, command: { argv: ["/bin/sh", "-c", bootstrapScript, "sh", ...args], runAs: "root" } },
-    preconditions: [holds.stopped(member), holds.active(active.member)],
+    preconditions: [conditions.stopped(member), conditions.active(active.member)],
     undo: { kind: "none", reason: createMessage("hdfs/no-undo.bootstrapped", { member }) },
   };
 }

@@ -6,7 +6,7 @@ import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-proc
 import { buildRpcLogin } from "../settings";
 import { listActiveNameNodes, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { isAutoFailoverEnabled } from "../takeover";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 
 const deadlineMs = 60_000;
 
@@ -30,7 +30,7 @@ export const makeActive: RecoveryAction<HdfsSnapshot> = {
   },
   targets: (snapshot) =>
     snapshot.nameNodes
-      .filter(({ standing }) => standing.kind === "standby")
+      .filter(({ memberState }) => memberState.kind === "standby")
       .map((one) => {
         const reason = checks.ready(snapshot, one);
         return { target: one.member, objections: reason === null ? [] : [reason] };
@@ -69,7 +69,7 @@ export const forceActive: RecoveryAction<HdfsSnapshot> = {
     const forceOperation = (operation: Operation, method: Transition): Operation => ({
       ...operation,
       effect: buildTransitionEffect(nameNode, method, true),
-      preconditions: [...operation.preconditions, holds.uncontrolled()],
+      preconditions: [...operation.preconditions, conditions.uncontrolled()],
     });
     const step: Step = {
       ...forceOperation(buildTransitionToActive(nameNode), "transitionToActive"),
@@ -94,7 +94,7 @@ export function buildManualFailoverSteps(from: NameNode, to: NameNode): readonly
   return [
     {
       ...demotion,
-      preconditions: [...demotion.preconditions, holds.ready(to.member), holds.rolesTold()],
+      preconditions: [...demotion.preconditions, conditions.ready(to.member), conditions.rolesTold()],
       changes: true,
       takesBack: true,
       undo: { kind: "by", ...buildTransitionToActive(from) },
@@ -110,8 +110,8 @@ export function buildTransitionToActive(nameNode: NameNode): Operation {
     node,
     effect: buildTransitionEffect(nameNode, "transitionToActive"),
     deadlineMs,
-    preconditions: [holds.noneActive(), holds.ready(member)],
-    postconditions: [holds.active(member)],
+    preconditions: [conditions.noneActive(), conditions.ready(member)],
+    postconditions: [conditions.active(member)],
   };
 }
 
@@ -122,22 +122,22 @@ function buildTransitionToStandby(nameNode: NameNode): Operation {
     node,
     effect: buildTransitionEffect(nameNode, "transitionToStandby"),
     deadlineMs,
-    preconditions: [holds.active(member)],
-    postconditions: [holds.standby(member)],
+    preconditions: [conditions.active(member)],
+    postconditions: [conditions.standby(member)],
   };
 }
 
 type Transition = "transitionToActive" | "transitionToStandby";
 
-function buildTransitionEffect({ site }: NameNode, method: Transition, isForced = false): StepEffect {
-  const { kerberos, nameservice, nameNodeId } = site.settings;
+function buildTransitionEffect({ memberConfig }: NameNode, method: Transition, isForced = false): StepEffect {
+  const { kerberos, nameservice, nameNodeId } = memberConfig.settings;
   const args = ["haadmin", "-ns", nameservice, `-${method}`];
   // With `--forcemanual` the command prompts for confirmation.
-  if (kerberos && isForced) return buildCliEffect(site, [...args, "--forcemanual", nameNodeId], 'echo Y | "$0" "$@"');
-  if (kerberos) return buildCliEffect(site, [...args, nameNodeId]);
+  if (kerberos && isForced) return buildCliEffect(memberConfig, [...args, "--forcemanual", nameNodeId], 'echo Y | "$0" "$@"');
+  if (kerberos) return buildCliEffect(memberConfig, [...args, nameNodeId]);
   return {
     kind: "hadoop",
-    login: buildRpcLogin(site),
+    login: buildRpcLogin(memberConfig),
     protocol: "org.apache.hadoop.ha.HAServiceProtocol",
     method,
     // The request source is USER (0) or USER_FORCED (1). With automatic failover enabled, a NameNode rejects an

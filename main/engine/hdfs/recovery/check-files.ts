@@ -3,7 +3,7 @@ import type { RecoveryAction, Step } from "../../engine";
 import { buildCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { findActiveNameNode, getFileSystemView, type HdfsSnapshot } from "../snapshot";
-import { holds } from "./conditions";
+import { conditions } from "./conditions";
 
 /** Limits the duration of fsck, because no other recovery can run on this cluster meanwhile. */
 const mostMs = 5 * 60_000;
@@ -42,29 +42,29 @@ export const checkFiles: RecoveryAction<HdfsSnapshot> = {
     const active = findActiveNameNode(snapshot);
     const files = getFileSystemView(snapshot)?.files ?? 0;
     if (files > maxFsckFiles) return [createMessage("hdfs/too-many-files", { files })];
-    return active === null ? [createMessage("hdfs/no-one-active")] : listCliBlockers("hdfs", active.site);
+    return active === null ? [createMessage("hdfs/no-one-active")] : listCliBlockers("hdfs", active.memberConfig);
   },
   targets: () => [{ target: "/", objections: [] }],
 
   plan: (snapshot, target) => {
     const active = findActiveNameNode(snapshot);
     if (active === null) return emptyPlannedSteps;
-    const conditions = [holds.runs(active.member)];
+    const preconditions = [conditions.runs(active.member)];
     const step: Step = {
       title: createMessage("hdfs/check-files.on", { target }),
       node: active.node,
-      effect: buildCliEffect(active.site, ["fsck", target], fsckScript),
+      effect: buildCliEffect(active.memberConfig, ["fsck", target], fsckScript),
       changes: false,
       deadlineMs: mostMs + 30_000,
-      preconditions: conditions,
+      preconditions,
       postconditions: [],
       undo: { kind: "needless", reason: createMessage("hdfs/no-undo.looked") },
     };
     return {
       steps: [step],
       warnings: [createMessage("hdfs/warning.fsck", { mostMs, mostLines })],
-      assumptions: conditions,
-      goal: conditions,
+      assumptions: preconditions,
+      goal: preconditions,
     };
   },
 };

@@ -47,7 +47,7 @@ export function readDataNodeExclusion(now: HdfsSnapshot, { member, name }: Exclu
 
 /** Fails if any NameNode could not be read, because it may be active. */
 function checkNameNodesReadable({ nameNodes }: HdfsSnapshot): Message | null {
-  const unreadable = nameNodes.filter(({ standing }) => isUnknownState(standing)).map(({ member }) => member);
+  const unreadable = nameNodes.filter(({ memberState }) => isUnknownState(memberState)).map(({ member }) => member);
   return unreadable.length === 0 ? null : createMessage("hdfs/not-all-seen", { members: unreadable.join(", ") });
 }
 
@@ -56,7 +56,7 @@ function checkNameNodesReadable({ nameNodes }: HdfsSnapshot): Message | null {
  * active.
  */
 function checkRolesKnown(now: HdfsSnapshot): Message | null {
-  const hung = now.nameNodes.find(({ standing }) => standing.kind === "hung");
+  const hung = now.nameNodes.find(({ memberState }) => memberState.kind === "hung");
   if (hung !== undefined) return createMessage("hdfs/may-wake", { member: hung.member });
   const members = listUnmonitoredNameNodes(now, false).join(", ");
   return checkNameNodesReadable(now) ?? (members === "" ? null : createMessage("hdfs/not-all-seen", { members }));
@@ -64,7 +64,7 @@ function checkRolesKnown(now: HdfsSnapshot): Message | null {
 
 /** The preconditions and postconditions that HDFS recoveries use. */
 export const {
-  holds,
+  conditions,
   checks,
   judges: hdfsEvaluators,
 } = defineConditions<HdfsSnapshot>("hdfs")({
@@ -88,9 +88,9 @@ export const {
     listActiveNameNodes(now).length === 0 ? checkRolesKnown(now) : createMessage("hdfs/one-is-active"),
   rolesTold: checkRolesKnown,
   standby: (now, { member }: MemberParams) =>
-    findDaemon(now, member)?.standing.kind === "standby" ? null : createMessage("hdfs/not-standby", { member }),
+    findDaemon(now, member)?.memberState.kind === "standby" ? null : createMessage("hdfs/not-standby", { member }),
   observer: (now, { member }: MemberParams) =>
-    findDaemon(now, member)?.standing.kind === "observer" ? null : createMessage("hdfs/not-observer", { member }),
+    findDaemon(now, member)?.memberState.kind === "observer" ? null : createMessage("hdfs/not-observer", { member }),
   /** A NameNode that starts with missing blocks stays in safe mode. */
   noneMissing: (now): Message | null => {
     const view = getFileSystemView(now);
@@ -121,7 +121,7 @@ export const {
   controlled: (now, { member }: MemberParams): Message | null => {
     const nameNode = findNameNode(now, member);
     const controller = nameNode === null ? null : findFailoverController(now, nameNode);
-    if (controller?.standing.kind !== "running") return createMessage("hdfs/not-controlled", { member });
+    if (controller?.memberState.kind !== "running") return createMessage("hdfs/not-controlled", { member });
     return lacksZooKeeperSession(now, controller) ? createMessage("hdfs/no-session", { member: controller.member }) : null;
   },
   /**
@@ -129,13 +129,13 @@ export const {
    * active.
    */
   uncontrolled: (now): Message | null => {
-    const left = now.nameNodes.filter((one) => findFailoverController(now, one)?.standing.kind !== "stopped");
+    const left = now.nameNodes.filter((one) => findFailoverController(now, one)?.memberState.kind !== "stopped");
     const members = [...left.map(({ member }) => member), ...listUnmonitoredNameNodes(now, false)].join(", ");
     return members === "" ? null : createMessage("hdfs/may-be-controlled", { members });
   },
   runs: (now, { member }: MemberParams): Message | null => {
     const daemon = findDaemon(now, member);
-    const kind = daemon?.standing.kind;
+    const kind = daemon?.memberState.kind;
     const isRunning = kind === "running" || kind === "active" || kind === "standby" || kind === "observer";
     // A JournalNode has no metrics until a NameNode writes to it. It counts as running, because that NameNode may be
     // the next daemon to start.
@@ -221,7 +221,7 @@ export const {
     // A NameNode that is down has no state and receives the block report when it returns. Before Hadoop 3.3.5 a
     // DataNode reports no NameNode states, so the states reported by the NameNodes are used.
     const reported = nameNodes.map(({ state }) => state).filter((state) => state !== "");
-    const states = reported.length > 0 ? reported : now.nameNodes.map(({ standing }) => standing.kind);
+    const states = reported.length > 0 ? reported : now.nameNodes.map(({ memberState }) => memberState.kind);
     const reached = states.filter((state) => ["active", "standby", "observer"].includes(state)).length;
     return reached > 0 && blockReports >= reached ? null : createMessage("hdfs/not-reported", { member });
   },
@@ -255,8 +255,8 @@ function checkClusterHealthy(now: HdfsSnapshot): Message | null {
     ...now.daemons.map((one) => checks.runs(now, one)),
     ...now.nameNodes.flatMap((one) => [
       checks.safeModeOff(now, one),
-      one === active || one.standing.kind === "observer" ? null : checks.ready(now, one),
-      findFailoverController(now, one) === null || one.standing.kind === "observer" ? null : checks.controlled(now, one),
+      one === active || one.memberState.kind === "observer" ? null : checks.ready(now, one),
+      findFailoverController(now, one) === null || one.memberState.kind === "observer" ? null : checks.controlled(now, one),
     ]),
     ...now.journalNodes.map((one) => checks.journalsWithout(now, one)),
     ...now.dataNodes.map((one) => checks.reported(now, one)),

@@ -8,7 +8,7 @@ import { listUnmonitoredNameNodes } from "../not-found";
 import { serviceNames } from "../settings";
 import { findActiveNameNode, findDataNodeMember, getFileSystemView, getDefaultReplication, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { buildDfsAdminEffect } from "./admin";
-import { checks, holds, readDataNodeExclusion, listDataNodeAliases } from "./conditions";
+import { checks, conditions, readDataNodeExclusion, listDataNodeAliases } from "./conditions";
 
 const deadlineMs = 30_000;
 
@@ -19,21 +19,21 @@ const deadlineMs = 30_000;
 interface ExcludeChange {
   readonly edit: "exclude" | "include";
   readonly noUndo: "hdfs/no-undo.emptying" | "hdfs/no-undo.returned";
-  readonly written: typeof holds.excluded;
-  readonly holds: typeof holds.emptying;
+  readonly written: typeof conditions.excluded;
+  readonly holds: typeof conditions.emptying;
 }
 
 const decommissionChange: ExcludeChange = {
   edit: "exclude",
   noUndo: "hdfs/no-undo.emptying",
-  written: holds.excluded,
-  holds: holds.emptying,
+  written: conditions.excluded,
+  holds: conditions.emptying,
 };
 const recommissionChange: ExcludeChange = {
   edit: "include",
   noUndo: "hdfs/no-undo.returned",
-  written: holds.notExcluded,
-  holds: holds.inService,
+  written: conditions.notExcluded,
+  holds: conditions.inService,
 };
 
 /**
@@ -104,7 +104,7 @@ export function listRefreshBlockers(snapshot: HdfsSnapshot): readonly Message[] 
     ...unmonitored.map((name) => createMessage("hdfs/DaemonNotFound", { service: serviceNames.namenode, name })),
     ...nameNodes.flatMap(({ member }) => checks.runs(snapshot, { member }) ?? []),
     ...nameNodes
-      .filter(({ site }) => site.settings.excludeFile === "")
+      .filter(({ memberConfig }) => memberConfig.settings.excludeFile === "")
       .map(({ member }) => createMessage("hdfs/no-exclude-file", { member })),
   ];
 }
@@ -135,15 +135,15 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
   const { nameNodes } = snapshot;
   const dataNode = listDataNodes(snapshot).find((one) => getTargetName(snapshot, one) === target);
   if (dataNode === undefined) return emptyPlannedSteps;
-  const files = [...new Set(nameNodes.map(({ site }) => site.settings.excludeFile))].join(", ");
+  const files = [...new Set(nameNodes.map(({ memberConfig }) => memberConfig.settings.excludeFile))].join(", ");
   const { name } = dataNode;
   const lists = nameNodes.map((master) => {
     const { member } = master;
     const others = readDataNodeExclusion(snapshot, { member, name })?.others ?? "";
-    return { master, name, ways: listDataNodeAliases(dataNode), othersKept: holds.othersKept({ member, name, others }) };
+    return { master, name, ways: listDataNodeAliases(dataNode), othersKept: conditions.othersKept({ member, name, others }) };
   });
   const steps = [
-    ...lists.map((one) => buildExcludeEditStep("hdfs", holds, change.edit, one)),
+    ...lists.map((one) => buildExcludeEditStep("hdfs", conditions, change.edit, one)),
     // All exclude files are edited before any NameNode reloads its own, so a failover in between is harmless.
     ...lists.map((one) => buildRefreshStep(one, change)),
   ];
@@ -161,14 +161,14 @@ function buildRefreshStep(
   { master, name, othersKept }: { readonly master: NameNode } & Pick<ExcludeFileEdit, "name" | "othersKept">,
   change: ExcludeChange,
 ): Step {
-  const { member, node, site } = master;
+  const { member, node, memberConfig } = master;
   return {
     title: createMessage("hdfs/step.refreshNodes", { member }),
     node,
-    effect: buildDfsAdminEffect(site, { method: "refreshNodes" }, "-refreshNodes"),
+    effect: buildDfsAdminEffect(memberConfig, { method: "refreshNodes" }, "-refreshNodes"),
     changes: true,
     deadlineMs,
-    preconditions: [holds.runs(member), change.written({ member, name }), othersKept],
+    preconditions: [conditions.runs(member), change.written({ member, name }), othersKept],
     postconditions: [change.holds({ member, name })],
     undo: { kind: "none", reason: createMessage(change.noUndo, { name }) },
   };

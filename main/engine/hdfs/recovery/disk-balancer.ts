@@ -7,7 +7,7 @@ import { balanceThresholdPercent, sumMovedBytes, getDiskPlan, planBlockMoves, co
 import { dataNodeProtocol } from "../probes";
 import { buildRpcLogin, type HdfsMemberConfig } from "../settings";
 import { findActiveNameNode, findDaemon, type HdfsSnapshot } from "../snapshot";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 
 const deadlineMs = 120_000;
 
@@ -48,7 +48,7 @@ export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
       .filter((one) => computeMaxDeviation(listVolumeStores(one)) > balanceThresholdPercent)
       .map((one) => ({
         target: one.member,
-        objections: [...listCliBlockers("hdfs", one.site), checks.disksIdle(snapshot, one)].filter(
+        objections: [...listCliBlockers("hdfs", one.memberConfig), checks.disksIdle(snapshot, one)].filter(
           (why) => why !== null,
         ),
       })),
@@ -57,19 +57,19 @@ export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
     const dataNode = findDaemon(snapshot, target);
     const before = getDiskPlan(dataNode);
     if (dataNode?.kind !== "datanode" || before === null) return emptyPlannedSteps;
-    const { node, site } = dataNode;
+    const { node, memberConfig } = dataNode;
     const step: Step = {
       title: createMessage("hdfs/start-disk-balancer.on", { target }),
       node,
       effect: buildCliEffect(
-        site,
-        ["diskbalancer", "-plan", getHostName(site), "-thresholdPercentage", String(planThresholdPercent)],
+        memberConfig,
+        ["diskbalancer", "-plan", getHostName(memberConfig), "-thresholdPercentage", String(planThresholdPercent)],
         diskBalancerScript,
       ),
       changes: true,
       deadlineMs,
-      preconditions: [holds.heard(target), holds.disksIdle(target)],
-      postconditions: [holds.newDiskPlan({ member: target, before: before.id })],
+      preconditions: [conditions.heard(target), conditions.disksIdle(target)],
+      postconditions: [conditions.newDiskPlan({ member: target, before: before.id })],
       undo: { kind: "none", reason: createMessage("hdfs/no-undo.balancing") },
     };
     return {
@@ -96,25 +96,25 @@ export const stopDiskBalancer: RecoveryAction<HdfsSnapshot> = {
     const dataNode = findDaemon(snapshot, target);
     const plan = getDiskPlan(dataNode);
     if (dataNode === null || plan === null) return emptyPlannedSteps;
-    const { node, site } = dataNode;
+    const { node, memberConfig } = dataNode;
     const step: Step = {
       title: createMessage("hdfs/stop-disk-balancer.on", { target }),
       node,
       effect: buildRpcOrCliEffect(
-        site,
+        memberConfig,
         {
           kind: "hadoop",
-          login: buildRpcLogin(site),
+          login: buildRpcLogin(memberConfig),
           protocol: dataNodeProtocol,
           method: "cancelDiskBalancerPlan",
           request: { 1: plan.id },
         },
-        ["diskbalancer", "-cancel", plan.id, "-node", formatAddress({ host: getHostName(site), port: site.settings.port })],
+        ["diskbalancer", "-cancel", plan.id, "-node", formatAddress({ host: getHostName(memberConfig), port: memberConfig.settings.port })],
       ),
       changes: true,
       deadlineMs,
-      preconditions: [holds.runs(target)],
-      postconditions: [holds.disksIdle(target)],
+      preconditions: [conditions.runs(target)],
+      postconditions: [conditions.disksIdle(target)],
       undo: { kind: "none", reason: createMessage("hdfs/no-undo.balancer-stopped") },
     };
     return { steps: [step], warnings: [], assumptions: listRoleAssumptions("hdfs", [dataNode]), goal: step.postconditions };

@@ -6,7 +6,7 @@ import { buildRpcLogin } from "../settings";
 import { findActiveNameNode, findFailoverController, findNameNode, type FailoverController, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { isAutoFailoverEnabled } from "../takeover";
 import { buildManualFailoverSteps } from "./by-hand";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 
 /** Allows for the ten-second timeouts between the two failover controllers and for a ZooKeeper session to expire. */
 const deadlineMs = 60_000;
@@ -33,7 +33,7 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
   },
   targets: (snapshot) =>
     snapshot.nameNodes
-      .filter(({ standing }) => standing.kind !== "active")
+      .filter(({ memberState }) => memberState.kind !== "active")
       .map((one) => ({
         target: one.member,
         objections: collectBlockers(
@@ -49,7 +49,7 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
     const plan = {
       warnings: [createMessage("hdfs/warning.clients-wait", { member: target })],
       assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
-      goal: [holds.active(to.member), holds.standby(from.member)],
+      goal: [conditions.active(to.member), conditions.standby(from.member)],
     };
     if (isAutoFailoverEnabled(snapshot) === false) return { ...plan, steps: buildManualFailoverSteps(from, to) };
     const [fromController, toController] = [findFailoverController(snapshot, from), findFailoverController(snapshot, to)];
@@ -60,27 +60,27 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
       effect: buildGracefulFailover(by, source, candidate),
       deadlineMs,
       preconditions: [
-        holds.active(source.member),
-        holds.ready(candidate.member),
-        holds.controlled(source.member),
-        holds.controlled(candidate.member),
+        conditions.active(source.member),
+        conditions.ready(candidate.member),
+        conditions.controlled(source.member),
+        conditions.controlled(candidate.member),
       ],
-      postconditions: [holds.active(candidate.member), holds.standby(source.member)],
+      postconditions: [conditions.active(candidate.member), conditions.standby(source.member)],
     });
     const step = buildFailover(toController, from, to);
     return { ...plan, steps: [{ ...step, changes: true, undo: { kind: "by", ...buildFailover(fromController, to, from) } }] };
   },
 };
 
-function buildGracefulFailover({ site }: FailoverController, source: NameNode, candidate: NameNode): StepEffect {
+function buildGracefulFailover({ memberConfig }: FailoverController, source: NameNode, candidate: NameNode): StepEffect {
   const call = {
     kind: "hadoop",
-    login: buildRpcLogin(site),
+    login: buildRpcLogin(memberConfig),
     protocol: "org.apache.hadoop.ha.ZKFCProtocol",
     method: "gracefulFailover",
   } as const;
-  const ids = [source, candidate].map((one) => one.site.settings.nameNodeId);
-  return buildRpcOrCliEffect(candidate.site, call, ["haadmin", "-ns", site.settings.nameservice, "-failover", ...ids]);
+  const ids = [source, candidate].map((one) => one.memberConfig.settings.nameNodeId);
+  return buildRpcOrCliEffect(candidate.memberConfig, call, ["haadmin", "-ns", memberConfig.settings.nameservice, "-failover", ...ids]);
 }
 
 function collectBlockers(...reasons: readonly (Message | null)[]): readonly Message[] {

@@ -22,7 +22,7 @@ const nameserviceLocalActions = [
 export function limitInFederation(recovery: RecoveryAction<HdfsSnapshot>): RecoveryAction<HdfsSnapshot> {
   if (nameserviceLocalActions.includes(recovery.action)) return recovery;
   const isFederated = ({ daemons }: HdfsSnapshot): boolean =>
-    daemons.some(({ site }) => site.settings.otherNameNodes !== "");
+    daemons.some(({ memberConfig }) => memberConfig.settings.otherNameNodes !== "");
   const refusal = createMessage("hdfs/shared-with-nameservices");
   if (recovery.action !== "hdfs/restart-daemon")
     return { ...recovery, objections: (now) => (isFederated(now) ? [refusal] : recovery.objections(now)) };
@@ -30,8 +30,8 @@ export function limitInFederation(recovery: RecoveryAction<HdfsSnapshot>): Recov
     const daemon = findDaemon(now, member);
     return (
       (daemon?.kind === "datanode" || daemon?.kind === "journalnode") &&
-      daemon.site.settings.otherNameNodes !== "" &&
-      !["stopped", "hung"].includes(daemon.standing.kind)
+      daemon.memberConfig.settings.otherNameNodes !== "" &&
+      !["stopped", "hung"].includes(daemon.memberState.kind)
     );
   };
   return {

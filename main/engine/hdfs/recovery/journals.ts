@@ -13,7 +13,7 @@ import {
   type NameNode,
 } from "../snapshot";
 import { buildDfsAdminEffect } from "./admin";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 
 /** JournalNode metrics can be up to ten seconds old. */
 const deadlineMs = 60_000;
@@ -28,8 +28,8 @@ export function buildNewSegmentStep(active: NameNode, taker: string): Step {
     ...buildRollEditsStep(active),
     title: createMessage("hdfs/step.rollEdits", { member, taker }),
     // Without a JournalNode quorum, rolling the edit log would shut the NameNode down.
-    preconditions: [holds.active(member), holds.safeModeOff(member), holds.journalsWithout(taker)],
-    postconditions: [holds.takesWrites(taker)],
+    preconditions: [conditions.active(member), conditions.safeModeOff(member), conditions.journalsWithout(taker)],
+    postconditions: [conditions.takesWrites(taker)],
   };
 }
 
@@ -60,17 +60,17 @@ export const rollEdits: RecoveryAction<HdfsSnapshot> = {
     const step: Step = {
       ...buildRollEditsStep(active),
       title: createMessage("hdfs/roll-edits.on", { target }),
-      preconditions: [holds.active(target), holds.safeModeOff(target), holds.journalMajority()],
-      postconditions: [holds.rolled({ member: target, after: active.answer.value.rollsAsked })],
+      preconditions: [conditions.active(target), conditions.safeModeOff(target), conditions.journalMajority()],
+      postconditions: [conditions.rolled({ member: target, after: active.answer.value.rollsAsked })],
     };
     return { steps: [step], warnings: [], assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes), goal: step.postconditions };
   },
 };
 
-function buildRollEditsStep({ node, site }: NameNode): Omit<Step, "title" | "preconditions" | "postconditions"> {
+function buildRollEditsStep({ node, memberConfig }: NameNode): Omit<Step, "title" | "preconditions" | "postconditions"> {
   return {
     node,
-    effect: buildDfsAdminEffect(site, { method: "rollEdits" }, "-rollEdits"),
+    effect: buildDfsAdminEffect(memberConfig, { method: "rollEdits" }, "-rollEdits"),
     changes: true,
     deadlineMs,
     undo: { kind: "needless", reason: createMessage("hdfs/no-undo.segment") },
@@ -96,9 +96,9 @@ export const reformatJournalNode: RecoveryAction<HdfsSnapshot> = {
 
   objections: (snapshot) => (snapshot.journalNodes.some(isJournalUnformatted) ? [] : [createMessage("hdfs/no-journal-empty")]),
   targets: (snapshot) =>
-    snapshot.journalNodes.filter(isJournalUnformatted).map(({ member, site }) => {
+    snapshot.journalNodes.filter(isJournalUnformatted).map(({ member, memberConfig }) => {
       // Kerberos requires the `hdfs` command, which cannot format a single JournalNode.
-      if (site.settings.kerberos) return { target: member, objections: [createMessage("hdfs/needs-ticket")] };
+      if (memberConfig.settings.kerberos) return { target: member, objections: [createMessage("hdfs/needs-ticket")] };
       const reason = findRollEditsBlocker(snapshot, member) ?? (findAgreedStorageInfo(snapshot) === null ? createMessage("hdfs/no-mark") : null);
       return { target: member, objections: reason === null ? [] : [reason] };
     }),
@@ -118,15 +118,15 @@ function planJournalFormat(snapshot: HdfsSnapshot, target: string): PlannedSteps
     effect: buildFormatEffect(journalNode, { ...mark, blockPoolId, version }),
     changes: true,
     deadlineMs,
-    preconditions: [holds.emptied(target), holds.active(active.member), holds.journalsWithout(target)],
-    postconditions: [holds.runs(target), holds.formatted(target)],
+    preconditions: [conditions.emptied(target), conditions.active(active.member), conditions.journalsWithout(target)],
+    postconditions: [conditions.runs(target), conditions.formatted(target)],
     undo: { kind: "needless", reason: createMessage("hdfs/no-undo.formatted", { member: target }) },
   };
   return {
     steps: [formatStep, buildNewSegmentStep(active, target)],
     warnings: [createMessage("hdfs/warning.history", { member: target })],
     assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
-    goal: [holds.formatted(target), holds.takesWrites(target)],
+    goal: [conditions.formatted(target), conditions.takesWrites(target)],
   };
 }
 
@@ -139,7 +139,7 @@ function findAgreedStorageInfo(snapshot: HdfsSnapshot): JournalStorageInfo | nul
 
 /** Builds the format RPC that a NameNode sends to its JournalNodes when a file system is created. */
 function buildFormatEffect(
-  { site }: JournalNode,
+  { memberConfig }: JournalNode,
   mark: JournalStorageInfo & { readonly blockPoolId: string; readonly version: string },
 ): StepEffect {
   const storage = {
@@ -151,11 +151,11 @@ function buildFormatEffect(
   };
   return {
     kind: "hadoop",
-    login: buildRpcLogin(site),
+    login: buildRpcLogin(memberConfig),
     protocol: "org.apache.hadoop.hdfs.qjournal.protocol.QJournalProtocol",
     method: "format",
     request: {
-      1: { 1: getJournalId(site) },
+      1: { 1: getJournalId(memberConfig) },
       2: { 1: mark.version, 2: 0, 3: mark.blockPoolId, 4: storage, 5: mark.version },
       // The force flag is off, so a JournalNode that has data rejects the request.
       4: 0,

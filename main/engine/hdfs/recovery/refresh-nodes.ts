@@ -5,7 +5,7 @@ import { previewNodeRefresh } from "../../shared/hadoop/refresh";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { findActiveNameNode, getFileSystemView, getDefaultReplication, type HdfsSnapshot } from "../snapshot";
 import { buildDfsAdminEffect } from "./admin";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 import { listRefreshBlockers, listCapacityBlockers, listDataNodeWorkers } from "./decommission";
 
 const rejectionWatchMs = 10_000;
@@ -31,17 +31,17 @@ function planRefreshNodes(snapshot: HdfsSnapshot): PlannedSteps {
   if (excluded.kind !== "value") return { ...emptyPlannedSteps, objections: [excluded.reason] };
   const { leaving, returning, warnings } = previewNodeRefresh("hdfs", excluded.value, listDataNodeWorkers(snapshot));
   const lists = nameNodes.map(({ member }) => ({ member, names: formatExcludeList(excluded.value) }));
-  const listsMatch = lists.map((one) => holds.listIs(one));
-  const steps = nameNodes.map(({ member, node, site }): Step => ({
+  const listsMatch = lists.map((one) => conditions.listIs(one));
+  const steps = nameNodes.map(({ member, node, memberConfig }): Step => ({
     title: createMessage("hdfs/step.readLists", { member }),
     node,
-    effect: buildDfsAdminEffect(site, { method: "refreshNodes" }, "-refreshNodes"),
+    effect: buildDfsAdminEffect(memberConfig, { method: "refreshNodes" }, "-refreshNodes"),
     changes: leaving.length + returning.length > 0,
     deadlineMs: 30_000,
-    preconditions: [holds.runs(member), ...listsMatch],
+    preconditions: [conditions.runs(member), ...listsMatch],
     postconditions: [
-      ...leaving.map((name) => holds.emptying({ member, name })),
-      ...returning.map((name) => holds.inService({ member, name })),
+      ...leaving.map((name) => conditions.emptying({ member, name })),
+      ...returning.map((name) => conditions.inService({ member, name })),
     ],
     undo: {
       kind: "none",
@@ -51,7 +51,7 @@ function planRefreshNodes(snapshot: HdfsSnapshot): PlannedSteps {
   // A DataNode that was removed from the include file is rejected at its next heartbeat and shuts down.
   const stillRunning = snapshot.dataNodes
     .filter((one) => checks.runs(snapshot, one) === null)
-    .map(({ member }) => holds.runs(member));
+    .map(({ member }) => conditions.runs(member));
   return {
     steps,
     watchMs: rejectionWatchMs,

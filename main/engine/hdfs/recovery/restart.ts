@@ -14,11 +14,11 @@ import {
   type HdfsSnapshot,
   hasSingleNameNode,
 } from "../snapshot";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 import { buildNewSegmentStep, findRollEditsBlocker } from "./journals";
 
 /** A NameNode loads its entire fsimage before it responds, which takes minutes on a large file system. */
-export const daemonSteps = createProcessSteps("hdfs", holds, { stopMs: 100_000, startMs: 600_000 });
+export const daemonSteps = createProcessSteps("hdfs", conditions, { stopMs: 100_000, startMs: 600_000 });
 
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
@@ -58,12 +58,12 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
   plan: (snapshot, target) => {
     const daemon = findDaemon(snapshot, target);
     if (daemon === null) return emptyPlannedSteps;
-    const isRunning = daemon.standing.kind !== "stopped" && getHungPid(daemon) === null;
+    const isRunning = daemon.memberState.kind !== "stopped" && getHungPid(daemon) === null;
     const active = findActiveNameNode(snapshot);
     const recovered = [
-      holds.runs(target),
-      ...(daemon.kind === "datanode" && active !== null ? [holds.heard(target)] : []),
-      ...(isRunning && daemon === active ? [holds.safeModeOff(target)] : []),
+      conditions.runs(target),
+      ...(daemon.kind === "datanode" && active !== null ? [conditions.heard(target)] : []),
+      ...(isRunning && daemon === active ? [conditions.safeModeOff(target)] : []),
     ];
     // Rolls the edit log, or the JournalNode would receive no writes for up to two minutes. With Kerberos this is
     // skipped for a JournalNode that is down, so that starting it does not depend on a ticket.
@@ -71,7 +71,7 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
       daemon.kind === "journalnode" &&
       active !== null &&
       findRollEditsBlocker(snapshot, target) === null &&
-      (isRunning || !active.site.settings.kerberos)
+      (isRunning || !active.memberConfig.settings.kerberos)
         ? [buildNewSegmentStep(active, target)]
         : [];
     const goal = [...recovered, ...segment.flatMap(({ postconditions }) => postconditions)];
@@ -87,46 +87,46 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
 };
 
 /** Lists the warnings shown before a NameNode is stopped or started. */
-export function listNameNodeWarnings(snapshot: HdfsSnapshot, { member, standing }: HdfsDaemon): readonly Message[] {
+export function listNameNodeWarnings(snapshot: HdfsSnapshot, { member, memberState }: HdfsDaemon): readonly Message[] {
   const count = findEditsBacklog(snapshot);
   const slowStart = count === null ? [] : [createMessage("hdfs/warning.slow-start", { member, count })];
-  if (standing.kind === "stopped" || standing.kind === "hung") return slowStart;
+  if (memberState.kind === "stopped" || memberState.kind === "hung") return slowStart;
   if (hasSingleNameNode(snapshot)) return [createMessage("hdfs/warning.only-namenode", { member }), ...slowStart];
-  const code = standing.kind === "observer" ? "hdfs/warning.observer" : "hdfs/warning.no-standby";
+  const code = memberState.kind === "observer" ? "hdfs/warning.observer" : "hdfs/warning.no-standby";
   return [createMessage(code, { member }), ...slowStart];
 }
 
 /** Lists the conditions that must be true immediately before a running daemon is stopped. */
-function listStopPreconditions(snapshot: HdfsSnapshot, { kind, member, standing }: HdfsDaemon): readonly Condition[] {
+function listStopPreconditions(snapshot: HdfsSnapshot, { kind, member, memberState }: HdfsDaemon): readonly Condition[] {
   const active = findActiveNameNode(snapshot);
   switch (kind) {
     case "namenode":
-      if (hasSingleNameNode(snapshot)) return [holds.active(member), holds.safeModeOff(member), holds.noneMissing()];
+      if (hasSingleNameNode(snapshot)) return [conditions.active(member), conditions.safeModeOff(member), conditions.noneMissing()];
       return active === null
         ? []
-        : [holds.active(active.member), standing.kind === "observer" ? holds.observer(member) : holds.standby(member)];
+        : [conditions.active(active.member), memberState.kind === "observer" ? conditions.observer(member) : conditions.standby(member)];
     case "secondarynamenode":
       return [];
     case "zkfc":
-      return active === null ? [] : [holds.active(active.member)];
+      return active === null ? [] : [conditions.active(active.member)];
     case "journalnode":
-      return active === null ? [] : [holds.active(active.member), holds.journalsWithout(member)];
+      return active === null ? [] : [conditions.active(active.member), conditions.journalsWithout(member)];
     case "datanode":
-      return [holds.blocksWhole()];
+      return [conditions.blocksWhole()];
   }
 }
 
 function listRestartBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
-  const { member, standing } = daemon;
+  const { member, memberState } = daemon;
   const controlBlockers = listControlBlockers("hdfs", daemon);
-  if (isUnknownState(standing)) return [...controlBlockers, createMessage("hdfs/not-read", { member })];
+  if (isUnknownState(memberState)) return [...controlBlockers, createMessage("hdfs/not-read", { member })];
   if (daemon.kind === "datanode" && findForeignClusterId(snapshot, daemon) !== null)
     return [...controlBlockers, createMessage("hdfs/of-another-cluster", { member })];
   const needs = getJournalQuorumSize(snapshot) ?? 0;
   const has = countJournalNodes(snapshot) - listFailedJournalNodes(snapshot).length;
   // Without a JournalNode quorum, the NameNode would shut down again.
   if (daemon.kind === "namenode" && has < needs) return [...controlBlockers, createMessage("hdfs/journals-short", { has, needs })];
-  if (standing.kind === "stopped" || standing.kind === "hung") return controlBlockers;
+  if (memberState.kind === "stopped" || memberState.kind === "hung") return controlBlockers;
   const reason = findStopBlocker(snapshot, daemon);
   return reason === null ? controlBlockers : [...controlBlockers, reason];
 }
@@ -138,7 +138,7 @@ function findStopBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message | 
     case "namenode":
       if (active === null) return createMessage("hdfs/no-one-active");
       if (hasSingleNameNode(snapshot)) return checks.safeModeOff(snapshot, { member }) ?? checks.noneMissing(snapshot);
-      if (daemon.standing.kind === "observer") return null;
+      if (daemon.memberState.kind === "observer") return null;
       return active === daemon ? createMessage("hdfs/is-active", { member }) : checks.standby(snapshot, { member });
     case "secondarynamenode":
       return null;
@@ -159,8 +159,8 @@ function findStopBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message | 
 const startOrder = ["journalnode", "namenode", "zkfc", "datanode", "secondarynamenode"];
 
 /** Sorts daemons that are down first, in dependency order, because a cluster-wide finding suggests the first target. */
-function getStartPriority({ kind, standing }: HdfsDaemon): number {
-  return standing.kind === "stopped" || standing.kind === "hung" ? startOrder.indexOf(kind) : startOrder.length;
+function getStartPriority({ kind, memberState }: HdfsDaemon): number {
+  return memberState.kind === "stopped" || memberState.kind === "hung" ? startOrder.indexOf(kind) : startOrder.length;
 }
 
 /**
@@ -170,8 +170,8 @@ function getStartPriority({ kind, standing }: HdfsDaemon): number {
 function listStartOrderBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
   const active = daemon.kind === "zkfc" ? findActiveNameNode(snapshot) : null;
   const first = active === null ? null : findFailoverController(snapshot, active);
-  if (active === null || first === null || first === daemon || daemon.standing.kind === "running") return [];
-  if (first.standing.kind === "stopped") return [createMessage("hdfs/controller-first", { member: first.member })];
+  if (active === null || first === null || first === daemon || daemon.memberState.kind === "running") return [];
+  if (first.memberState.kind === "stopped") return [createMessage("hdfs/controller-first", { member: first.member })];
   return [checks.controlled(snapshot, active)].filter((one) => one !== null);
 }
 
@@ -182,6 +182,6 @@ function listStartOrderBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): rea
 function listUnreadablePeerWarnings(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
   if (daemon.kind !== "zkfc" || findActiveNameNode(snapshot) !== null) return [];
   return snapshot.nameNodes
-    .filter((one) => findFailoverController(snapshot, one) !== daemon && (isUnknownState(one.standing) || getHungPid(one) !== null))
+    .filter((one) => findFailoverController(snapshot, one) !== daemon && (isUnknownState(one.memberState) || getHungPid(one) !== null))
     .map(({ member }) => createMessage("hdfs/warning.may-be-forced", { member }));
 }

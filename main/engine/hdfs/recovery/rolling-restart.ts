@@ -3,7 +3,7 @@ import type { RecoveryAction } from "../../engine";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { buildLeaderTurn, createRollingRecovery, tagMemberSteps, buildRollingTurns, type RollingTurn } from "../../shared/one-after-the-other";
 import { findActiveNameNode, findFailoverController, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 import { failover } from "./failover";
 import { daemonSteps, restartDaemon, listNameNodeWarnings } from "./restart";
 
@@ -37,8 +37,8 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
         one.member,
         daemonSteps.restart(
           one,
-          [holds.blocksWhole()],
-          [holds.runs(one.member), holds.heard(one.member), holds.reported(one.member), holds.blocksWhole()],
+          [conditions.blocksWhole()],
+          [conditions.runs(one.member), conditions.heard(one.member), conditions.reported(one.member), conditions.blocksWhole()],
         ),
       ),
     );
@@ -46,7 +46,7 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
       steps,
       warnings: [createMessage("hdfs/warning.one-replica")],
       assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
-      goal: [holds.blocksWhole(), ...snapshot.dataNodes.map(({ member }) => holds.reported(member))],
+      goal: [conditions.blocksWhole(), ...snapshot.dataNodes.map(({ member }) => conditions.reported(member))],
     };
   },
 };
@@ -56,14 +56,14 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
  */
 export const rollingRestart = createRollingRecovery<HdfsSnapshot>({
   action: "hdfs/rolling-restart",
-  between: { holds: holds.allWell, check: checks.allWell },
+  between: { holds: conditions.allWell, check: checks.allWell },
   turns: (snapshot) => {
     const active = findActiveNameNode(snapshot);
     if (active === null) return [];
     if (hasSingleNameNode(snapshot))
       return buildRollingTurns(restartDaemon, snapshot, [...snapshot.daemons.filter((one) => one !== active), active]);
     const others = snapshot.nameNodes.filter((one) => one !== active);
-    const standbys = others.filter(({ standing }) => standing.kind !== "observer");
+    const standbys = others.filter(({ memberState }) => memberState.kind !== "observer");
     const last = buildStandbyTurn(snapshot, active);
     return [
       ...buildRollingTurns(restartDaemon, snapshot, snapshot.journalNodes),
@@ -82,9 +82,9 @@ export const rollingRestart = createRollingRecovery<HdfsSnapshot>({
  * of an active NameNode.
  */
 function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): RollingTurn {
-  const { member, standing } = nameNode;
-  const isObserver = standing.kind === "observer";
-  const role = isObserver ? holds.observer(member) : holds.standby(member);
+  const { member, memberState } = nameNode;
+  const isObserver = memberState.kind === "observer";
+  const role = isObserver ? conditions.observer(member) : conditions.standby(member);
   const both = [nameNode, findFailoverController(snapshot, nameNode)].filter((one) => one !== null);
   return {
     member,
@@ -93,7 +93,7 @@ function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): RollingTu
       ...emptyPlannedSteps,
       steps: (isObserver ? both.toReversed() : both).flatMap((one) =>
         // An observer restarts as a standby unless configured otherwise, so its failover controller is restarted first.
-        daemonSteps.restart(one, [role], [holds.runs(one.member)]),
+        daemonSteps.restart(one, [role], [conditions.runs(one.member)]),
       ),
       warnings: listNameNodeWarnings(snapshot, nameNode),
     }),

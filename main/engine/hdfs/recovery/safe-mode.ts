@@ -4,7 +4,7 @@ import { listRoleAssumptions } from "../../shared/member-process";
 import { getHealthCheckError } from "../probes";
 import { findActiveNameNode, getFileSystemView, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { buildDfsAdminEffect } from "./admin";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 
 const deadlineMs = 30_000;
 /** The values of SafeModeAction in the client protocol. */
@@ -39,7 +39,7 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
         .filter((one) => isInSafeModeFor(one, safeModeReasons.bySomebody))
         .map(({ member }) => createMessage("hdfs/warning.safe-mode", { member })),
       assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
-      goal: members.map(({ member }) => holds.safeModeOff(member)),
+      goal: members.map(({ member }) => conditions.safeModeOff(member)),
     };
   },
 };
@@ -53,32 +53,32 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
  */
 const safeModeReasons = { bySomebody: /turned on manually/, forWantOfRoom: /Resources are low/ };
 
-function isInSafeModeFor({ standing, answer }: NameNode, reason: RegExp): boolean {
-  const isServing = standing.kind === "active" || standing.kind === "standby";
+function isInSafeModeFor({ memberState, answer }: NameNode, reason: RegExp): boolean {
+  const isServing = memberState.kind === "active" || memberState.kind === "standby";
   return isServing && answer.kind === "value" && reason.test(answer.value.safeMode);
 }
 
 const needsManualLeave = (nameNode: NameNode): boolean => Object.values(safeModeReasons).some((reason) => isInSafeModeFor(nameNode, reason));
 
 function buildLeaveStep(nameNode: NameNode): Step {
-  const { member, node, standing } = nameNode;
-  const role = standing.kind === "active" ? holds.active(member) : holds.standby(member);
+  const { member, node, memberState } = nameNode;
+  const role = memberState.kind === "active" ? conditions.active(member) : conditions.standby(member);
   return {
     title: createMessage("hdfs/step.leaveSafeMode", { member }),
     node,
     effect: buildSafeModeEffect(nameNode, "leave"),
     changes: true,
     deadlineMs,
-    preconditions: [role, holds.safeModeOn(member)],
-    postconditions: [holds.safeModeOff(member)],
+    preconditions: [role, conditions.safeModeOn(member)],
+    postconditions: [conditions.safeModeOff(member)],
     undo: {
       kind: "by",
       title: createMessage("hdfs/step.enterSafeMode", { member }),
       node,
       effect: buildSafeModeEffect(nameNode, "enter"),
       deadlineMs,
-      preconditions: [role, holds.safeModeOff(member)],
-      postconditions: [holds.safeModeOn(member)],
+      preconditions: [role, conditions.safeModeOff(member)],
+      postconditions: [conditions.safeModeOn(member)],
     },
   };
 }
@@ -103,16 +103,16 @@ function listLeaveBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly
  * and otherwise the measured free space.
  */
 function checkFreeSpace(nameNode: NameNode): Message | null {
-  const { member, health, freeBytes, site } = nameNode;
+  const { member, health, freeBytes, memberConfig } = nameNode;
   if (!isInSafeModeFor(nameNode, safeModeReasons.forWantOfRoom) || health?.kind === "value" || getHealthCheckError(health) !== null) return null;
   if (freeBytes === null) return createMessage("hdfs/no-name-directories", { member });
   if (freeBytes.kind !== "value") return createMessage("hdfs/free-space-unread", { member });
-  const { reservedBytes } = site.settings;
+  const { reservedBytes } = memberConfig.settings;
   return freeBytes.value >= reservedBytes
     ? null
     : createMessage("hdfs/disk-still-low", { member, freeBytes: freeBytes.value, reservedBytes });
 }
 
-export function buildSafeModeEffect({ site }: NameNode, action: keyof typeof safeModeActions): StepEffect {
-  return buildDfsAdminEffect(site, { method: "setSafeMode", request: { 1: safeModeActions[action], 2: 0 } }, "-safemode", action);
+export function buildSafeModeEffect({ memberConfig }: NameNode, action: keyof typeof safeModeActions): StepEffect {
+  return buildDfsAdminEffect(memberConfig, { method: "setSafeMode", request: { 1: safeModeActions[action], 2: 0 } }, "-safemode", action);
 }

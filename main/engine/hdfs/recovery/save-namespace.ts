@@ -3,7 +3,7 @@ import type { RecoveryAction, Step } from "../../engine";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { findActiveNameNode, findNameNode, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
 import { buildDfsAdminEffect } from "./admin";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 import { buildSafeModeEffect } from "./safe-mode";
 
 const deadlineMs = 30_000;
@@ -23,7 +23,7 @@ export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
   objections: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
   targets: (snapshot) =>
     snapshot.nameNodes
-      .filter(({ standing: { kind } }) => kind === "active" || kind === "standby")
+      .filter(({ memberState: { kind } }) => kind === "active" || kind === "standby")
       .map(({ member }) => {
         const safeModeBlocker = checks.safeModeOff(snapshot, { member });
         return { target: member, objections: safeModeBlocker === null ? [] : [safeModeBlocker] };
@@ -32,8 +32,8 @@ export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
   plan: (snapshot, target) => {
     const nameNode = findNameNode(snapshot, target);
     if (nameNode?.answer.kind !== "value") return emptyPlannedSteps;
-    const saved = holds.checkpointed({ member: target, after: nameNode.answer.value.checkpointAt });
-    const isActive = nameNode.standing.kind === "active";
+    const saved = conditions.checkpointed({ member: target, after: nameNode.answer.value.checkpointAt });
+    const isActive = nameNode.memberState.kind === "active";
     return {
       steps: [buildEnterStep(nameNode), buildSaveStep(nameNode, [saved]), buildLeaveStep(nameNode)],
       warnings: [
@@ -44,14 +44,14 @@ export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
           : createMessage("hdfs/warning.no-takeover", { member: target }),
       ],
       assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
-      goal: [saved, holds.safeModeOff(target)],
+      goal: [saved, conditions.safeModeOff(target)],
       ...(isActive && { risk: "R2" as const }),
     };
   },
 };
 
-const buildRoleCondition = ({ member, standing }: NameNode) =>
-  standing.kind === "active" ? holds.active(member) : holds.standby(member);
+const buildRoleCondition = ({ member, memberState }: NameNode) =>
+  memberState.kind === "active" ? conditions.active(member) : conditions.standby(member);
 
 function buildLeaveStep(nameNode: NameNode): Step {
   const { member, node } = nameNode;
@@ -62,7 +62,7 @@ function buildLeaveStep(nameNode: NameNode): Step {
     changes: true,
     deadlineMs,
     preconditions: [],
-    postconditions: [holds.safeModeOff(member)],
+    postconditions: [conditions.safeModeOff(member)],
     undo: { kind: "needless", reason: createMessage("hdfs/no-undo.saved") },
   };
 }
@@ -76,21 +76,21 @@ function buildEnterStep(nameNode: NameNode): Step {
     effect: buildSafeModeEffect(nameNode, "enter"),
     changes: true,
     deadlineMs,
-    preconditions: [buildRoleCondition(nameNode), holds.safeModeOff(member)],
-    postconditions: [holds.safeModeOn(member)],
+    preconditions: [buildRoleCondition(nameNode), conditions.safeModeOff(member)],
+    postconditions: [conditions.safeModeOn(member)],
     takesBack: true,
     undo: { kind: "by", title, node, effect, deadlineMs, preconditions, postconditions },
   };
 }
 
-function buildSaveStep({ member, node, site }: NameNode, postconditions: Step["postconditions"]): Step {
+function buildSaveStep({ member, node, memberConfig }: NameNode, postconditions: Step["postconditions"]): Step {
   return {
     title: createMessage("hdfs/step.saveNamespace", { member }),
     node,
-    effect: buildDfsAdminEffect(site, { method: "saveNamespace" }, "-saveNamespace"),
+    effect: buildDfsAdminEffect(memberConfig, { method: "saveNamespace" }, "-saveNamespace"),
     changes: true,
     deadlineMs: saveMs,
-    preconditions: [holds.safeModeOn(member)],
+    preconditions: [conditions.safeModeOn(member)],
     postconditions,
     undo: { kind: "needless", reason: createMessage("hdfs/no-undo.saved") },
   };

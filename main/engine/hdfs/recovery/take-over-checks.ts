@@ -9,7 +9,7 @@ export const takeOverChecks = {
     findLostNameNode(now)?.nameNode.member === member ? null : createMessage("hdfs/none-lost"),
   /** If the NameNode still holds the lock, it is alive and its failover controller considers it healthy. */
   lockLeft: (now: HdfsSnapshot, { member }: MemberParams): Message | null => {
-    const id = findNameNode(now, member)?.site.settings.nameNodeId;
+    const id = findNameNode(now, member)?.memberConfig.settings.nameNodeId;
     const holders = now.controllers.flatMap(({ servers }) =>
       servers.flatMap(({ lock }) => (lock.kind === "value" ? [lock.value] : [])),
     );

@@ -7,7 +7,7 @@ import { findLostNameNode, type LostNameNode } from "../lost";
 import { listUnmonitoredNameNodes } from "../not-found";
 import { findFailoverController, findNameNode, type FailoverController, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { buildTransitionToActive } from "./by-hand";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 import { daemonSteps } from "./restart";
 
 /** After a power failure, a failover controller spends a minute on timeouts before it tries its last fencing method. */
@@ -33,7 +33,7 @@ export const takeOver: RecoveryAction<HdfsSnapshot> = {
     const lost = findLostNameNode(snapshot);
     if (lost === null) return [];
     return snapshot.nameNodes
-      .filter(({ standing }) => standing.kind === "standby")
+      .filter(({ memberState }) => memberState.kind === "standby")
       .map((one) => ({
         target: one.member,
         objections: [checks.ready(snapshot, one), ...listTakeoverBlockers(snapshot, lost, one)].filter((why) => why !== null),
@@ -43,11 +43,11 @@ export const takeOver: RecoveryAction<HdfsSnapshot> = {
   plan: (snapshot, target) => {
     const [lost, candidate] = [findLostNameNode(snapshot)?.nameNode, findNameNode(snapshot, target)];
     if (lost === undefined || candidate?.fencing.kind !== "value") return emptyPlannedSteps;
-    const goal = [holds.tookOver(target)];
+    const goal = [conditions.tookOver(target)];
     const manualStep: Step = {
       ...buildTransitionToActive(candidate),
       changes: true,
-      preconditions: [holds.lost(lost.member), holds.ready(target)],
+      preconditions: [conditions.lost(lost.member), conditions.ready(target)],
       postconditions: goal,
       undo: { kind: "none", reason: createMessage("hdfs/no-undo.taken-over") },
     };
@@ -71,9 +71,9 @@ function listTakeoverBlockers(snapshot: HdfsSnapshot, lost: LostNameNode, candid
   return [
     mayYetFence ? createMessage("hdfs/may-yet-fence", { member, fencedWithinMs }) : null,
     checks.lockLeft(snapshot, lost.nameNode),
-    ...listCliBlockers("hdfs", own.site),
+    ...listCliBlockers("hdfs", own.memberConfig),
     ...listSurvivingControllers(snapshot, lost.nameNode).flatMap((one) =>
-      isUnknownState(one.standing) ? [createMessage("hdfs/not-read", { member: one.member })] : listControlBlockers("hdfs", one),
+      isUnknownState(one.memberState) ? [createMessage("hdfs/not-read", { member: one.member })] : listControlBlockers("hdfs", one),
     ),
   ];
 }
@@ -91,22 +91,22 @@ function buildReelectionSteps(snapshot: HdfsSnapshot, lost: NameNode, candidate:
   const own = findFailoverController(snapshot, candidate);
   if (own === null) return [];
   const left = listSurvivingControllers(snapshot, lost);
-  const safetyConditions = [holds.lost(lost.member), holds.lockLeft(lost.member), holds.ready(candidate.member)];
+  const safetyConditions = [conditions.lost(lost.member), conditions.lockLeft(lost.member), conditions.ready(candidate.member)];
   const formatZkStep: Step = {
     title: createMessage("hdfs/step.forgetActive", { member: lost.member }),
     node: own.node,
-    effect: buildCliEffect(own.site, ["zkfc", "-formatZK", "-force"]),
+    effect: buildCliEffect(own.memberConfig, ["zkfc", "-formatZK", "-force"]),
     changes: true,
     deadlineMs: 120_000,
-    preconditions: [...safetyConditions, ...left.map(({ member }) => holds.stopped(member))],
-    postconditions: [holds.nobodyToFence(own.member)],
+    preconditions: [...safetyConditions, ...left.map(({ member }) => conditions.stopped(member))],
+    postconditions: [conditions.nobodyToFence(own.member)],
     undo: { kind: "needless", reason: createMessage("hdfs/no-undo.forgotten") },
   };
   return [
     ...left.flatMap((one) => daemonSteps.restart(one, safetyConditions, []).slice(0, -1)),
     formatZkStep,
     // The first failover controller to start makes its own NameNode active.
-    daemonSteps.start(own, [holds.runs(own.member), holds.tookOver(candidate.member)], "hdfs/no-undo.taken-over"),
-    ...left.filter((one) => one !== own).map((one) => daemonSteps.start(one, [holds.runs(one.member)])),
+    daemonSteps.start(own, [conditions.runs(own.member), conditions.tookOver(candidate.member)], "hdfs/no-undo.taken-over"),
+    ...left.filter((one) => one !== own).map((one) => daemonSteps.start(one, [conditions.runs(one.member)])),
   ];
 }

@@ -23,7 +23,7 @@ export const serviceRules: readonly Rule[] = [
     code: "kafka/NoBroker",
     level: "critical",
     find: (snapshot) => {
-      const brokers = snapshot.servers.filter(({ site }) => site.settings.isBroker);
+      const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
       if (brokers.length === 0 || listUnmonitoredBrokers(snapshot).length > 0) return [];
       if (!brokers.every(({ nodeId }) => snapshot.gone.has(nodeId))) return [];
       const members = formatShortList(brokers.map(({ member }) => member));

@@ -5,7 +5,7 @@ import { buildKafkaCall } from "../settings";
 import { findServer, findMissingReadingReason, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { formatShortList } from "../told";
 import { groupHangingTransactions, type HangingTransaction, type OpenTransaction } from "../transactions";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 
 const abortTimeoutMs = 30_000;
 
@@ -42,15 +42,15 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
         ...(groups.length === 0 ? [] : [createMessage("kafka/warning.groups-wait", { partition, groups: formatShortList(groups) })]),
         createMessage("kafka/warning.producer-may-write", { partition, name }),
       ]),
-      assumptions: [holds.serves(leader.member), ...hanging.map((one) => holds.transactionHangs(getTransactionKey(one)))],
-      goal: hanging.map((one) => holds.transactionEnded(getTransactionKey(one))),
+      assumptions: [conditions.serves(leader.member), ...hanging.map((one) => conditions.transactionHangs(getTransactionKey(one)))],
+      goal: hanging.map((one) => conditions.transactionEnded(getTransactionKey(one))),
     };
   },
 };
 
-function listBlockers({ standing, partition }: OpenTransaction): readonly Message[] {
-  if (standing.kind === "unsettled") return [standing.reason];
-  return standing.kind === "open" ? [createMessage("kafka/transaction-open", { partition, name: standing.name })] : [];
+function listBlockers({ memberState, partition }: OpenTransaction): readonly Message[] {
+  if (memberState.kind === "unsettled") return [memberState.reason];
+  return memberState.kind === "open" ? [createMessage("kafka/transaction-open", { partition, name: memberState.name })] : [];
 }
 
 /** Returns the fields that distinguish this transaction from a later one by the same producer. */
@@ -69,11 +69,11 @@ function buildAbortStep(leader: KafkaServer, transaction: HangingTransaction): S
   return {
     title: createMessage("kafka/step.abort-transaction", { partition, startOffset, producerId: String(producerId) }),
     node: leader.node,
-    effect: buildKafkaCall(leader.site, { request: "WriteTxnMarkers", body: { markers: [marker] } }),
+    effect: buildKafkaCall(leader.memberConfig, { request: "WriteTxnMarkers", body: { markers: [marker] } }),
     changes: true,
     deadlineMs: abortTimeoutMs,
-    preconditions: [holds.transactionHangs(getTransactionKey(transaction))],
-    postconditions: [holds.transactionEnded(getTransactionKey(transaction))],
+    preconditions: [conditions.transactionHangs(getTransactionKey(transaction))],
+    postconditions: [conditions.transactionEnded(getTransactionKey(transaction))],
     undo: { kind: "none", reason: createMessage("kafka/no-undo.aborted") },
   };
 }

@@ -5,7 +5,7 @@ import { listPartitionPlacements, formatPlacement } from "../placement";
 import { getPartitionCounts, findServer, findAdminBroker, type KafkaSnapshot } from "../snapshot";
 import { planBrokerDemotion } from "../spread";
 import { summarizePartitions } from "../told";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { buildReassignmentPlan } from "./moves";
 import { buildElectionStep } from "./steps";
 
@@ -22,7 +22,7 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
   objections: (snapshot) => [checks.noneMoving(snapshot) ?? checks.noThrottle(snapshot)].filter((one) => one !== null),
   targets: (snapshot) =>
     snapshot.servers
-      .filter(({ site }) => site.settings.isBroker)
+      .filter(({ memberConfig }) => memberConfig.settings.isBroker)
       .map(({ member, nodeId }) => {
         const isIdle = snapshot.layout !== null && getPartitionCounts(snapshot, nodeId).leaders === 0;
         return { target: member, objections: isIdle ? [createMessage("kafka/leads-nothing", { member })] : [] };
@@ -41,11 +41,11 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
     const plan =
       moves.length === 0
         ? { ...emptyPlannedSteps, steps: [buildElectionStep(adminBroker, null)] }
-        : buildReassignmentPlan(adminBroker, moves, listPartitionPlacements(snapshot), places, holds.noneLackingElsewhere(member));
+        : buildReassignmentPlan(adminBroker, moves, listPartitionPlacements(snapshot), places, conditions.noneLackingElsewhere(member));
     return {
       ...plan,
       warnings: [...plan.warnings, ...stays, createMessage("kafka/warning.demoted", { member })],
-      goal: [...plan.goal, holds.handedOver({ member, count: all.length, placement: formatPlacement(all) })],
+      goal: [...plan.goal, conditions.handedOver({ member, count: all.length, placement: formatPlacement(all) })],
     };
   },
 };

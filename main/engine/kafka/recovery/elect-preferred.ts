@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listNonPreferredLeaders, findAdminBroker, type KafkaSnapshot } from "../snapshot";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 import { buildElectionStep } from "./steps";
 
 /** The only target: all partitions that are not led by their preferred replica. */
@@ -30,8 +30,8 @@ export const electPreferredLeaders: RecoveryAction<KafkaSnapshot> = {
     return {
       steps: [buildElectionStep(adminBroker, listNonPreferredLeaders(snapshot))],
       warnings: [createMessage("kafka/warning.leaders-change")],
-      assumptions: [holds.serves(adminBroker.member)],
-      goal: [holds.preferredLead()],
+      assumptions: [conditions.serves(adminBroker.member)],
+      goal: [conditions.preferredLead()],
     };
   },
 };

@@ -5,7 +5,7 @@ import type { OfflinePartition } from "../offline";
 import { formatPlacement } from "../placement";
 import { getServerName, findServer, findAdminBroker, type KafkaSnapshot } from "../snapshot";
 import { summarizePartitions } from "../told";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { buildElectionCall, electionTimeoutMs } from "./steps";
 
 /** The target that selects all topics. `*` is not a valid topic name. */
@@ -42,7 +42,7 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
     const candidates = elected.map((one) => ({ ...one, replicas: one.copies.slice(0, 1).map(({ id }) => id) }));
     const facts = { count: elected.length, placement: formatPlacement(candidates) };
     const holders = listEligibleBrokerNames(snapshot, elected);
-    const assumptions = [holds.wouldLead(facts), ...holders.map((member) => holds.notComingBack(member))];
+    const assumptions = [conditions.wouldLead(facts), ...holders.map((member) => conditions.notComingBack(member))];
     return {
       steps: [
         {
@@ -52,13 +52,13 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
           changes: true,
           deadlineMs: electionTimeoutMs,
           preconditions: assumptions,
-          postconditions: [holds.online(facts)],
+          postconditions: [conditions.online(facts)],
           undo: { kind: "none", reason: createMessage("kafka/no-undo.unclean") },
         },
       ],
       warnings: [
         ...holders
-          .filter((member) => (findServer(snapshot, member)?.standing.kind ?? "unseen") === "unseen")
+          .filter((member) => (findServer(snapshot, member)?.memberState.kind ?? "unseen") === "unseen")
           .map((member) => createMessage("kafka/warning.holder-unseen", { member })),
         ...listDataLossWarnings(elected),
         ...(elected.some(({ topic }) => topic.startsWith("__")) ? [createMessage("kafka/warning.internal-topics")] : []),
@@ -66,7 +66,7 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
         ...(left.length === 0 ? [] : [createMessage("kafka/warning.stay-offline", summarizePartitions(left))]),
       ],
       assumptions,
-      goal: [holds.online(facts)],
+      goal: [conditions.online(facts)],
     };
   },
 };

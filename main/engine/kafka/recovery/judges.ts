@@ -38,7 +38,7 @@ const servingStates = ["broker", "controller", "combined"];
 
 /** The preconditions and postconditions used by Kafka's recovery actions. */
 export const {
-  holds,
+  conditions,
   checks,
   judges: kafkaEvaluators,
 } = defineConditions<KafkaSnapshot>("kafka")({
@@ -46,7 +46,7 @@ export const {
   majorityWithout: (now, { member }: MemberParams): Message | null =>
     listControllers(now).some((one) => one.member === member) ? voting.majorityWithout(now, { member }) : null,
   runs: (now, { member }: MemberParams) =>
-    [...servingStates, "fenced"].includes(findServer(now, member)?.standing.kind ?? "")
+    [...servingStates, "fenced"].includes(findServer(now, member)?.memberState.kind ?? "")
       ? null
       : createMessage("kafka/does-not-run", { member }),
   /**
@@ -55,14 +55,14 @@ export const {
    */
   serves: (now, { member }: MemberParams) => {
     const server = findServer(now, member);
-    if (server === null || !servingStates.includes(server.standing.kind)) return createMessage("kafka/does-not-serve", { member });
-    if (server.site.settings.isBroker) return now.layout === null ? createMessage("kafka/partitions-untold") : null;
+    if (server === null || !servingStates.includes(server.memberState.kind)) return createMessage("kafka/does-not-serve", { member });
+    if (server.memberConfig.settings.isBroker) return now.layout === null ? createMessage("kafka/partitions-untold") : null;
     return isMetadataCaughtUp(now, server.nodeId) ? null : createMessage("kafka/does-not-serve", { member });
   },
   /** Passes if no partition would reject writes or go offline while this server is down. */
   writesWithout: (now, { member }: MemberParams) => {
     const server = findServer(now, member);
-    if (server === null || !server.site.settings.isBroker) return null;
+    if (server === null || !server.memberConfig.settings.isBroker) return null;
     if (now.layout === null) return createMessage("kafka/partitions-untold");
     const unconfirmed = checkZooKeeperController(now);
     if (unconfirmed !== null) return unconfirmed;
@@ -127,7 +127,7 @@ export const {
    * controllers.
    */
   notComingBack: (now, { member }: MemberParams) =>
-    ["fenced", "refusing", "silent"].includes(findServer(now, member)?.standing.kind ?? "")
+    ["fenced", "refusing", "silent"].includes(findServer(now, member)?.memberState.kind ?? "")
       ? createMessage("kafka/may-come-back", { member })
       : null,
   noneMoving: ({ layout }) => {
@@ -158,8 +158,8 @@ export const {
   throttleGone: (now, { settings }: ThrottleParams) => checkThrottlesRemoved(now, JSON.parse(settings) as readonly Throttle[]),
   transactionHangs: (now, wanted: TransactionParams) => {
     const found = findTransaction(now, wanted);
-    if (found?.standing.kind === "hanging") return null;
-    if (found?.standing.kind === "unsettled") return found.standing.reason;
+    if (found?.memberState.kind === "hanging") return null;
+    if (found?.memberState.kind === "unsettled") return found.memberState.reason;
     return createMessage("kafka/transaction-not-hanging", { partition: wanted.partition });
   },
   /** Passes when the partition's leader, the only broker that can report it, no longer lists the transaction. */

@@ -6,7 +6,7 @@ import { compareWithReassignTool } from "../preview";
 import { getPartitionCounts, findServer, findAdminBroker, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { maxMovesPerRun, type PlacementBroker, type PartitionPlacement } from "../board";
 import { planBrokerDrain, planRebalance, isUneven, planBrokerOffload, type RebalanceResult } from "../spread";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { buildReassignmentPlan } from "./moves";
 
 /** The only target of a rebalance: all partitions. */
@@ -26,7 +26,7 @@ export const drainBroker: RecoveryAction<KafkaSnapshot> = {
   targets: (snapshot) => {
     const lacking = snapshot.partitions.filter((one) => one.lacking.length > 0).length;
     return snapshot.servers
-      .filter(({ site }) => site.settings.isBroker)
+      .filter(({ memberConfig }) => memberConfig.settings.isBroker)
       .map((server) => ({ target: server.member, objections: listDrainBlockers(snapshot, server, lacking) }));
   },
 
@@ -54,7 +54,7 @@ export const offloadBroker: RecoveryAction<KafkaSnapshot> = {
     return [...listReassignmentBlockers(snapshot), ...(lacking === null ? [] : [lacking])];
   },
   targets: ({ servers }) => {
-    const brokers = servers.filter(({ site }) => site.settings.isBroker);
+    const brokers = servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
     const getUsedBytes = ({ directories }: KafkaServer): number =>
       directories.kind === "value" ? directories.value.reduce((sum, { usedBytes }) => sum + usedBytes, 0) : 0;
     const mean = brokers.reduce((sum, server) => sum + getUsedBytes(server), 0) / brokers.length;
@@ -134,7 +134,7 @@ function buildPlan(snapshot: KafkaSnapshot, spread: MovePlanner, leaving: KafkaS
     return { ...emptyPlannedSteps, objections: [createMessage("kafka/no-place", facts)] };
   }
   if (moves.length === 0) return emptyPlannedSteps;
-  const complete = leaving === null ? holds.noneLacking() : holds.noneLackingElsewhere(leaving.member);
+  const complete = leaving === null ? conditions.noneLacking() : conditions.noneLackingElsewhere(leaving.member);
   const staying = places.map(({ id }) => id).filter((id) => id !== leaving?.nodeId);
   const plan = buildReassignmentPlan(adminBroker, moves, partitions, places, complete);
   const more = moves.length < maxMovesPerRun ? [] : [createMessage("kafka/warning.more-moves", { count: moves.length })];

@@ -6,7 +6,7 @@ import { listAddedReplicas, sumBytesToCopy, previewMoves } from "../preview";
 import { buildKafkaCall } from "../settings";
 import type { KafkaServer } from "../snapshot";
 import type { PartitionMove, PlacementBroker, PartitionPlacement } from "../board";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 import { buildElectionCall, buildElectionStep } from "./steps";
 import { buildRemoveThrottlesCall, buildSetThrottlesCall, buildThrottles } from "./throttles";
 
@@ -51,8 +51,8 @@ export function buildReassignmentPlan(
       { ...buildElectionStep(by, null), undo: { kind: "needless", reason: createMessage("kafka/no-undo.elected-anew") } },
     ],
     warnings: previewMoves(moves, partitions, places, copyBytesPerSecond),
-    assumptions: [holds.placed(toPlacementParams(moves)), holds.noThrottle()],
-    goal: [holds.placed(toPlacementParams(toTargetPlacements(moves))), holds.noThrottle(), holds.preferredLead()],
+    assumptions: [conditions.placed(toPlacementParams(moves)), conditions.noThrottle()],
+    goal: [conditions.placed(toPlacementParams(toTargetPlacements(moves))), conditions.noThrottle(), conditions.preferredLead()],
   };
 }
 
@@ -63,7 +63,7 @@ function buildReassignCall(by: KafkaServer, partitions: readonly Assignment[]): 
   const topics = new Map<string, { partitionIndex: number; replicas: Assignment["replicas"] }[]>();
   for (const { topic, index, replicas } of partitions)
     topics.set(topic, [...(topics.get(topic) ?? []), { partitionIndex: index, replicas }]);
-  return buildKafkaCall(by.site, {
+  return buildKafkaCall(by.memberConfig, {
     request: "AlterPartitionReassignments",
     body: {
       timeoutMs: requestTimeoutMs,
@@ -87,8 +87,8 @@ function buildMoveStep(by: KafkaServer, batch: readonly PartitionMove[]): Step &
     effect: buildReassignCall(by, toTargetPlacements(batch)),
     changes: true,
     deadlineMs: requestTimeoutMs,
-    preconditions: [holds.placed(toPlacementParams(batch))],
-    postconditions: [holds.assigned(toPlacementParams(toTargetPlacements(batch)))],
+    preconditions: [conditions.placed(toPlacementParams(batch))],
+    postconditions: [conditions.assigned(toPlacementParams(toTargetPlacements(batch)))],
     undo: {
       kind: "by",
       title: createMessage("kafka/step.move-back", { count }),
@@ -96,8 +96,8 @@ function buildMoveStep(by: KafkaServer, batch: readonly PartitionMove[]): Step &
       effect: { kind: "calls", calls: [buildReassignCall(by, cancelled), buildReassignCall(by, batch)] },
       deadlineMs: copyTimeoutMs,
       // Check the former brokers first, because a rollback to a broker that is down would wait for the whole timeout.
-      preconditions: [holds.room(toPlacementParams(batch))],
-      postconditions: [holds.placed(toPlacementParams(batch))],
+      preconditions: [conditions.room(toPlacementParams(batch))],
+      postconditions: [conditions.placed(toPlacementParams(batch))],
     },
   };
 }
@@ -108,7 +108,7 @@ function buildMoveStep(by: KafkaServer, batch: readonly PartitionMove[]): Step &
 function buildReorderStep(by: KafkaServer, batch: readonly PartitionMove[]): Step {
   const { undo, ...step } = buildMoveStep(by, batch);
   const calls = [buildReassignCall(by, batch), buildElectionCall(by, null)] as const;
-  const postconditions = [...undo.postconditions, holds.preferredLead()];
+  const postconditions = [...undo.postconditions, conditions.preferredLead()];
   const title = createMessage("kafka/step.order", { count: batch.length });
   return { ...step, title, undo: { ...undo, effect: { kind: "calls", calls }, postconditions } };
 }
@@ -122,18 +122,18 @@ function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], comple
   return [
     {
       ...move,
-      preconditions: [...preconditions, holds.led(toPlacementParams(batch)), holds.room(toPlacementParams(toTargetPlacements(batch)))],
+      preconditions: [...preconditions, conditions.led(toPlacementParams(batch)), conditions.room(toPlacementParams(toTargetPlacements(batch)))],
       // Wait for this condition instead of failing, because a briefly lagging replica should not end the run.
       awaited: [complete],
     },
     {
       title: createMessage("kafka/step.await-copies", { count: batch.length }),
       node: by.node,
-      effect: buildKafkaCall(by.site, { request: "ListPartitionReassignments", body: { topics: null } }),
+      effect: buildKafkaCall(by.memberConfig, { request: "ListPartitionReassignments", body: { topics: null } }),
       changes: false,
       deadlineMs: copyTimeoutMs,
       preconditions: [],
-      postconditions: [holds.placed(toPlacementParams(toTargetPlacements(batch)))],
+      postconditions: [conditions.placed(toPlacementParams(toTargetPlacements(batch)))],
       undo: { kind: "needless", reason: createMessage("kafka/no-undo.awaited") },
     },
   ];
@@ -146,14 +146,14 @@ function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], comple
 function buildThrottleSteps(by: KafkaServer, copied: readonly PartitionMove[]): readonly [begin: Step, end: Step] {
   const throttles = buildThrottles(copied, copyBytesPerSecond);
   const settings = JSON.stringify(throttles);
-  const gone = holds.throttleGone({ settings });
+  const gone = conditions.throttleGone({ settings });
   const begin = {
     title: createMessage("kafka/step.throttle", { bytesPerSecond: copyBytesPerSecond }),
     node: by.node,
     effect: buildSetThrottlesCall(by, throttles),
     deadlineMs: requestTimeoutMs,
-    preconditions: [holds.noThrottle()],
-    postconditions: [holds.throttleSet({ settings })],
+    preconditions: [conditions.noThrottle()],
+    postconditions: [conditions.throttleSet({ settings })],
   };
   const lift = buildRemoveThrottlesCall(by, throttles);
   const end = {
@@ -168,7 +168,7 @@ function buildThrottleSteps(by: KafkaServer, copied: readonly PartitionMove[]): 
     ...end,
     title: createMessage("kafka/step.unthrottle-and-elect"),
     effect: { kind: "calls", calls: [lift, buildElectionCall(by, null)] },
-    postconditions: [gone, holds.preferredLead()],
+    postconditions: [gone, conditions.preferredLead()],
   };
   return [
     { ...begin, changes: true, undo: { kind: "by", ...liftAndElect } },

@@ -4,7 +4,7 @@ import { emptyPlannedSteps } from "../../shared/member-process";
 import type { Throttle } from "../answers";
 import { findAdminBroker, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { groupThrottlesByBroker, listThrottles } from "../throttle";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { buildRemoveThrottlesCall, buildSetThrottlesCall } from "./throttles";
 
 /** The only target: all brokers and topics. */
@@ -40,15 +40,15 @@ export const removeThrottle: RecoveryAction<KafkaSnapshot> = {
     return {
       steps: groupThrottlesByBroker(snapshot, throttles, adminBroker).map(([by, own]) => buildRemoveStep(by, own)),
       warnings: [],
-      assumptions: [holds.throttleSet({ settings: JSON.stringify(throttles) })],
-      goal: [holds.noThrottle()],
+      assumptions: [conditions.throttleSet({ settings: JSON.stringify(throttles) })],
+      goal: [conditions.noThrottle()],
     };
   },
 };
 
 function buildRemoveStep(by: KafkaServer, throttles: readonly Throttle[]): Step {
   const settings = JSON.stringify(throttles);
-  const [set, gone] = [holds.throttleSet({ settings }), holds.throttleGone({ settings })];
+  const [set, gone] = [conditions.throttleSet({ settings }), conditions.throttleGone({ settings })];
   const { node, member } = by;
   return {
     title: createMessage("kafka/step.remove-throttle", { member }),

@@ -5,7 +5,7 @@ import { listFailedDirectories, listLostReplicas } from "../directories";
 import type { DirectoryOnDisk } from "../on-disk";
 import { findServer, findMissingReadingReason, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { formatShortList } from "../told";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { serverSteps } from "./steps";
 
 const formatTimeoutMs = 30_000;
@@ -42,7 +42,7 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
     ];
     if (objections.length > 0) return { ...emptyPlannedSteps, objections };
     const lost = listLostReplicas(snapshot, server) ?? [];
-    const works = holds.directoriesWork(member);
+    const works = conditions.directoriesWork(member);
     return {
       steps: [
         ...onDisk.value
@@ -52,8 +52,8 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
           ),
         ...serverSteps.restart(
           server,
-          [holds.writesWithout(member), holds.majorityWithout(member)],
-          [holds.serves(member), works],
+          [conditions.writesWithout(member), conditions.majorityWithout(member)],
+          [conditions.serves(member), works],
         ),
       ],
       warnings: [
@@ -63,7 +63,7 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
         createMessage("kafka/warning.leaders-move", { member }),
       ],
       assumptions: listRoleAssumptions("kafka", snapshot.servers),
-      goal: [holds.serves(member), works],
+      goal: [conditions.serves(member), works],
     };
   },
 };
@@ -95,12 +95,12 @@ function checkDirectoryUsable({ member, nodeId }: KafkaServer, clusterId: string
 }
 
 /** Builds a step that tests writing to the directory, to avoid a pointless restart if the disk is still broken. */
-function buildWriteTestStep({ member, node, site }: KafkaServer, path: string): Step {
+function buildWriteTestStep({ member, node, memberConfig }: KafkaServer, path: string): Step {
   const script = ': >"$1/.evenkeel-tries" && rm "$1/.evenkeel-tries"';
   return {
     title: createMessage("kafka/step.try-directory", { member, path }),
     node,
-    effect: { kind: "run", command: { argv: ["/bin/sh", "-c", script, "sh", path], runAs: site.settings.account } },
+    effect: { kind: "run", command: { argv: ["/bin/sh", "-c", script, "sh", path], runAs: memberConfig.settings.account } },
     changes: false,
     deadlineMs: formatTimeoutMs,
     preconditions: [],
@@ -113,7 +113,7 @@ function buildWriteTestStep({ member, node, site }: KafkaServer, path: string): 
  * Builds a step that writes `meta.properties` as Kafka's storage tool would, without starting a JVM. The broker adds
  * the directory ID at startup. The file is written atomically, because a partial file prevents startup.
  */
-function buildFormatStep({ member, node, site, nodeId }: KafkaServer, path: string, clusterId: string): Step {
+function buildFormatStep({ member, node, memberConfig, nodeId }: KafkaServer, path: string, clusterId: string): Step {
   const script =
     'f=$1/meta.properties && printf "version=1\\ncluster.id=%s\\nnode.id=%s\\n" "$2" "$3" >"$f.tmp" && mv -n "$f.tmp" "$f"';
   return {
@@ -121,12 +121,12 @@ function buildFormatStep({ member, node, site, nodeId }: KafkaServer, path: stri
     node,
     effect: {
       kind: "run",
-      command: { argv: ["/bin/sh", "-c", script, "sh", path, clusterId, String(nodeId)], runAs: site.settings.account },
+      command: { argv: ["/bin/sh", "-c", script, "sh", path, clusterId, String(nodeId)], runAs: memberConfig.settings.account },
     },
     changes: true,
     deadlineMs: formatTimeoutMs,
-    preconditions: [holds.emptyDirectory({ member, path })],
-    postconditions: [holds.formatted({ member, path, clusterId })],
+    preconditions: [conditions.emptyDirectory({ member, path })],
+    postconditions: [conditions.formatted({ member, path, clusterId })],
     undo: { kind: "needless", reason: createMessage("kafka/no-undo.formatted") },
   };
 }

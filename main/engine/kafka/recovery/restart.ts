@@ -3,7 +3,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { listControlBlockers, isUnknownState, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { findServer, type KafkaSnapshot, type KafkaServer, isControllerConfirmed } from "../snapshot";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { serverSteps } from "./steps";
 
 /**
@@ -28,10 +28,10 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
     if (server === null) return emptyPlannedSteps;
     // Without an active controller, a started server can only wait for the others, so require only that it runs.
     const recoveredCondition =
-      snapshot.quorum === null && !isControllerConfirmed(snapshot) ? holds.runs(target) : holds.serves(target);
-    const isDown = server.standing.kind === "stopped" || server.standing.kind === "hung";
+      snapshot.quorum === null && !isControllerConfirmed(snapshot) ? conditions.runs(target) : conditions.serves(target);
+    const isDown = server.memberState.kind === "stopped" || server.memberState.kind === "hung";
     return {
-      steps: serverSteps.restart(server, isDown ? [] : [holds.writesWithout(target), holds.majorityWithout(target)], [
+      steps: serverSteps.restart(server, isDown ? [] : [conditions.writesWithout(target), conditions.majorityWithout(target)], [
         recoveredCondition,
       ]),
       warnings: isDown ? [] : [createMessage("kafka/warning.leaders-move", { member: target })],
@@ -45,15 +45,15 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
  * Returns true for a controller while the quorum is lost. Controllers are listed first because the first target is the
  * one suggested, and starting a broker would not restore the quorum.
  */
-function isNeededForQuorum({ quorum }: KafkaSnapshot, { site }: KafkaServer): boolean {
-  return quorum === null && site.settings.controllerPort !== 0;
+function isNeededForQuorum({ quorum }: KafkaSnapshot, { memberConfig }: KafkaServer): boolean {
+  return quorum === null && memberConfig.settings.controllerPort !== 0;
 }
 
 function listBlockers(snapshot: KafkaSnapshot, server: KafkaServer): readonly Message[] {
-  const { member, standing } = server;
+  const { member, memberState } = server;
   const always = listControlBlockers("kafka", server);
-  if (isUnknownState(standing)) return [...always, createMessage("kafka/not-read", { member })];
-  if (standing.kind === "stopped" || standing.kind === "hung") return always;
+  if (isUnknownState(memberState)) return [...always, createMessage("kafka/not-read", { member })];
+  if (memberState.kind === "stopped" || memberState.kind === "hung") return always;
   const risks = [checks.writesWithout(snapshot, { member }), checks.majorityWithout(snapshot, { member })];
   return [...always, ...risks.filter((one) => one !== null)];
 }

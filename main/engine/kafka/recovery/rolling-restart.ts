@@ -4,7 +4,7 @@ import { listControlBlockers, isUnknownState, listRoleAssumptions, emptyPlannedS
 import { groupMembersByRack, toMemberListParams, tagMemberSteps } from "../../shared/one-after-the-other";
 import { listControllers, findAdminBroker, listUnmonitoredServerNames, type KafkaSnapshot, type KafkaServer, usesZooKeeper } from "../snapshot";
 import { formatShortList } from "../told";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { buildElectionStep, rollingRestartSteps } from "./steps";
 
 /** The only target: all brokers and controllers. */
@@ -27,7 +27,7 @@ export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
       ...(lacking === null ? [] : [lacking]),
       ...snapshot.servers.flatMap((server) => [
         ...listControlBlockers("kafka", server),
-        ...(isUnknownState(server.standing) ? [createMessage("kafka/not-read", { member: server.member })] : []),
+        ...(isUnknownState(server.memberState) ? [createMessage("kafka/not-read", { member: server.member })] : []),
         ...listStopBlockers(snapshot, server.member),
       ]),
     ];
@@ -76,23 +76,23 @@ function buildPlan(snapshot: KafkaSnapshot, batches: readonly (readonly KafkaSer
     warnings: [...leftOut, createMessage(elects ? "kafka/warning.each-moves" : "kafka/warning.elect-afterwards")],
     assumptions: listRoleAssumptions("kafka", snapshot.servers),
     goal: [
-      holds.noneLacking(),
-      ...snapshot.servers.map(({ member }) => holds.serves(member)),
-      ...(elects ? [holds.preferredLead()] : []),
+      conditions.noneLacking(),
+      ...snapshot.servers.map(({ member }) => conditions.serves(member)),
+      ...(elects ? [conditions.preferredLead()] : []),
     ],
   };
 }
 
 function buildBatchSteps(batch: readonly KafkaServer[], batchAt: number): readonly Step[] {
-  const allBack = [...batch.map(({ member }) => holds.serves(member)), holds.noneLacking()];
+  const allBack = [...batch.map(({ member }) => conditions.serves(member)), conditions.noneLacking()];
   return batch.flatMap((server, at) => {
     const { member } = server;
     const isSafe =
       batch.length > 1
-        ? [holds.rackSpared(toMemberListParams(batch)), ...batch.slice(0, at).map((one) => holds.runs(one.member))]
-        : [holds.noneLacking(), holds.majorityWithout(member), holds.writesWithout(member)];
+        ? [conditions.rackSpared(toMemberListParams(batch)), ...batch.slice(0, at).map((one) => conditions.runs(one.member))]
+        : [conditions.noneLacking(), conditions.majorityWithout(member), conditions.writesWithout(member)];
     // Also wait for the very first server to serve, so that a startup problem does not spread to other servers.
-    const postconditions = server === batch.at(-1) || batchAt + at === 0 ? allBack : [holds.runs(member)];
+    const postconditions = server === batch.at(-1) || batchAt + at === 0 ? allBack : [conditions.runs(member)];
     return tagMemberSteps(member, [rollingRestartSteps.stop(server, isSafe), rollingRestartSteps.start(server, postconditions)]);
   });
 }

@@ -5,16 +5,16 @@ import { createProcessSteps } from "../../shared/member-process";
 import type { Partition } from "../answers";
 import { buildKafkaCall } from "../settings";
 import type { KafkaServer } from "../snapshot";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 
 /** The stop and start steps for one server. The start timeout allows for log recovery after an unclean shutdown. */
-export const serverSteps = createProcessSteps("kafka", holds, { stopMs: 150_000, startMs: 180_000 });
+export const serverSteps = createProcessSteps("kafka", conditions, { stopMs: 150_000, startMs: 180_000 });
 
 /**
  * The stop and start steps for rolling restarts. The start timeout is long because the broker must catch up on all its
  * replicas before the next server is stopped.
  */
-export const rollingRestartSteps = createProcessSteps("kafka", holds, { stopMs: 150_000, startMs: 1_800_000 });
+export const rollingRestartSteps = createProcessSteps("kafka", conditions, { stopMs: 150_000, startMs: 1_800_000 });
 
 export const electionTimeoutMs = 30_000;
 const electionTypes = { preferred: 0, unclean: 1 };
@@ -22,12 +22,12 @@ const electionTypes = { preferred: 0, unclean: 1 };
 type ElectionTargets = readonly Pick<Partition, "topic" | "index">[] | null;
 
 /** Builds an `ElectLeaders` request for the partitions in `of`, or for all partitions if `of` is null. */
-export function buildElectionCall({ site }: KafkaServer, of: ElectionTargets, election: keyof typeof electionTypes = "preferred"): KafkaCall {
+export function buildElectionCall({ memberConfig }: KafkaServer, of: ElectionTargets, election: keyof typeof electionTypes = "preferred"): KafkaCall {
   const wanted = new Map<string, number[]>();
   for (const { topic, index } of of ?? []) wanted.set(topic, [...(wanted.get(topic) ?? []), index]);
   const topicPartitions = of === null ? null : [...wanted].map(([topic, partitions]) => ({ topic, partitions }));
   const body = { electionType: electionTypes[election], topicPartitions, timeoutMs: electionTimeoutMs };
-  return buildKafkaCall(site, { request: "ElectLeaders", body });
+  return buildKafkaCall(memberConfig, { request: "ElectLeaders", body });
 }
 
 export function buildElectionStep(by: KafkaServer, of: ElectionTargets): Step {
@@ -38,7 +38,7 @@ export function buildElectionStep(by: KafkaServer, of: ElectionTargets): Step {
     changes: true,
     deadlineMs: electionTimeoutMs,
     preconditions: [],
-    postconditions: [holds.preferredLead()],
+    postconditions: [conditions.preferredLead()],
     undo: { kind: "none", reason: createMessage("kafka/no-undo.elected") },
   };
 }

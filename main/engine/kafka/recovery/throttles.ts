@@ -46,7 +46,7 @@ function buildAlterConfigsCall(by: KafkaServer, throttles: readonly Throttle[], 
     resource.configs.push(change(throttle));
     resources.set(key, resource);
   }
-  return buildKafkaCall(by.site, {
+  return buildKafkaCall(by.memberConfig, {
     request: "IncrementalAlterConfigs",
     body: { resources: [...resources.values()], validateOnly: false },
   });

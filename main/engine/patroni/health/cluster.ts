@@ -27,7 +27,7 @@ export const clusterRules: readonly PatroniHealthRule[] = [
         };
   }),
   createClusterRule("patroni/Paused", "watch", (snapshot) => {
-    const reporting = listRespondingMembers(snapshot).filter(({ standing }) => standing.status.isPaused);
+    const reporting = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.status.isPaused);
     if (reporting.length === 0) return null;
     return { facts: { members: joinMemberNames(reporting) }, evidence: listEvidenceIds(reporting, "status") };
   }),
@@ -51,7 +51,7 @@ export const clusterRules: readonly PatroniHealthRule[] = [
     return { facts: { leader: leader.member, has, wanted }, evidence: listEvidenceIds([leader], "cluster", "settings") };
   }),
   createClusterRule("patroni/FailsafeActive", "degraded", (snapshot) => {
-    const reporting = listRespondingMembers(snapshot).filter(({ standing }) => standing.status.isFailsafeActive);
+    const reporting = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.status.isFailsafeActive);
     return reporting.length === 0 ? null : { facts: { members: joinMemberNames(reporting) }, evidence: listEvidenceIds(reporting, "status") };
   }),
   {
@@ -62,12 +62,12 @@ export const clusterRules: readonly PatroniHealthRule[] = [
       if (lost === 0 || isLost) return [];
       return snapshot.members
         .filter((member) => hasValidDcsCheck(member) && isDcsDown(member.store))
-        .map(({ member, site, store }) => ({
+        .map(({ member, memberConfig, store }) => ({
           subject: { kind: "member", member },
           facts: {
             member,
-            kind: site.settings.storeKind,
-            store: `${site.settings.storeHost}:${site.settings.storePort}`,
+            kind: memberConfig.settings.storeKind,
+            store: `${memberConfig.settings.storeHost}:${memberConfig.settings.storePort}`,
           },
           evidence: [store.evidence.id],
         }));
@@ -121,9 +121,9 @@ export const clusterRules: readonly PatroniHealthRule[] = [
   createMemberRule("patroni/KeepsRestarting", "degraded", (member) => (member.keepsRestarting ? { of: "liveness" } : null)),
   createClusterRule("patroni/VersionsDiffer", "watch", (snapshot) => {
     const reporting = listRespondingMembers(snapshot);
-    if (new Set(reporting.map(({ standing }) => standing.status.version)).size < 2) return null;
+    if (new Set(reporting.map(({ memberState }) => memberState.status.version)).size < 2) return null;
     return {
-      facts: { members: reporting.map(({ member, standing }) => `${member}: ${standing.status.version}`).join(", ") },
+      facts: { members: reporting.map(({ member, memberState }) => `${member}: ${memberState.status.version}`).join(", ") },
     };
   }),
 ];

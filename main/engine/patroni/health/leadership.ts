@@ -34,7 +34,7 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
       const { asked, isLost } = assessDcs(snapshot);
       if (!isLost) return null;
       const isFailsafe = snapshot.settings?.isFailsafe === true;
-      const kind = snapshot.members.find(({ site }) => site.settings.storeKind !== "")?.site.settings.storeKind ?? "";
+      const kind = snapshot.members.find(({ memberConfig }) => memberConfig.settings.storeKind !== "")?.memberConfig.settings.storeKind ?? "";
       return {
         facts: {
           kind,
@@ -87,7 +87,7 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
     (snapshot) => {
       if (
         listWritableMembers(snapshot).length > 0 ||
-        listRespondingMembers(snapshot).some(({ standing }) => standing.kind === "standby-leader")
+        listRespondingMembers(snapshot).some(({ memberState }) => memberState.kind === "standby-leader")
       )
         return null;
       const named = listReportedLeaders(snapshot).filter((name) => name !== null);
@@ -112,7 +112,7 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
     const leader = findStandbyLeader(snapshot);
     const receives = leader === null ? true : isReceivingWal(leader);
     if (leader === null || receives === true) return null;
-    const { replayedAt, replicationState } = leader.standing.status;
+    const { replayedAt, replicationState } = leader.memberState.status;
     const facts = {
       leader: leader.member,
       since: replayedAt === null ? "patroni/unfed.no-change" : "patroni/unfed.since",
@@ -128,8 +128,8 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
   createMemberRule(
     "patroni/PrimaryUnguarded",
     "critical",
-    ({ takesWrites, standing, postmaster }) =>
-      takesWrites === true && (standing.kind === "stopped" || standing.kind === "hung")
+    ({ takesWrites, memberState, postmaster }) =>
+      takesWrites === true && (memberState.kind === "stopped" || memberState.kind === "hung")
         ? {
             facts: {
               pid: postmaster.kind === "value" && postmaster.value.kind === "running" ? postmaster.value.pid : 0,

@@ -29,30 +29,30 @@ function buildPartialReadFinding(member: string, evidence: EvidenceId, reason: M
 }
 
 /** Returns whether the member replays WAL from another server, as replicas and standby leaders do. */
-function isReplayingWal(standing: PatroniMemberState): standing is Extract<PatroniMemberState, { readonly status: MemberStatus }> {
-  return standing.kind === "replica" || standing.kind === "standby-leader";
+function isReplayingWal(memberState: PatroniMemberState): memberState is Extract<PatroniMemberState, { readonly status: MemberStatus }> {
+  return memberState.kind === "replica" || memberState.kind === "standby-leader";
 }
 
 /** Health rules for individual members: whether each is running, could be read, and is replicating from the leader. */
 export const memberRules: readonly PatroniHealthRule[] = [
-  createMemberRule("patroni/PatroniStopped", "degraded", ({ standing }) =>
-    standing.kind === "stopped" ? { of: "liveness" } : null,
+  createMemberRule("patroni/PatroniStopped", "degraded", ({ memberState }) =>
+    memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  createMemberRule("patroni/PatroniHung", "degraded", ({ standing }) =>
-    standing.kind === "hung" ? { facts: { pid: standing.pid }, of: "liveness" } : null,
+  createMemberRule("patroni/PatroniHung", "degraded", ({ memberState }) =>
+    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
   ),
   {
     code: "patroni/MemberNotRead",
     level: "unknown",
     find: ({ members }) =>
-      members.flatMap(({ member, standing, status }): readonly UnconfirmedDetection[] =>
-        isUnknownState(standing) && "reason" in standing
+      members.flatMap(({ member, memberState, status }): readonly UnconfirmedDetection[] =>
+        isUnknownState(memberState) && "reason" in memberState
           ? [
               {
                 subject: { kind: "member", member },
                 facts: { member },
                 evidence: [status.evidence.id],
-                cannotTell: standing.reason,
+                cannotTell: memberState.reason,
               },
             ]
           : [],
@@ -74,8 +74,8 @@ export const memberRules: readonly PatroniHealthRule[] = [
       ]),
   },
   createMemberRule("patroni/ServerNotRunning", "degraded", (member) =>
-    member.standing.kind === "serverless" && !isBeingCreated(member)
-      ? { facts: { state: member.standing.status.state } }
+    member.memberState.kind === "serverless" && !isBeingCreated(member)
+      ? { facts: { state: member.memberState.status.state } }
       : null,
   ),
   createMemberRule("patroni/ReplicaBeingCreated", "watch", (member) => (isBeingCreated(member) ? {} : null)),
@@ -88,16 +88,16 @@ export const memberRules: readonly PatroniHealthRule[] = [
         member.listed?.timeline ?? getTimeline(member),
         leader === null ? null : getTimeline(leader),
       ];
-      if (leader === null || member.standing.kind !== "replica" || own === null || wanted === null || own === wanted)
+      if (leader === null || member.memberState.kind !== "replica" || own === null || wanted === null || own === wanted)
         return null;
-      const { state } = member.standing.status;
+      const { state } = member.memberState.status;
       return { facts: { timeline: own, leader: leader.member, leaderTimeline: wanted, state }, of: "cluster" };
     },
     ["patroni/NotStreaming", "patroni/ReplicaLagging"],
   ),
   createMemberRule("patroni/NotStreaming", "degraded", (member, snapshot) => {
     const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
-    if (leader === null || member.standing.kind !== "replica" || isStreaming(snapshot, member)) return null;
+    if (leader === null || member.memberState.kind !== "replica" || isStreaming(snapshot, member)) return null;
     if (mayStreamFromUnreachable(snapshot, member)) return null;
     // A member tagged nostream deliberately fetches WAL from the archive (Patroni 3.3 and newer).
     if (member.listed?.tags.includes("nostream") === true) return null;
@@ -112,14 +112,14 @@ export const memberRules: readonly PatroniHealthRule[] = [
   createMemberRule(
     "patroni/ReplayPaused",
     "degraded",
-    ({ standing }) =>
-      isReplayingWal(standing) && standing.status.isReplayPaused
-        ? { facts: { bytes: getReplayLagBytes(standing.status) ?? 0, next: "patroni/replay.resume" } }
+    ({ memberState }) =>
+      isReplayingWal(memberState) && memberState.status.isReplayPaused
+        ? { facts: { bytes: getReplayLagBytes(memberState.status) ?? 0, next: "patroni/replay.resume" } }
         : null,
     ["patroni/ReplayBehind"],
   ),
-  createMemberRule("patroni/ReplayBehind", "watch", ({ standing }, { settings }) => {
-    const bytes = isReplayingWal(standing) ? getReplayLagBytes(standing.status) : null;
+  createMemberRule("patroni/ReplayBehind", "watch", ({ memberState }, { settings }) => {
+    const bytes = isReplayingWal(memberState) ? getReplayLagBytes(memberState.status) : null;
     if (bytes === null || settings === null || bytes <= settings.allowedLagBytes) return null;
     return { facts: { notReplayedBytes: bytes }, level: bytes >= lagDegradedBytes ? "degraded" : "watch" };
   }),

@@ -3,7 +3,7 @@ import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { findPausedReplayBlocker, isSynchronous, listSynchronousStandbys, mayMissQuorumCommits } from "../candidates";
 import { findMember, toInventoryName, listPossiblyWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, holds, listTopologyConditions, checkMostAdvanced, checkNoLeader, listPauseWarnings, listDcsBlockers } from "./judges";
+import { listRestApiBlockers, conditions, listTopologyConditions, checkMostAdvanced, checkNoLeader, listPauseWarnings, listDcsBlockers } from "./judges";
 import { buildFailoverStep } from "./steps";
 
 /**
@@ -23,7 +23,7 @@ export const failoverAction: RecoveryAction<PatroniSnapshot> = {
   },
   targets: (snapshot) =>
     snapshot.members
-      .filter(({ standing }) => standing.kind === "replica")
+      .filter(({ memberState }) => memberState.kind === "replica")
       .map((target) => {
         const reason = checkMostAdvanced(snapshot, target);
         const pauseBlocker = findPausedReplayBlocker(target);
@@ -54,10 +54,10 @@ export const failoverAction: RecoveryAction<PatroniSnapshot> = {
       ],
       assumptions: listTopologyConditions(snapshot),
       goal: [
-        holds.leads(target.member),
+        conditions.leads(target.member),
         ...snapshot.members
           .filter(({ member }) => member !== target.member)
-          .map(({ member }) => holds.takesNoWrites(member)),
+          .map(({ member }) => conditions.takesNoWrites(member)),
       ],
     };
   },
@@ -71,7 +71,7 @@ function listSynchronousBlockers(snapshot: PatroniSnapshot, target: PatroniMembe
   if (snapshot.settings?.isSynchronous !== true || isSynchronous(target)) return [];
   const better = listSynchronousStandbys(snapshot).find(({ name }) => {
     const monitoredMember = snapshot.members.find((member) => member.name === name);
-    return monitoredMember === undefined || monitoredMember.standing.kind === "replica";
+    return monitoredMember === undefined || monitoredMember.memberState.kind === "replica";
   });
   return better === undefined
     ? []

@@ -5,7 +5,7 @@ import { findContainer } from "../../shared/control/container";
 import { createKillEffect } from "../../shared/service";
 import { parseServiceControl } from "../../shared/service-control";
 import { findMember, getPostmasterPid, getTimeline, listWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { markIrreversible, patroniProcessSteps } from "./steps";
 
 const killTimeoutMs = 30_000;
@@ -24,7 +24,7 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
   objections: (snapshot) => (listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")]),
   targets: (snapshot) =>
     listWritableMembers(snapshot)
-      .filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung")
+      .filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung")
       .map((target) => ({ target: target.member, objections: listTargetBlockers(snapshot, target) })),
 
   plan: (snapshot, member) => {
@@ -40,8 +40,8 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
       // unit.
       steps: [kill, ...buildKillPatroniSteps(target)],
       warnings: [createMessage("patroni/warning.fenced", { member, leader }), ...risks],
-      assumptions: [...kill.preconditions, holds.takesWrites(leader)],
-      goal: [holds.leads(leader), holds.takesNoWrites(member), holds.stopped(member)],
+      assumptions: [...kill.preconditions, conditions.takesWrites(leader)],
+      goal: [conditions.leads(leader), conditions.takesNoWrites(member), conditions.stopped(member)],
     };
   },
 };
@@ -69,21 +69,21 @@ function listFencingRisks({ members }: PatroniSnapshot, target: PatroniMember, l
   ];
 }
 
-function buildKillServerStep({ member, node, site, standing }: PatroniMember, pid: number): Step {
+function buildKillServerStep({ member, node, memberConfig, memberState }: PatroniMember, pid: number): Step {
   // A container's user need not exist on the host.
-  const isInContainer = findContainer(parseServiceControl(site.settings.control)) !== null;
+  const isInContainer = findContainer(parseServiceControl(memberConfig.settings.control)) !== null;
   return {
     title: createMessage("patroni/step.killServer", { member, pid }),
     node,
-    effect: createKillEffect(null, isInContainer ? "root" : site.settings.account, pid),
+    effect: createKillEffect(null, isInContainer ? "root" : memberConfig.settings.account, pid),
     changes: true,
     deadlineMs: killTimeoutMs,
     preconditions: [
-      holds.standing({ member, standing: `patroni/role.${standing.kind}` }),
-      holds.writesAs({ member, pid }),
-      holds.replaced(member),
+      conditions.standing({ member, standing: `patroni/role.${memberState.kind}` }),
+      conditions.writesAs({ member, pid }),
+      conditions.replaced(member),
     ],
-    postconditions: [holds.takesNoWrites(member)],
+    postconditions: [conditions.takesNoWrites(member)],
     undo: markIrreversible("patroni/no-undo.fenced", member),
   };
 }

@@ -26,7 +26,7 @@ import {
 
 /** The preconditions and postconditions used by Patroni recovery plans. */
 export const {
-  holds,
+  conditions,
   checks,
   judges: patroniConditionChecks,
 } = defineConditions<PatroniSnapshot>("patroni")({
@@ -132,7 +132,7 @@ function formatWritableMembers(now: PatroniSnapshot): string {
 export function checkNoLeader(now: PatroniSnapshot): Message | null {
   if (listWritableMembers(now).length > 0) return createMessage("patroni/somebody-takes-writes", { members: formatWritableMembers(now) });
   const named = listReportedLeaders(now).filter((name) => name !== null);
-  const isUnlocked = listRespondingMembers(now).length > 0 && listRespondingMembers(now).every(({ standing }) => standing.status.isUnlocked);
+  const isUnlocked = listRespondingMembers(now).length > 0 && listRespondingMembers(now).every(({ memberState }) => memberState.status.isUnlocked);
   return named.length === 0 && isUnlocked
     ? null
     : createMessage("patroni/leader-is-named", { leader: named.map((name) => toInventoryName(now, name)).join(", ") });
@@ -142,7 +142,7 @@ export function checkFollowsLeader(now: PatroniSnapshot, member: string): Messag
   const target = findMember(now, member);
   const leader = findSoleLeader(now);
   if (leader === null) return createMessage("patroni/no-sole-leader");
-  if (target?.standing.kind !== "replica") return createMessage("patroni/is-not-replica", { member });
+  if (target?.memberState.kind !== "replica") return createMessage("patroni/is-not-replica", { member });
   if (!isStreaming(now, target)) return createMessage("patroni/does-not-stream", { member, leader: leader.member });
   const [timeline, wanted] = [getTimeline(target), getTimeline(leader)];
   const listed = target.listed?.timeline ?? timeline;
@@ -224,16 +224,16 @@ export function listTopologyConditions(snapshot: PatroniSnapshot): readonly Cond
   const timeline = leader === null ? null : getTimeline(leader);
   return [
     ...listRoleAssumptions("patroni", snapshot.members),
-    ...(leader === null ? [] : [holds.leads(leader.member)]),
-    ...(leader === null || timeline === null ? [] : [holds.timeline({ member: leader.member, timeline })]),
+    ...(leader === null ? [] : [conditions.leads(leader.member)]),
+    ...(leader === null || timeline === null ? [] : [conditions.timeline({ member: leader.member, timeline })]),
   ];
 }
 
 /** Lists the reasons why the member's REST API would not accept a change. */
-export function listRestApiBlockers({ site, member, status }: PatroniMember): readonly Message[] {
+export function listRestApiBlockers({ memberConfig, member, status }: PatroniMember): readonly Message[] {
   return [
     ...(status.kind === "value" ? [] : [createMessage("patroni/does-not-answer", { member })]),
-    ...(site.settings.changesNeedLogin && !site.settings.restUser
+    ...(memberConfig.settings.changesNeedLogin && !memberConfig.settings.restUser
       ? [createMessage("patroni/changes-need-login", { member })]
       : []),
   ];

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listRespondingMembers, findSoleLeader, listWritableMembers, type RespondingMember, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, holds, listTopologyConditions, listDcsBlockers } from "./judges";
+import { listRestApiBlockers, conditions, listTopologyConditions, listDcsBlockers } from "./judges";
 import { buildPauseStep } from "./steps";
 
 /** Puts Patroni in maintenance mode. No member is promoted or demoted until Patroni is resumed. */
@@ -31,12 +31,12 @@ function createPauseAction(action: string, paused: boolean): Omit<RecoveryAction
     },
     targets: (snapshot) => {
       const apiMember = chooseApiMember(snapshot);
-      return apiMember === null ? [] : [{ target: apiMember.site.settings.scope, objections: [] }];
+      return apiMember === null ? [] : [{ target: apiMember.memberConfig.settings.scope, objections: [] }];
     },
     plan: (snapshot) => {
       const apiMember = chooseApiMember(snapshot);
       if (apiMember === null) return emptyPlannedSteps;
-      const after = paused ? holds.paused() : holds.notPaused();
+      const after = paused ? conditions.paused() : conditions.notPaused();
       return {
         steps: [buildPauseStep(apiMember, paused)],
         warnings: paused ? [createMessage("patroni/warning.no-failover")] : listResumeWarnings(snapshot),

@@ -3,7 +3,7 @@ import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listRespondingMembers, findSoleLeader, type RespondingMember, type PatroniSnapshot } from "../snapshot";
 import { listFailoverCandidates, listCloneBlockers } from "../candidates";
-import { listRestApiBlockers, listReplicaCreationBlockers, holds, listTopologyConditions, listDcsBlockers, listSynchronousWarnings } from "./judges";
+import { listRestApiBlockers, listReplicaCreationBlockers, conditions, listTopologyConditions, listDcsBlockers, listSynchronousWarnings } from "./judges";
 import { buildReinitializeStep } from "./steps";
 
 /**
@@ -24,7 +24,7 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
   },
   targets: (snapshot) =>
     listRespondingMembers(snapshot)
-      .filter(({ standing }) => standing.kind === "replica" || standing.kind === "serverless")
+      .filter(({ memberState }) => memberState.kind === "replica" || memberState.kind === "serverless")
       .map((target) => ({ target: target.member, objections: listTargetBlockers(target) })),
 
   plan: (snapshot, targetName) => {
@@ -40,7 +40,7 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
         ...(isLastCandidate ? [createMessage("patroni/warning.no-candidate-meanwhile", { leader: leader.member })] : []),
       ],
       assumptions: listTopologyConditions(snapshot),
-      goal: [holds.leads(leader.member), holds.follows(targetName)],
+      goal: [conditions.leads(leader.member), conditions.follows(targetName)],
     };
   },
 };

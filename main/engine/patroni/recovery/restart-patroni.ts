@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../engine";
 import { listControlBlockers, emptyPlannedSteps } from "../../shared/member-process";
 import { isPaused, findMember, findSoleLeader, listWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { checkOtherLeaderWritable, listReplicaCreationBlockers, holds, listTopologyConditions, listDcsBlockers, listSynchronousWarnings } from "./judges";
+import { checkOtherLeaderWritable, listReplicaCreationBlockers, conditions, listTopologyConditions, listDcsBlockers, listSynchronousWarnings } from "./judges";
 import { patroniProcessSteps } from "./steps";
 
 /** Starts a stopped Patroni, kills and starts a hung one, or restarts Patroni on a replica. */
@@ -20,20 +20,20 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
   plan: (snapshot, targetName) => {
     const target = findMember(snapshot, targetName);
     if (target === null) return emptyPlannedSteps;
-    const { standing, member } = target;
+    const { memberState, member } = target;
     const leader = findSoleLeader(snapshot);
-    const isRunning = standing.kind !== "stopped" && standing.kind !== "hung";
+    const isRunning = memberState.kind !== "stopped" && memberState.kind !== "hung";
     // A member that was down may have diverged, which Patroni 3.0 does not always detect. Divergence has its own
     // finding and recovery.
     const mayHaveDiverged = leader !== null && !isRunning;
     const goalConditions: readonly Condition[] =
       leader === null
-        ? [holds.answers(member)]
+        ? [conditions.answers(member)]
         : isRunning
-          ? [holds.follows(member)]
-          : [holds.answers(member), ...(leader.member === member ? [] : [holds.takesNoWrites(member)])];
+          ? [conditions.follows(member)]
+          : [conditions.answers(member), ...(leader.member === member ? [] : [conditions.takesNoWrites(member)])];
     return {
-      steps: patroniProcessSteps.restart(target, leader === null ? [] : [holds.leads(leader.member)], [holds.answers(member)]),
+      steps: patroniProcessSteps.restart(target, leader === null ? [] : [conditions.leads(leader.member)], [conditions.answers(member)]),
       warnings: [
         // A paused Patroni leaves PostgreSQL running when it exits.
         ...(isRunning && !isPaused(snapshot)
@@ -60,7 +60,7 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
   objections: (snapshot) => (listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")]),
   targets: (snapshot) =>
     listWritableMembers(snapshot)
-      .filter(({ standing }) => standing.kind === "stopped" || standing.kind === "hung")
+      .filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung")
       .map((target) => {
         const reason = checkOtherLeaderWritable(snapshot, target.member);
         return {
@@ -73,33 +73,33 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
     const target = findMember(snapshot, targetName);
     const survivingPrimary = listWritableMembers(snapshot).find(({ member }) => member !== targetName);
     if (target === null || survivingPrimary === undefined) return emptyPlannedSteps;
-    const { standing } = target;
-    const safe = [holds.anotherTakesWrites(targetName)];
-    const hung = standing.kind === "hung" ? [patroniProcessSteps.endHung(target, standing.pid)] : [];
+    const { memberState } = target;
+    const safe = [conditions.anotherTakesWrites(targetName)];
+    const hung = memberState.kind === "hung" ? [patroniProcessSteps.endHung(target, memberState.pid)] : [];
     return {
       steps: [
         ...hung.map((end) => ({ ...end, preconditions: [...end.preconditions, ...safe] })),
-        patroniProcessSteps.start(target, [holds.takesNoWrites(targetName)]),
+        patroniProcessSteps.start(target, [conditions.takesNoWrites(targetName)]),
       ],
       warnings: [
         createMessage("patroni/warning.second-primary-loses", { member: targetName, leader: survivingPrimary.member }),
         createMessage("patroni/warning.may-not-follow", { member: targetName }),
       ],
-      assumptions: [...listTopologyConditions(snapshot), holds.takesWrites(targetName), ...safe],
-      goal: [holds.leads(survivingPrimary.member), holds.takesNoWrites(targetName)],
+      assumptions: [...listTopologyConditions(snapshot), conditions.takesWrites(targetName), ...safe],
+      goal: [conditions.leads(survivingPrimary.member), conditions.takesNoWrites(targetName)],
     };
   },
 };
 
 function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
-  const { member, standing, takesWrites } = target;
+  const { member, memberState, takesWrites } = target;
   const controlBlockers = listControlBlockers("patroni", target);
   // If a second primary's Patroni is restarted, the server is demoted and rewound and loses its unreplicated writes.
   const mayBeSecondPrimary = listWritableMembers(snapshot).some((writer) => writer !== target) && takesWrites !== false;
   const splitBrainBlockers = mayBeSecondPrimary
     ? [createMessage(takesWrites === true ? "patroni/two-primaries" : "patroni/may-take-writes", { member })]
     : [];
-  switch (standing.kind) {
+  switch (memberState.kind) {
     case "unseen":
     case "silent":
     case "refusing":

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listRespondingMembers, isPaused, findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, holds, listTopologyConditions, listShutdownWarnings, listDcsBlockers, listSynchronousWarnings } from "./judges";
+import { listRestApiBlockers, conditions, listTopologyConditions, listShutdownWarnings, listDcsBlockers, listSynchronousWarnings } from "./judges";
 import { buildRestartServerStep } from "./steps";
 
 /**
@@ -21,7 +21,7 @@ export const restartMember: RecoveryAction<PatroniSnapshot> = {
       target: target.member,
       objections: [
         ...listRestApiBlockers(target),
-        ...(target.standing.kind === "leader" || target.standing.kind === "replica"
+        ...(target.memberState.kind === "leader" || target.memberState.kind === "replica"
           ? []
           : [createMessage("patroni/is-not-replica", { member: target.member })]),
       ],
@@ -33,10 +33,10 @@ export const restartMember: RecoveryAction<PatroniSnapshot> = {
     if (leader === null || target === undefined) return emptyPlannedSteps;
     const isLeader = target.member === leader.member;
     const recoveredConditions = isLeader
-      ? [holds.leads(targetName)]
+      ? [conditions.leads(targetName)]
       : isStreaming(snapshot, target)
-        ? [holds.follows(targetName)]
-        : [holds.answers(targetName)];
+        ? [conditions.follows(targetName)]
+        : [conditions.answers(targetName)];
     return {
       steps: [buildRestartServerStep(target, recoveredConditions)],
       warnings: isLeader
@@ -49,7 +49,7 @@ export const restartMember: RecoveryAction<PatroniSnapshot> = {
           ]
         : listSynchronousWarnings(snapshot, target),
       assumptions: listTopologyConditions(snapshot),
-      goal: [...recoveredConditions, holds.leads(leader.member)],
+      goal: [...recoveredConditions, conditions.leads(leader.member)],
     };
   },
 };

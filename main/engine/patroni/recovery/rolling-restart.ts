@@ -2,7 +2,7 @@ import { listControlBlockers } from "../../shared/member-process";
 import { buildLeaderTurn, createRollingRecovery, buildRollingTurns } from "../../shared/one-after-the-other";
 import { isSynchronous } from "../candidates";
 import { findSoleLeader, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { restartPatroni } from "./restart-patroni";
 import { restartMember } from "./restart-server";
 import { patroniProcessSteps } from "./steps";
@@ -23,7 +23,7 @@ export const rollingRestart = createRollingRecovery<PatroniSnapshot>({
  */
 export const patroniRollingRestart = createRollingRecovery<PatroniSnapshot>({
   action: "patroni/rolling-restart-patroni",
-  between: { holds: holds.allFollow, check: checks.allFollow },
+  between: { holds: conditions.allFollow, check: checks.allFollow },
   turns: (snapshot) => {
     const [leader, replicas] = [findSoleLeader(snapshot), listReplicasToRestart(snapshot)];
     if (leader === null) return [];
@@ -42,7 +42,7 @@ export const patroniRollingRestart = createRollingRecovery<PatroniSnapshot>({
             awaited: step.preconditions,
             postconditions: [...step.postconditions, ...goal],
           })),
-          ...patroniProcessSteps.restart(leader, goal, [holds.follows(member)]),
+          ...patroniProcessSteps.restart(leader, goal, [conditions.follows(member)]),
         ],
       ),
     ];

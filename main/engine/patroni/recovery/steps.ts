@@ -3,7 +3,7 @@ import type { Condition, StepEffect, Step } from "../../engine";
 import { createProcessSteps } from "../../shared/member-process";
 import { buildRestRequest } from "../settings";
 import { getTimeline, type RespondingMember, type PatroniMember } from "../snapshot";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 
 /** Before it responds, Patroni 3.0 polls for the result for up to 20 seconds or twice loop_wait. */
 const leaderChangeTimeoutMs = 90_000;
@@ -21,7 +21,7 @@ const reinitializeTimeoutMs = 600_000;
  */
 export const patroniProcessSteps = createProcessSteps(
   "patroni",
-  { ...holds, runs: holds.answers },
+  { ...conditions, runs: conditions.answers },
   { stopMs: 100_000, startMs: 90_000 },
 );
 
@@ -36,7 +36,7 @@ export function markIrreversible(code: MessageCode, member: string): Step["undo"
 export function buildSwitchoverStep(leader: RespondingMember, candidate: PatroniMember): Step {
   const timeline = getTimeline(leader) ?? 0;
   const buildRequest = (by: PatroniMember, from: PatroniMember, to: PatroniMember): StepEffect =>
-    buildRestRequest(by.site, "POST", "/switchover", { leader: from.name, candidate: to.name });
+    buildRestRequest(by.memberConfig, "POST", "/switchover", { leader: from.name, candidate: to.name });
   return {
     title: createMessage("patroni/step.switchOver", { from: leader.member, to: candidate.member }),
     node: leader.node,
@@ -44,11 +44,11 @@ export function buildSwitchoverStep(leader: RespondingMember, candidate: Patroni
     changes: true,
     deadlineMs: leaderChangeTimeoutMs,
     preconditions: [
-      holds.leads(leader.member),
-      holds.candidate(candidate.member),
-      holds.streamsFromLeader(candidate.member),
+      conditions.leads(leader.member),
+      conditions.candidate(candidate.member),
+      conditions.streamsFromLeader(candidate.member),
     ],
-    postconditions: [holds.leads(candidate.member), holds.timelineAfter({ timeline })],
+    postconditions: [conditions.leads(candidate.member), conditions.timelineAfter({ timeline })],
     undo: {
       kind: "by",
       title: createMessage("patroni/step.switchOver", { from: candidate.member, to: leader.member }),
@@ -56,32 +56,32 @@ export function buildSwitchoverStep(leader: RespondingMember, candidate: Patroni
       effect: buildRequest(candidate, candidate, leader),
       deadlineMs: leaderChangeTimeoutMs,
       preconditions: [
-        holds.leads(candidate.member),
-        holds.candidate(leader.member),
-        holds.streamsFromLeader(leader.member),
+        conditions.leads(candidate.member),
+        conditions.candidate(leader.member),
+        conditions.streamsFromLeader(leader.member),
       ],
-      postconditions: [holds.leads(leader.member)],
+      postconditions: [conditions.leads(leader.member)],
     },
   };
 }
 
 export function buildFailoverStep(candidate: PatroniMember): Step {
-  const { member, node, name, site } = candidate;
+  const { member, node, name, memberConfig } = candidate;
   return {
     title: createMessage("patroni/step.failOver", { member }),
     node,
-    effect: buildRestRequest(site, "POST", "/failover", { candidate: name }),
+    effect: buildRestRequest(memberConfig, "POST", "/failover", { candidate: name }),
     changes: true,
     deadlineMs: leaderChangeTimeoutMs,
-    preconditions: [holds.noLeader(), holds.mostAdvanced(member)],
-    postconditions: [holds.leads(member)],
+    preconditions: [conditions.noLeader(), conditions.mostAdvanced(member)],
+    postconditions: [conditions.leads(member)],
     undo: markIrreversible("patroni/no-undo.promoted", member),
   };
 }
 
 export function buildPauseStep(by: PatroniMember, paused: boolean): Step {
-  const on = { title: createMessage("patroni/step.pause"), shown: holds.paused() };
-  const off = { title: createMessage("patroni/step.resume"), shown: holds.notPaused() };
+  const on = { title: createMessage("patroni/step.pause"), shown: conditions.paused() };
+  const off = { title: createMessage("patroni/step.resume"), shown: conditions.notPaused() };
   return buildConfigToggleStep(by, "pause", { wanted: paused, before: paused ? null : true }, { on, off });
 }
 
@@ -90,8 +90,8 @@ export function buildPauseStep(by: PatroniMember, paused: boolean): Step {
  * restores `quorum` (Patroni 4 and newer) instead of `true`.
  */
 export function buildSynchronousModeStep(by: PatroniMember, synchronous: boolean, before: ConfigValue): Step {
-  const on = { title: createMessage("patroni/step.synchronousOn"), shown: holds.synchronous() };
-  const off = { title: createMessage("patroni/step.synchronousOff"), shown: holds.asynchronous() };
+  const on = { title: createMessage("patroni/step.synchronousOn"), shown: conditions.synchronous() };
+  const off = { title: createMessage("patroni/step.synchronousOff"), shown: conditions.asynchronous() };
   return buildConfigToggleStep(by, "synchronous_mode", { wanted: synchronous, before }, { on, off });
 }
 
@@ -110,7 +110,7 @@ function buildConfigToggleStep(
   { wanted, before: valueBefore }: { readonly wanted: boolean; readonly before: ConfigValue },
   { on, off }: { readonly on: ToggleState; readonly off: ToggleState },
 ): Step {
-  const effect = (value: ConfigValue): StepEffect => buildRestRequest(by.site, "PATCH", "/config", { [name]: value });
+  const effect = (value: ConfigValue): StepEffect => buildRestRequest(by.memberConfig, "PATCH", "/config", { [name]: value });
   const [after, before] = wanted ? [on, off] : [off, on];
   return {
     title: after.title,
@@ -136,16 +136,16 @@ function buildConfigToggleStep(
  * Builds the reinitialize step. Patroni responds immediately, then deletes the member's data and copies the leader's.
  */
 export function buildReinitializeStep(target: RespondingMember, leader: PatroniMember): Step {
-  const { member, node, site, standing } = target;
-  const { startedAt } = standing.status;
+  const { member, node, memberConfig, memberState } = target;
+  const { startedAt } = memberState.status;
   return {
     title: createMessage("patroni/step.reinitialize", { member, leader: leader.member }),
     node,
-    effect: buildRestRequest(site, "POST", "/reinitialize", {}),
+    effect: buildRestRequest(memberConfig, "POST", "/reinitialize", {}),
     changes: true,
     deadlineMs: reinitializeTimeoutMs,
-    preconditions: [holds.leads(leader.member), holds.takesNoWrites(member)],
-    postconditions: [holds.follows(member), ...(startedAt === null ? [] : [holds.startedAfter({ member, startedAt })])],
+    preconditions: [conditions.leads(leader.member), conditions.takesNoWrites(member)],
+    postconditions: [conditions.follows(member), ...(startedAt === null ? [] : [conditions.startedAfter({ member, startedAt })])],
     undo: markIrreversible("patroni/no-undo.reinitialized", member),
   };
 }
@@ -155,16 +155,16 @@ export function buildReinitializeStep(target: RespondingMember, leader: PatroniM
  * promoted in the meantime.
  */
 export function buildRestartServerStep(target: RespondingMember, postconditions: readonly Condition[]): Step {
-  const { member, node, site, standing } = target;
-  const { startedAt } = standing.status;
+  const { member, node, memberConfig, memberState } = target;
+  const { startedAt } = memberState.status;
   return {
     title: createMessage("patroni/step.restartServer", { member }),
     node,
-    effect: buildRestRequest(site, "POST", "/restart", standing.kind === "replica" ? { role: "replica" } : {}),
+    effect: buildRestRequest(memberConfig, "POST", "/restart", memberState.kind === "replica" ? { role: "replica" } : {}),
     changes: true,
     deadlineMs: restartTimeoutMs,
-    preconditions: [holds.standing({ member, standing: `patroni/role.${standing.kind}` })],
-    postconditions: [...(startedAt === null ? [] : [holds.startedAfter({ member, startedAt })]), ...postconditions],
+    preconditions: [conditions.standing({ member, standing: `patroni/role.${memberState.kind}` })],
+    postconditions: [...(startedAt === null ? [] : [conditions.startedAfter({ member, startedAt })]), ...postconditions],
     undo: { kind: "needless", reason: createMessage("patroni/no-undo.restarted", { member }) },
   };
 }

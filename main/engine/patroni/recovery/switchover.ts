@@ -3,7 +3,7 @@ import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listPromotionBlockers } from "../candidates";
 import { findMember, findSoleLeader, isStreaming, listPossiblyWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, holds, listTopologyConditions, checkStreamsFromLeader, listPauseWarnings, listShutdownWarnings, listDcsBlockers } from "./judges";
+import { listRestApiBlockers, conditions, listTopologyConditions, checkStreamsFromLeader, listPauseWarnings, listShutdownWarnings, listDcsBlockers } from "./judges";
 import { buildSwitchoverStep } from "./steps";
 
 /**
@@ -31,7 +31,7 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
   },
   targets: (snapshot) =>
     snapshot.members
-      .filter(({ standing }) => standing.kind !== "leader")
+      .filter(({ memberState }) => memberState.kind !== "leader")
       .map((target) => ({
         target: target.member,
         objections: listTargetBlockers(snapshot, target),
@@ -59,11 +59,11 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
       ],
       assumptions: listTopologyConditions(snapshot),
       goal: [
-        holds.leads(target.member),
-        ...others.map(({ member }) => holds.follows(member)),
+        conditions.leads(target.member),
+        ...others.map(({ member }) => conditions.follows(member)),
         ...snapshot.members
           .filter((other) => other.member !== targetName && !others.includes(other))
-          .map(({ member }) => holds.takesNoWrites(member)),
+          .map(({ member }) => conditions.takesNoWrites(member)),
       ],
     };
   },
@@ -71,7 +71,7 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
 
 function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const blockers = listPromotionBlockers(snapshot, target);
-  const isCompared = target.standing.kind === "replica" && findSoleLeader(snapshot) !== null;
+  const isCompared = target.memberState.kind === "replica" && findSoleLeader(snapshot) !== null;
   const reason = isCompared ? checkStreamsFromLeader(snapshot, target) : null;
   return reason === null ? blockers : [...blockers, reason];
 }

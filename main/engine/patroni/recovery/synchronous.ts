@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, holds, listTopologyConditions, listDcsBlockers } from "./judges";
+import { listRestApiBlockers, conditions, listTopologyConditions, listDcsBlockers } from "./judges";
 import { buildSynchronousModeStep } from "./steps";
 
 /**
@@ -36,7 +36,7 @@ function createSynchronousModeAction(action: string, wanted: boolean): RecoveryA
     },
     targets: (snapshot) => {
       const leader = findSoleLeader(snapshot);
-      return leader === null ? [] : [{ target: leader.site.settings.scope, objections: [] }];
+      return leader === null ? [] : [{ target: leader.memberConfig.settings.scope, objections: [] }];
     },
     plan: (snapshot) => {
       const leader = findSoleLeader(snapshot);
@@ -45,7 +45,7 @@ function createSynchronousModeAction(action: string, wanted: boolean): RecoveryA
         steps: [buildSynchronousModeStep(leader, wanted, snapshot.settings.synchronousMode)],
         warnings: [createMessage(wanted ? "patroni/warning.commits-slower" : "patroni/warning.commits-alone")],
         assumptions: listTopologyConditions(snapshot),
-        goal: [wanted ? holds.synchronous() : holds.asynchronous()],
+        goal: [wanted ? conditions.synchronous() : conditions.asynchronous()],
       };
     },
   };

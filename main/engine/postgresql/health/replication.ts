@@ -30,15 +30,15 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     level: "degraded",
     find: (snapshot) =>
       listStandbys(snapshot)
-        .filter(({ standing }) => standing.state.receiver?.status !== "streaming" && !isLogShippingStandby(standing.state))
+        .filter(({ memberState }) => memberState.state.receiver?.status !== "streaming" && !isLogShippingStandby(memberState.state))
         .map((server) => ({
           subject: toMemberSubject(server),
           facts: {
             member: server.member,
-            upstream: formatUpstreamName(server.standing.state, snapshot.servers),
+            upstream: formatUpstreamName(server.memberState.state, snapshot.servers),
           },
           evidence: [server.state.evidence.id],
-          ...(server.standing.state.activity === null && { cannotTell: explainMissingReceiver(server.standing.state) }),
+          ...(server.memberState.state.activity === null && { cannotTell: explainMissingReceiver(server.memberState.state) }),
         })),
   },
   {
@@ -64,13 +64,13 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
       const primary = findSolePrimary(snapshot);
       if (primary === null) return [];
       return listStandbys(snapshot).flatMap((server): readonly Detection[] => {
-        const { timeline } = server.standing.state;
-        if (timeline === null || timeline === primary.standing.state.timeline) return [];
+        const { timeline } = server.memberState.state;
+        if (timeline === null || timeline === primary.memberState.state.timeline) return [];
         const facts = {
           member: server.member,
           timeline,
           primary: primary.member,
-          primaryTimeline: primary.standing.state.timeline ?? 0,
+          primaryTimeline: primary.memberState.state.timeline ?? 0,
         };
         return [
           { subject: toMemberSubject(server), facts, evidence: [server.state.evidence.id, primary.state.evidence.id] },
@@ -83,8 +83,8 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     level: "watch",
     find: (snapshot) => {
       const primary = findSolePrimary(snapshot);
-      if (primary?.standing.state.writeBytes == null) return [];
-      const { writeBytes } = primary.standing.state;
+      if (primary?.memberState.state.writeBytes == null) return [];
+      const { writeBytes } = primary.memberState.state;
       return listStandbys(snapshot).flatMap((server): readonly Detection[] => {
         const received = getReceivedWalPosition(server);
         if (received === null || writeBytes - received < lagWatchBytes) return [];
@@ -140,7 +140,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
       listPrimaries(snapshot).flatMap((server): readonly Detection[] => {
         const { member, hungCommits } = server;
         if (hungCommits === null || hungCommits === 0 || lacksSynchronousStandbys(server)) return [];
-        const facts = { member, waiting: hungCommits, wanted: server.standing.state.synchronousStandbyNames };
+        const facts = { member, waiting: hungCommits, wanted: server.memberState.state.synchronousStandbyNames };
         return [{ subject: toMemberSubject(server), facts, evidence: [server.state.evidence.id] }];
       }),
   },
@@ -149,11 +149,11 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     level: "critical",
     find: (snapshot) =>
       listPrimaries(snapshot).flatMap((server): readonly TentativeDetection[] => {
-        const awaited = getSynchronousRequirement(server.standing.state);
+        const awaited = getSynchronousRequirement(server.memberState.state);
         if (awaited === null || server.replication.kind !== "value") return [];
         const has = countSynchronousStandbys(server.replication.value);
         const { needs } = awaited;
-        const { activity } = server.standing.state;
+        const { activity } = server.memberState.state;
         const detection = {
           subject: toMemberSubject(server),
           evidence: [server.replication.evidence.id, server.state.evidence.id],
@@ -172,9 +172,9 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
  * Returns true if the primary has too few synchronous standbys. That case has its own finding, which includes the
  * number of waiting commits.
  */
-function lacksSynchronousStandbys({ standing, replication }: Server): boolean {
-  if (standing.kind !== "primary" || replication.kind !== "value") return false;
-  return countSynchronousStandbys(replication.value) < (getSynchronousRequirement(standing.state)?.needs ?? 0);
+function lacksSynchronousStandbys({ memberState, replication }: Server): boolean {
+  if (memberState.kind !== "primary" || replication.kind !== "value") return false;
+  return countSynchronousStandbys(replication.value) < (getSynchronousRequirement(memberState.state)?.needs ?? 0);
 }
 
 /**
@@ -186,9 +186,9 @@ function getResumeAdvice({ replay }: Server): Readonly<Record<string, string>> {
   return target === null ? { next: "postgresql/replay.resume" } : { next: "postgresql/replay.at-target", target };
 }
 
-function getReplayLagBytes({ standing }: Server): number {
-  if (standing.kind !== "standby") return 0;
-  const { receiveBytes, replayBytes } = standing.state;
+function getReplayLagBytes({ memberState }: Server): number {
+  if (memberState.kind !== "standby") return 0;
+  const { receiveBytes, replayBytes } = memberState.state;
   return receiveBytes === null || replayBytes === null ? 0 : Math.max(0, receiveBytes - replayBytes);
 }
 

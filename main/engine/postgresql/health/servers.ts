@@ -73,7 +73,7 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/ServerStopped",
     level: "degraded",
     find: detectPerServer((server) =>
-      server.standing.kind === "stopped"
+      server.memberState.kind === "stopped"
         ? [
             {
               subject: toMemberSubject(server),
@@ -88,11 +88,11 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/ServerHung",
     level: "degraded",
     find: detectPerServer((server) =>
-      server.standing.kind === "hung"
+      server.memberState.kind === "hung"
         ? [
             {
               subject: toMemberSubject(server),
-              facts: { member: server.member, pid: server.standing.pid },
+              facts: { member: server.member, pid: server.memberState.pid },
               evidence: [server.liveness.evidence.id, server.state.evidence.id],
             },
           ]
@@ -103,10 +103,10 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/ServerWillNotStart",
     level: "degraded",
     find: detectPerServer((server) => {
-      const { liveness, site, node } = server;
+      const { liveness, memberConfig, node } = server;
       const [lock] = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.locks : [];
       if (lock === undefined) return [];
-      const facts = { member: server.member, node, back: buildLockCommands(site, lock).back };
+      const facts = { member: server.member, node, back: buildLockCommands(memberConfig, lock).back };
       return [{ subject: toMemberSubject(server), facts, evidence: [liveness.evidence.id] }];
     }),
   },
@@ -129,13 +129,13 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/ServerNotRead",
     level: "unknown",
     find: detectPerServer((server) =>
-      isUnknownState(server.standing) && "reason" in server.standing && !isOutOfConnections(server.state)
+      isUnknownState(server.memberState) && "reason" in server.memberState && !isOutOfConnections(server.state)
         ? [
             {
               subject: toMemberSubject(server),
               facts: { member: server.member },
               evidence: [server.state.evidence.id],
-              cannotTell: server.standing.reason,
+              cannotTell: server.memberState.reason,
             },
           ]
         : [],
@@ -161,8 +161,8 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
   },
 ];
 
-function isDown({ standing }: Server): boolean {
-  return standing.kind === "stopped" || standing.kind === "hung";
+function isDown({ memberState }: Server): boolean {
+  return memberState.kind === "stopped" || memberState.kind === "hung";
 }
 
 /**

@@ -16,7 +16,7 @@ export const stallRules: readonly HealthRule<ServersSnapshot>[] = [
       const sentBytes = primary?.previousState?.flushBytes ?? null;
       if (primary === null || sentBytes === null) return [];
       return listStandbys(snapshot).flatMap((server): readonly Detection[] => {
-        const { state } = server.standing;
+        const { state } = server.memberState;
         const silentMs = state.receiverSilentMs ?? 0;
         const bytes = sentBytes - (getReceivedWalPosition(server) ?? sentBytes);
         if (state.receiver?.status !== "streaming" || silentMs < silenceLimitMs || bytes <= 0) return [];

@@ -14,9 +14,9 @@ export function detectPerServer<D extends TentativeDetection>(
 }
 
 /** Returns the role that the server reports. If it refuses connections, standby.signal still identifies a standby. */
-function getServerRole({ standing, liveness }: Server): PostgresqlServer["role"] {
-  if (standing.kind === "primary" || standing.kind === "standby") return standing.kind;
-  return standing.kind === "refusing" && liveness.kind === "value" && liveness.value.standbyMark !== null
+function getServerRole({ memberState, liveness }: Server): PostgresqlServer["role"] {
+  if (memberState.kind === "primary" || memberState.kind === "standby") return memberState.kind;
+  return memberState.kind === "refusing" && liveness.kind === "value" && liveness.value.standbyMark !== null
     ? "standby"
     : null;
 }

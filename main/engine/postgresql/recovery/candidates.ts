@@ -30,8 +30,8 @@ export function rankStandbys(snapshot: ServersSnapshot): ReturnType<typeof listS
  * compared with the other standbys.
  */
 export function findTooLowSetting({ servers }: ServersSnapshot, server: Server): Message | null {
-  if (server.standing.kind !== "standby") return null;
-  const { limits, receiveBytes, replayBytes } = server.standing.state;
+  if (server.memberState.kind !== "standby") return null;
+  const { limits, receiveBytes, replayBytes } = server.memberState.state;
   const isPaused = isReplayPaused(server);
   if (!isPaused && (receiveBytes ?? 0) <= (replayBytes ?? 0)) return null;
   const [primary] = servers
@@ -63,9 +63,9 @@ export function listStandbysAhead(snapshot: ServersSnapshot, target: Server): re
  * Returns a blocker if the candidate listens only on loopback, because the other servers would then be configured to
  * connect to themselves.
  */
-export function findUnreachableListener({ servers }: ServersSnapshot, { site, member }: Server): Message | null {
-  const { host } = site.settings;
-  return isLoopback(host) && servers.some((other) => !isLoopback(other.site.settings.host))
+export function findUnreachableListener({ servers }: ServersSnapshot, { memberConfig, member }: Server): Message | null {
+  const { host } = memberConfig.settings;
+  return isLoopback(host) && servers.some((other) => !isLoopback(other.memberConfig.settings.host))
     ? createMessage("postgresql/listens-locally", { member, host })
     : null;
 }

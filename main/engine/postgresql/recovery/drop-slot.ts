@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
 import type { ReplicationSlot } from "../../shared/postgresql-server/probes";
 import { isLeftoverSlot, findSolePrimary, listStandbys, getConfiguredSlot, type Server, type ServersSnapshot } from "../snapshot";
-import { holds, listTopologyConditions } from "./judges";
+import { conditions, listTopologyConditions } from "./judges";
 import { buildDropSlotStep, getSlotName, dropIdleSlot } from "./steps";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
@@ -50,10 +50,10 @@ export const dropSlotAction: RecoveryAction<ServersSnapshot> = {
       ],
       assumptions: [
         ...listTopologyConditions(snapshot),
-        holds.slot({ member, slot: slot.name }),
-        holds.slotIdle({ member, slot: slot.name }),
+        conditions.slot({ member, slot: slot.name }),
+        conditions.slotIdle({ member, slot: slot.name }),
       ],
-      goal: [holds.solePrimary(member), holds.noSlot({ member, slot: slot.name })],
+      goal: [conditions.solePrimary(member), conditions.noSlot({ member, slot: slot.name })],
     };
   },
 };
@@ -84,8 +84,8 @@ function planLeftoverSlotDrop(snapshot: ServersSnapshot, { server, slot }: Lefto
   return {
     steps: [dropIdleSlot(server, slot)],
     warnings: [createMessage("postgresql/warning.drops-slot", { slot, member })],
-    assumptions: [...listTopologyConditions(snapshot), holds.slot({ member, slot }), holds.slotIdle({ member, slot })],
-    goal: [holds.standby(member), holds.noSlot({ member, slot })],
+    assumptions: [...listTopologyConditions(snapshot), conditions.slot({ member, slot }), conditions.slotIdle({ member, slot })],
+    goal: [conditions.standby(member), conditions.noSlot({ member, slot })],
     risk: "R2",
   };
 }
@@ -100,6 +100,6 @@ function listTargetBlockers(snapshot: ServersSnapshot, { name, walStatus }: Repl
   const user = snapshot.servers.find((server) => (getConfiguredSlot(server) ?? getSlotName(server)) === name);
   // An invalidated slot is unusable, and its standby gets a new slot when it is rebuilt.
   if (user === undefined || walStatus === "lost") return [];
-  const code = user.standing.kind === "standby" ? "postgresql/slot-has-standby" : "postgresql/slot-of-stopped";
+  const code = user.memberState.kind === "standby" ? "postgresql/slot-has-standby" : "postgresql/slot-of-stopped";
   return [createMessage(code, { slot: name, member: user.member })];
 }

@@ -5,7 +5,7 @@ import { listPrimaries, listStandbys, findUpstreamServer, type Server, type Serv
 import { checkSameIdentifier } from "../strangers";
 import { compareTimelines } from "../timelines";
 import { listFileAccessBlockers } from "./joining";
-import { holds, listTopologyConditions, findServer } from "./judges";
+import { conditions, listTopologyConditions, findServer } from "./judges";
 import { lockRunningPrimary } from "./start-lock";
 import { markIrreversible, buildStopStep } from "./steps";
 
@@ -34,13 +34,13 @@ export const fencePrimary: RecoveryAction<ServersSnapshot> = {
   plan: (snapshot, targetName) => {
     const target = findServer(snapshot, targetName);
     const survivor = target === null ? undefined : findSurvivingPrimary(snapshot, target);
-    if (target?.standing.kind !== "primary" || survivor === undefined) return emptyPlannedSteps;
+    if (target?.memberState.kind !== "primary" || survivor === undefined) return emptyPlannedSteps;
     const { member } = target;
     const facts = { member, primary: survivor.member };
-    const survives = [holds.primary(survivor.member)];
+    const survives = [conditions.primary(survivor.member)];
     const followers = listStandbys(snapshot)
       .filter(
-        ({ standing: { state } }) =>
+        ({ memberState: { state } }) =>
           state.receiver?.status === "streaming" && findUpstreamServer(state, snapshot.servers) === target,
       )
       .map((standby) => standby.member);
@@ -61,7 +61,7 @@ export const fencePrimary: RecoveryAction<ServersSnapshot> = {
       ],
       warnings: [...risks, createMessage("postgresql/warning.fences", facts)],
       assumptions: listTopologyConditions(snapshot),
-      goal: [holds.stopped(member), holds.locked(member), ...survives],
+      goal: [conditions.stopped(member), conditions.locked(member), ...survives],
       ...(risks.length > 0 && { risk: "R3" }),
     };
   },

@@ -4,7 +4,7 @@ import { getConfiguredSlot, type Server } from "../snapshot";
 import { findTimeline } from "../timelines";
 import { isOlderThan } from "../versions";
 import { isPausedOrDelayed } from "./candidates";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 import { quoteSqlLiteral, markIrreversible, getSlotName, buildStartStep, buildSqlCall, buildStopStep } from "./steps";
 import { buildSettingsEffect, buildUpstream, findCurrentUpstream, readConnection, type UpstreamConnection } from "./upstream";
 
@@ -16,7 +16,7 @@ const joinTimeoutMs = 60_000;
  */
 export function listJoinedConditions(standby: Server, primary: Server): readonly Condition[] {
   const { member } = standby;
-  return isPausedOrDelayed(standby) ? [holds.standby(member)] : [holds.streams({ member, primary: primary.member })];
+  return isPausedOrDelayed(standby) ? [conditions.standby(member)] : [conditions.streams({ member, primary: primary.member })];
 }
 
 /** Points a running standby at a primary and keeps its other settings. PostgreSQL 12 reads `primary_conninfo` only at start. */
@@ -24,11 +24,11 @@ export function buildRepointSteps(standby: Server, primary: Server): readonly St
   const { member, node } = standby;
   const upstream = buildUpstream(primary, standby);
   const { connection } = upstream;
-  const isPrimary = [holds.solePrimary(primary.member)];
-  const joined = [holds.pointsAt({ member, connection }), ...listJoinedConditions(standby, primary)];
+  const isPrimary = [conditions.solePrimary(primary.member)];
+  const joined = [conditions.pointsAt({ member, connection }), ...listJoinedConditions(standby, primary)];
   if (isOlderThan(standby, 13))
     return [
-      buildStopStep(standby, [holds.standby(member), ...isPrimary]),
+      buildStopStep(standby, [conditions.standby(member), ...isPrimary]),
       buildMakeStandbyStep(standby, upstream, getConfiguredSlot(standby) ?? ""),
       buildStartStep(standby, isPrimary, joined),
     ];
@@ -39,7 +39,7 @@ export function buildRepointSteps(standby: Server, primary: Server): readonly St
     effect: buildRepointEffect(standby, upstream),
     changes: true,
     deadlineMs: joinTimeoutMs,
-    preconditions: [holds.standby(member), ...isPrimary],
+    preconditions: [conditions.standby(member), ...isPrimary],
     postconditions: joined,
     undo:
       readConnection(standby) === null
@@ -50,10 +50,10 @@ export function buildRepointSteps(standby: Server, primary: Server): readonly St
             node,
             effect: buildRepointEffect(standby, before),
             deadlineMs: joinTimeoutMs,
-            preconditions: [holds.standby(member), holds.pointsAt({ member, connection })],
+            preconditions: [conditions.standby(member), conditions.pointsAt({ member, connection })],
             postconditions: [
-              holds.pointsAt({ member, connection: before.connection }),
-              holds.slotIdle({ member: primary.member, slot: getSlotName(standby) }),
+              conditions.pointsAt({ member, connection: before.connection }),
+              conditions.slotIdle({ member: primary.member, slot: getSlotName(standby) }),
             ],
           },
   };
@@ -100,8 +100,8 @@ export function buildMakeStandbyStep(server: Server, upstream: UpstreamConnectio
     undo: markIrreversible("postgresql/no-undo.standby", server.member),
     changes: true,
     deadlineMs: 30_000,
-    preconditions: [holds.stopped(server.member)],
-    postconditions: [holds.stopped(server.member), holds.setAsStandby({ member: server.member, mark })],
+    preconditions: [conditions.stopped(server.member)],
+    postconditions: [conditions.stopped(server.member), conditions.setAsStandby({ member: server.member, mark })],
   };
 }
 

@@ -65,15 +65,15 @@ export function listFileAccessBlockers({ liveness, node }: Server): readonly Mes
  * Lists the reasons why the server could not be started, so that they are found before it is stopped or its files are
  * changed. Evenkeel's own lock on a stopped server is not a blocker, because the plan removes it.
  */
-export function listStartBlockers({ liveness, member, node, site }: Server): readonly Message[] {
-  const { control, archiveVariables: names } = site.settings;
+export function listStartBlockers({ liveness, member, node, memberConfig }: Server): readonly Message[] {
+  const { control, archiveVariables: names } = memberConfig.settings;
   const losesVariables = control === pgCtlControl && names !== "";
   const environment = losesVariables ? [createMessage("postgresql/start-loses-variables", { member, names })] : [];
   if (liveness.kind !== "value") return environment;
   const locks = liveness.value.locks.filter((lock) => lock !== "own" || liveness.value.kind === "running");
   return [
     ...environment,
-    ...locks.map((lock) => createMessage("postgresql/kept-down", { member, node, back: buildLockCommands(site, lock).back })),
+    ...locks.map((lock) => createMessage("postgresql/kept-down", { member, node, back: buildLockCommands(memberConfig, lock).back })),
   ];
 }
 
@@ -116,8 +116,8 @@ function findLostSlot(
  */
 function mayUseSlotOnPrimary(primary: Server, server: Server, { servers }: ServersSnapshot): boolean {
   if (getConfiguredSlot(server) === "") return false;
-  if (server.standing.kind !== "standby") return true;
-  const upstream = findUpstreamServer(server.standing.state, servers);
+  if (server.memberState.kind !== "standby") return true;
+  const upstream = findUpstreamServer(server.memberState.state, servers);
   return upstream === null || upstream === primary;
 }
 
@@ -135,8 +135,8 @@ export function findConninfoSource(snapshot: ServersSnapshot, primary: Server, t
 
 /** A delayed standby with WAL left to replay has no receiver, and needs no repair. */
 export function listApplyDelayBlockers(server: Server): readonly Message[] {
-  if (server.standing.kind !== "standby" || !isDelayed(server)) return [];
-  const { receiveBytes, replayBytes } = server.standing.state;
+  if (server.memberState.kind !== "standby" || !isDelayed(server)) return [];
+  const { receiveBytes, replayBytes } = server.memberState.state;
   return (receiveBytes ?? 0) > (replayBytes ?? 0)
     ? [createMessage("postgresql/waits-out-delay", { member: server.member })]
     : [];

@@ -32,7 +32,7 @@ interface SlotParams extends MemberParams {
 
 /** The preconditions and postconditions used by PostgreSQL recovery plans. */
 export const {
-  holds,
+  conditions,
   checks,
   judges: postgresqlConditionChecks,
 } = defineConditions<ServersSnapshot>("postgresql")({
@@ -50,7 +50,7 @@ export const {
   /** Passes if the member is a stopped primary and no other server has been promoted in its place. */
   notReplaced: (now, { member }: MemberParams) => {
     const lost = findServer(now, member);
-    return lost?.standing.kind === "stopped"
+    return lost?.memberState.kind === "stopped"
       ? checkNotReplaced(now, lost)
       : createMessage("postgresql/not-proven-stopped", { member });
   },
@@ -76,13 +76,13 @@ export const {
     checkNoOtherPrimary(now, member, attested.split(", ")),
   standby: (now, { member }: MemberParams) => checkIsStandby(now, member),
   unseen: (now, { member }: MemberParams) => {
-    const kind = findServer(now, member)?.standing.kind;
+    const kind = findServer(now, member)?.memberState.kind;
     return kind === "unseen" || kind === "stopped" ? null : createMessage("postgresql/came-back", { member });
   },
   /** Passes if the server still has this PID and does not respond to Evenkeel. It may still be serving clients. */
   silentAs: (now, { member, pid }: ProcessParams) => {
-    const standing = findServer(now, member)?.standing;
-    return (standing?.kind === "silent" || standing?.kind === "hung") && standing.pid === pid
+    const memberState = findServer(now, member)?.memberState;
+    return (memberState?.kind === "silent" || memberState?.kind === "hung") && memberState.pid === pid
       ? null
       : createMessage("postgresql/no-longer-hung", { member, pid });
   },
@@ -108,8 +108,8 @@ export const {
   /** The primary has the synchronous standbys that its commits wait for. */
   commitsComplete: (now, { member }: MemberParams) => {
     const server = findServer(now, member);
-    if (server?.standing.kind !== "primary") return createMessage("postgresql/is-not-primary", { member });
-    const awaited = getSynchronousRequirement(server.standing.state);
+    if (server?.memberState.kind !== "primary") return createMessage("postgresql/is-not-primary", { member });
+    const awaited = getSynchronousRequirement(server.memberState.state);
     if (awaited === null) return null;
     if (server.replication.kind !== "value") return server.replication.reason;
     const has = countSynchronousStandbys(server.replication.value);
@@ -119,7 +119,7 @@ export const {
   allStream: (now): Message | null => {
     const primary = findSolePrimary(now)?.member;
     if (primary === undefined) return createMessage("postgresql/no-sole-primary");
-    const streamingStandbys = listStandbys(now).filter((one) => one.standing.state.receiver?.status === "streaming" || isDelayed(one));
+    const streamingStandbys = listStandbys(now).filter((one) => one.memberState.state.receiver?.status === "streaming" || isDelayed(one));
     const other = now.servers.find(({ member }) => member !== primary && !streamingStandbys.some((one) => one.member === member));
     return other === undefined ? null : createMessage("postgresql/does-not-stream", { member: other.member, primary });
   },
@@ -189,14 +189,14 @@ export function listTopologyConditions(snapshot: ServersSnapshot): readonly Cond
   const primary = findSolePrimary(snapshot);
   const roleConditions = listRoleAssumptions("postgresql", snapshot.servers);
   if (primary === null) return roleConditions;
-  const { timeline, systemIdentifier } = primary.standing.state;
-  const streaming = listStandbys(snapshot).filter(({ standing }) =>
-    isStreamingFrom(standing.state, primary.standing.state),
+  const { timeline, systemIdentifier } = primary.memberState.state;
+  const streaming = listStandbys(snapshot).filter(({ memberState }) =>
+    isStreamingFrom(memberState.state, primary.memberState.state),
   );
   return [
     ...roleConditions,
-    ...(timeline === null ? [] : [holds.history({ member: primary.member, timeline, systemIdentifier })]),
-    ...streaming.map(({ member }) => holds.streams({ member, primary: primary.member })),
+    ...(timeline === null ? [] : [conditions.history({ member: primary.member, timeline, systemIdentifier })]),
+    ...streaming.map(({ member }) => conditions.streams({ member, primary: primary.member })),
   ];
 }
 
@@ -266,8 +266,8 @@ function getServerState(
   snapshot: ServersSnapshot,
   member: string,
 ): (PostgresqlMemberState & { kind: "primary" | "standby" })["state"] | null {
-  const standing = findServer(snapshot, member)?.standing;
-  return standing?.kind === "primary" || standing?.kind === "standby" ? standing.state : null;
+  const memberState = findServer(snapshot, member)?.memberState;
+  return memberState?.kind === "primary" || memberState?.kind === "standby" ? memberState.state : null;
 }
 
 export function findServer(snapshot: ServersSnapshot, member: string): Server | null {
@@ -301,15 +301,15 @@ export function checkNoLaterTimeline(now: ServersSnapshot, timeline: number): Me
 
 /** Finds a standby on a later timeline. A standby reports its timeline only while it is streaming. */
 function findStandbyOnLaterTimeline(now: ServersSnapshot, timeline: number): Server | null {
-  return listStandbys(now).find(({ standing: { state } }) => (state.timeline ?? 0) > timeline) ?? null;
+  return listStandbys(now).find(({ memberState: { state } }) => (state.timeline ?? 0) > timeline) ?? null;
 }
 
 /**
  * Returns true if the server is a primary or its role is unknown, because it may have been promoted without Evenkeel
  * seeing it.
  */
-export function mayBePrimary({ standing }: Server): boolean {
-  switch (standing.kind) {
+export function mayBePrimary({ memberState }: Server): boolean {
+  switch (memberState.kind) {
     case "primary":
     case "unseen":
     case "refusing":
@@ -323,8 +323,8 @@ export function mayBePrimary({ standing }: Server): boolean {
 }
 
 /** The operator can attest that a server is powered off only if its host is unreachable. */
-export function canBeAttestedOff({ standing, reachability }: Server): boolean {
-  return standing.kind === "unseen" && reachability.state !== "reachable";
+export function canBeAttestedOff({ memberState, reachability }: Server): boolean {
+  return memberState.kind === "unseen" && reachability.state !== "reachable";
 }
 
 /**
@@ -341,20 +341,20 @@ function getMemberName({ member }: Server): string {
 }
 
 function checkIsPrimary(snapshot: ServersSnapshot, member: string): Message | null {
-  return findServer(snapshot, member)?.standing.kind === "primary"
+  return findServer(snapshot, member)?.memberState.kind === "primary"
     ? null
     : createMessage("postgresql/is-not-primary", { member });
 }
 
 function checkIsStandby(snapshot: ServersSnapshot, member: string): Message | null {
-  return findServer(snapshot, member)?.standing.kind === "standby"
+  return findServer(snapshot, member)?.memberState.kind === "standby"
     ? null
     : createMessage("postgresql/is-not-standby", { member });
 }
 
 function checkStreamsFrom(now: ServersSnapshot, member: string, primaryMember: string): Message | null {
-  const primary = findServer(now, primaryMember)?.standing;
-  const standby = findServer(now, member)?.standing;
+  const primary = findServer(now, primaryMember)?.memberState;
+  const standby = findServer(now, member)?.memberState;
   if (primary?.kind !== "primary") return createMessage("postgresql/is-not-primary", { member: primaryMember });
   if (standby?.kind !== "standby") return createMessage("postgresql/is-not-standby", { member });
   return isStreamingFrom(standby.state, primary.state)
@@ -368,11 +368,11 @@ export function findSlot(server: Server | null, slot: string): ReplicationSlot |
 }
 
 export function checkReplayLag(snapshot: ServersSnapshot, member: string, allowedBytes: number): Message | null {
-  const written = findSolePrimary(snapshot)?.standing.state.writeBytes ?? null;
-  const standing = findServer(snapshot, member)?.standing;
-  if (written === null || standing?.kind !== "standby" || standing.state.replayBytes === null)
+  const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;
+  const memberState = findServer(snapshot, member)?.memberState;
+  if (written === null || memberState?.kind !== "standby" || memberState.state.replayBytes === null)
     return createMessage("postgresql/lag-unknown", { member });
-  const bytes = written - standing.state.replayBytes;
+  const bytes = written - memberState.state.replayBytes;
   return bytes > allowedBytes ? createMessage("postgresql/too-far-behind", { member, bytes, allowedBytes }) : null;
 }
 
@@ -383,10 +383,10 @@ export function checkReplayLag(snapshot: ServersSnapshot, member: string, allowe
 export function checkReceiveLag(snapshot: ServersSnapshot, member: string, allowedBytes: number): Message | null {
   const primary = findSolePrimary(snapshot);
   const server = findServer(snapshot, member);
-  const written = primary?.standing.state.writeBytes ?? null;
-  if (primary === null || written === null || server?.standing.kind !== "standby")
+  const written = primary?.memberState.state.writeBytes ?? null;
+  if (primary === null || written === null || server?.memberState.kind !== "standby")
     return createMessage("postgresql/lag-unknown", { member });
-  if (!isStreamingFrom(server.standing.state, primary.standing.state)) return null;
+  if (!isStreamingFrom(server.memberState.state, primary.memberState.state)) return null;
   const received = getReceivedWalPosition(server);
   if (received === null) return createMessage("postgresql/lag-unknown", { member });
   const bytes = written - received;

@@ -3,8 +3,8 @@ import { findTimeline } from "../timelines";
 import { isOlderThan } from "../versions";
 import { mayBePrimary } from "./judges";
 
-export function isDown({ standing }: Server): boolean {
-  return standing.kind === "stopped" || standing.kind === "hung";
+export function isDown({ memberState }: Server): boolean {
+  return memberState.kind === "stopped" || memberState.kind === "hung";
 }
 
 /** Lists the servers, other than the failed primary, that may already have been promoted. */
@@ -33,12 +33,12 @@ export function wouldStartAsPrimary(server: Server): boolean {
  */
 export function findFailedPrimary(snapshot: ServersSnapshot): Server | null {
   const followed = listDownUpstreams(snapshot);
-  const down = snapshot.servers.filter(({ standing }) => standing.kind !== "primary" && standing.kind !== "standby");
+  const down = snapshot.servers.filter(({ memberState }) => memberState.kind !== "primary" && memberState.kind !== "standby");
   const newest = Math.max(...snapshot.servers.map((server) => findTimeline(server) ?? 0));
   const latest = down.filter((server) => wouldStartAsPrimary(server) && findTimeline(server) === newest);
   // Standbys that follow an unknown address may have a primary that is not monitored. Before 12 an idle standby shows no address at all.
   const isAddressHidden = listStandbys(snapshot).every(
-    (one) => isOlderThan(one, 12) && one.standing.state.receiver === null,
+    (one) => isOlderThan(one, 12) && one.memberState.state.receiver === null,
   );
   if (followed.length === 0 && !(isAddressHidden && listStandbys(snapshot).length > 0))
     return findPrimaryAfterVipMove(snapshot);
@@ -58,10 +58,10 @@ export function findFailedPrimary(snapshot: ServersSnapshot): Server | null {
 
 /** Lists the servers that standbys are configured to stream from but that are not serving. */
 function listDownUpstreams(snapshot: ServersSnapshot): readonly Server[] {
-  const named = listStandbys(snapshot).map((server) => findUpstreamServer(server.standing.state, snapshot.servers));
+  const named = listStandbys(snapshot).map((server) => findUpstreamServer(server.memberState.state, snapshot.servers));
   return [...new Set(named)]
     .filter((server) => server !== null)
-    .filter(({ standing }) => standing.kind !== "primary" && standing.kind !== "standby");
+    .filter(({ memberState }) => memberState.kind !== "primary" && memberState.kind !== "standby");
 }
 
 /**
@@ -71,8 +71,8 @@ function listDownUpstreams(snapshot: ServersSnapshot): readonly Server[] {
 function findPrimaryAfterVipMove(snapshot: ServersSnapshot): Server | null {
   const { servers } = snapshot;
   const hasMoved = (standby: StandbyServer): boolean => {
-    const { state } = standby.standing;
-    return state.activity !== null && !isStreaming(standby) && findUpstreamAddressOwner(state, servers)?.standing.kind === "standby";
+    const { state } = standby.memberState;
+    return state.activity !== null && !isStreaming(standby) && findUpstreamAddressOwner(state, servers)?.memberState.kind === "standby";
   };
   const downServers = servers.filter(
     (server) =>
@@ -109,7 +109,7 @@ const idleSilenceMs = 35_000;
 export function findLiveReceiver(snapshot: ServersSnapshot, { reachability }: Server): StandbyServer | undefined {
   return listStandbys(snapshot).find((one) => {
     if (!isStreaming(one) || isStreamingFromStandby(snapshot, one)) return false;
-    const silentMs = one.standing.state.receiverSilentMs ?? 0;
+    const silentMs = one.memberState.state.receiverSilentMs ?? 0;
     const wasHeardSince =
       reachability.state !== "unreachable" || one.state.evidence.takenAt - silentMs > reachability.since;
     return silentMs < (wasHeardSince ? idleSilenceMs : busySilenceMs);
@@ -122,7 +122,7 @@ export function isCascading(
   server: StandbyServer,
   isSource: (source: Server) => boolean,
 ): boolean {
-  const source = findUpstreamServer(server.standing.state, snapshot.servers);
+  const source = findUpstreamServer(server.memberState.state, snapshot.servers);
   return source !== null && isSource(source) && isStreaming(server) && isStreamingFromStandby(snapshot, server);
 }
 
@@ -130,13 +130,13 @@ export function isCascading(
  * Returns true only if both standbys confirm the connection, because a virtual IP may have moved to the source's host
  * after the connection was opened.
  */
-function isStreamingFromStandby({ servers }: ServersSnapshot, { standing, addresses }: StandbyServer): boolean {
-  const source = findUpstreamServer(standing.state, servers);
-  if (source?.standing.kind !== "standby" || source.replication.kind !== "value" || addresses.kind !== "value")
+function isStreamingFromStandby({ servers }: ServersSnapshot, { memberState, addresses }: StandbyServer): boolean {
+  const source = findUpstreamServer(memberState.state, servers);
+  if (source?.memberState.kind !== "standby" || source.replication.kind !== "value" || addresses.kind !== "value")
     return false;
   return source.replication.value.some(({ clientAddress }) => addresses.value.includes(clientAddress ?? ""));
 }
 
-function isStreaming({ standing }: StandbyServer): boolean {
-  return standing.state.receiver?.status === "streaming";
+function isStreaming({ memberState }: StandbyServer): boolean {
+  return memberState.state.receiver?.status === "streaming";
 }

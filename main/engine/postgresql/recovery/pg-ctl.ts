@@ -20,9 +20,9 @@ case $config in ""|"$data/postgresql.conf") ;; *) case $options in *config[_-]fi
 [ -n "$directory" ] || directory=$data
 "$pg_ctl" start -w -t "$seconds" -D "$directory" -l "$log" -o "$options" || { tail -n 5 "$log" >&2; exit 1; }`;
 
-export function buildPgCtlCommand(site: PostgresqlMemberConfig, ...words: readonly string[]): Command {
-  const { binDirectory, dataDirectory } = site.settings;
-  return buildServerCommand(site, [`${binDirectory}/pg_ctl`, ...words, "-D", dataDirectory], "running");
+export function buildPgCtlCommand(memberConfig: PostgresqlMemberConfig, ...words: readonly string[]): Command {
+  const { binDirectory, dataDirectory } = memberConfig.settings;
+  return buildServerCommand(memberConfig, [`${binDirectory}/pg_ctl`, ...words, "-D", dataDirectory], "running");
 }
 
 /** Describes a server without a service manager to the planner, which checks its program and files before anything is stopped. */
@@ -40,8 +40,8 @@ function describePgCtlControl({
   };
 }
 
-export function buildStartEffect(site: PostgresqlMemberConfig, withinMs: number): StepEffect {
-  const { control, logFile, binDirectory, dataDirectory, configFile, account, port, environment } = site.settings;
+export function buildStartEffect(memberConfig: PostgresqlMemberConfig, withinMs: number): StepEffect {
+  const { control, logFile, binDirectory, dataDirectory, configFile, account, port, environment } = memberConfig.settings;
   const service = parseServiceControl(control);
   if (service !== null) return createStartEffect(service, account);
   // Make pg_ctl time out before the step does, so that its error message is shown.
@@ -51,20 +51,20 @@ export function buildStartEffect(site: PostgresqlMemberConfig, withinMs: number)
   const variables = environment.split(/\s+/).filter((word) => /^\w+=/.test(word));
   const shell = ["/bin/sh", "-c", startScript, "sh", ...args] as const;
   const command: Command = { argv: variables.length === 0 ? shell : ["env", ...variables, ...shell], runAs: account };
-  return createControlEffect(command, "start", describePgCtlControl(site), account);
+  return createControlEffect(command, "start", describePgCtlControl(memberConfig), account);
 }
 
-export function buildStopEffect({ site, liveness }: Server): StepEffect {
+export function buildStopEffect({ memberConfig, liveness }: Server): StepEffect {
   const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
-  const { control, account } = site.settings;
+  const { control, account } = memberConfig.settings;
   const service = parseServiceControl(control);
   if (pid > 0 && (service?.kind === "supervisor" || service?.kind === "runit"))
     return addSigint(createStopEffect(service, account, pid), pid);
   // Use pg_ctl for a process without a service manager. It would otherwise get SIGTERM, which makes PostgreSQL wait for
   // every client to disconnect.
-  if (service !== null && service.kind !== "plain") return addFastShutdown(site, createStopEffect(service, account, pid));
-  const command = buildPgCtlCommand(site, "stop", "-m", "fast", "-w", "-t", "60");
-  return createControlEffect(command, "stop", service ?? describePgCtlControl(site), account, pid);
+  if (service !== null && service.kind !== "plain") return addFastShutdown(memberConfig, createStopEffect(service, account, pid));
+  const command = buildPgCtlCommand(memberConfig, "stop", "-m", "fast", "-w", "-t", "60");
+  return createControlEffect(command, "stop", service ?? describePgCtlControl(memberConfig), account, pid);
 }
 
 /**
@@ -72,9 +72,9 @@ export function buildStopEffect({ site, liveness }: Server): StepEffect {
  * wait for its clients until the runtime kills it. The fast shutdown is requested after the runtime's stop has started,
  * because a restart policy would otherwise restart the container. It fails harmlessly if the server has already exited.
  */
-function addFastShutdown(site: PostgresqlMemberConfig, stop: StepEffect): StepEffect {
-  const fast = buildPgCtlCommand(site, "stop", "-m", "fast", "-W");
-  if (!isInContainer(site) || stop.kind !== "run" || stop.command.runAs !== fast.runAs) return stop;
+function addFastShutdown(memberConfig: PostgresqlMemberConfig, stop: StepEffect): StepEffect {
+  const fast = buildPgCtlCommand(memberConfig, "stop", "-m", "fast", "-W");
+  if (!isInContainer(memberConfig) || stop.kind !== "run" || stop.command.runAs !== fast.runAs) return stop;
   const script = `${quoteShellArgs(stop.command.argv)} & sleep 2; ${quoteShellArgs(fast.argv)} >/dev/null 2>&1; wait $!`;
   return { ...stop, command: { ...stop.command, argv: ["/bin/sh", "-c", script] } };
 }

@@ -3,7 +3,7 @@ import type { PlannedSteps } from "../../engine";
 import { isDelayed, listStandbys, type Server, type ServersSnapshot } from "../snapshot";
 import { isPausedOrDelayed } from "./candidates";
 import { buildRepointSteps, listJoinedConditions } from "./follow";
-import { hasReadableConninfo, holds } from "./judges";
+import { hasReadableConninfo, conditions } from "./judges";
 import { isCascading } from "./lost-primary";
 import { buildCheckpointStep, ensureConfiguredSlot } from "./steps";
 
@@ -44,7 +44,7 @@ export function planStandbyRepoint(
       ...moved.flatMap((other) => warnOfDelay(other, target)),
     ],
     goal: [
-      holds.solePrimary(target.member),
+      conditions.solePrimary(target.member),
       ...[...moved, ...cascading].flatMap((other) => listJoinedConditions(other, target)),
     ],
     direct: [...moved, ...belowTarget].filter((other) => !isPausedOrDelayed(other)),

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import type { ServersSnapshot } from "../snapshot";
-import { holds, listTopologyConditions } from "./judges";
+import { conditions, listTopologyConditions } from "./judges";
 import {
   buildJoinContext,
   listFileAccessBlockers,
@@ -26,7 +26,7 @@ export const rejoinAsStandby: RecoveryAction<ServersSnapshot> = {
   objections: listJoinBlockers,
   targets: (snapshot) =>
     snapshot.servers
-      .filter(({ standing }) => standing.kind === "stopped")
+      .filter(({ memberState }) => memberState.kind === "stopped")
       .map((server) => ({
         target: server.member,
         objections: [
@@ -46,9 +46,9 @@ export const rejoinAsStandby: RecoveryAction<ServersSnapshot> = {
         buildMakeStandbyStep(target, upstream, slot),
         // Removing the start lock is safe here, because the server can only start as a standby.
         ...unlockIfLocked(target, [
-          holds.setAsStandby({ member: target.member, mark: buildStandbyMarker(target, upstream.connection, slot) }),
+          conditions.setAsStandby({ member: target.member, mark: buildStandbyMarker(target, upstream.connection, slot) }),
         ]),
-        buildStartStep(target, [holds.solePrimary(primary.member)], joined),
+        buildStartStep(target, [conditions.solePrimary(primary.member)], joined),
         ...dropLeftoverSlots(snapshot, target),
       ],
       warnings: [
@@ -56,7 +56,7 @@ export const rejoinAsStandby: RecoveryAction<ServersSnapshot> = {
         ...listLostSlotWarnings(snapshot, target),
       ],
       assumptions: listTopologyConditions(snapshot),
-      goal: [holds.solePrimary(primary.member), ...joined],
+      goal: [conditions.solePrimary(primary.member), ...joined],
     };
   },
 };

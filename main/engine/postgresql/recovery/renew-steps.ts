@@ -7,7 +7,7 @@ import { isInContainer } from "../tools";
 import { isOlderThan } from "../versions";
 import { appendSettingsScript, buildResyncMarker } from "./follow";
 import type { JoinContext } from "./joining";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 import { buildSettingsEffect } from "./upstream";
 
 const rewindTimeoutMs = 60 * 60_000;
@@ -41,17 +41,17 @@ ${finishAsStandbyScript}`;
  * first, because it names PID 1, which always exists.
  */
 function buildCrashRecovery(target: Server): string {
-  const { standing, controlFile, site } = target;
-  if (standing.kind !== "stopped" || wasStandby(target)) return "";
+  const { memberState, controlFile, memberConfig } = target;
+  if (memberState.kind !== "stopped" || wasStandby(target)) return "";
   if (controlFile.kind === "value" && controlFile.value.isShutDown) return "";
   const keepWal = isOlderThan(target, 13) ? "wal_keep_segments=65536" : "wal_keep_size=1TB";
-  const removePid = isInContainer(site) ? 'rm -f "$data/postmaster.pid" && ' : "";
+  const removePid = isInContainer(memberConfig) ? 'rm -f "$data/postmaster.pid" && ' : "";
   return `${removePid}"$bin/postgres" --single -D "$data" \${config:+-c "config_file=$config"} -c ${keepWal} template1 </dev/null >/dev/null &&\n`;
 }
 
 export function buildRewindStep(joinContext: JoinContext): Step {
   const { target, primary, upstream, slot } = joinContext;
-  const { dataDirectory, configFile } = target.site.settings;
+  const { dataDirectory, configFile } = target.memberConfig.settings;
   const mark = buildResyncMarker("rewound", target, primary, upstream.connection, slot);
   const isConfigExternal = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`);
   const login = chooseRewindLogin(joinContext);
@@ -126,8 +126,8 @@ function buildResyncStep(
     undo: { kind: "none", reason: createMessage(noUndo, { member }) },
     changes: true,
     deadlineMs,
-    preconditions: [holds.stopped(member), holds.solePrimary(primary.member)],
-    postconditions: [holds.stopped(member), holds.setAsStandby({ member, mark })],
+    preconditions: [conditions.stopped(member), conditions.solePrimary(primary.member)],
+    postconditions: [conditions.stopped(member), conditions.setAsStandby({ member, mark })],
   };
 }
 
@@ -146,7 +146,7 @@ export function chooseRewindLogin({ primary, upstream }: JoinContext): {
   readonly user: string;
   readonly isReplicationUser: boolean;
 } {
-  const { host, port, user, database } = primary.site.settings;
+  const { host, port, user, database } = primary.memberConfig.settings;
   const options = new Map(parseConnection(upstream.connection));
   const replicationUser = options.get("user") ?? "";
   const capable = primary.rewindRoles.kind === "value" ? primary.rewindRoles.value : [];

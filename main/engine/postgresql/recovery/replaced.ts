@@ -51,7 +51,7 @@ function checkTimelineHistory(other: Server, lost: Server): Message | null {
   if (timeline > own) return createMessage("postgresql/knows-later-timeline", { ...facts, timeline });
   // A replaced primary has an older timeline than its successor. If the timelines are equal, either server could have
   // been the last primary.
-  const mayHaveBeenPrimary = other.standing.kind === "stopped" && !wasStandby(other);
+  const mayHaveBeenPrimary = other.memberState.kind === "stopped" && !wasStandby(other);
   return mayHaveBeenPrimary && timeline === own ? createMessage("postgresql/either-was-primary", facts) : null;
 }
 
@@ -60,8 +60,8 @@ function checkStandbyUpstream(
   lost: Server,
   servers: readonly Server[],
 ): Message | null {
-  const { member, standing } = standby;
-  const { state } = standing;
+  const { member, memberState } = standby;
+  const { state } = memberState;
   const facts = { member, primary: lost.member };
   if (state.activity === null) return createMessage("postgresql/sessions-not-seen");
   // Before 12 a standby without a receiver does not show its upstream. The history files of all members still show any promotion.
@@ -74,7 +74,7 @@ function checkStandbyUpstream(
   const hasNoUpstream = state.receiver === null && (isLogShippingStandby(state) || state.primaryConnection === "");
   // The standby missed the failover from that server.
   const isPredecessor = upstream !== null && compareTimelines(upstream, lost) < 0;
-  if (upstream !== lost && upstream?.standing.kind !== "standby" && !hasNoUpstream && !isPredecessor)
+  if (upstream !== lost && upstream?.memberState.kind !== "standby" && !hasNoUpstream && !isPredecessor)
     return createMessage("postgresql/may-follow-another", { ...facts, upstream: formatUpstreamName(state, servers) });
   return lost.controlFile.kind === "value" ? checkStandbyData(standby, lost, lost.controlFile.value) : null;
 }
@@ -84,8 +84,8 @@ function checkStandbyData(
   lost: Server,
   { systemIdentifier, isShutDown, checkpointBytes }: Extract<Server["controlFile"], { kind: "value" }>["value"],
 ): Message | null {
-  const { member, standing } = standby;
-  if (standing.state.systemIdentifier !== systemIdentifier)
+  const { member, memberState } = standby;
+  if (memberState.state.systemIdentifier !== systemIdentifier)
     return createMessage("postgresql/other-cluster", { member, primary: lost.member });
   // This check needs a clean shutdown, because a crashed server's control file does not show where its WAL ends.
   return isShutDown &&

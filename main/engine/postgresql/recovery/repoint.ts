@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { isConfirmedNotStreaming, findSolePrimary, listStandbys, findUpstreamServer, type ServersSnapshot } from "../snapshot";
 import { checkSameIdentifier } from "../strangers";
-import { hasReadableConninfo, holds, listTopologyConditions, findServer } from "./judges";
+import { hasReadableConninfo, conditions, listTopologyConditions, findServer } from "./judges";
 import { listApplyDelayBlockers, listLostSlotBlockers, listLostSlotWarnings } from "./joining";
 import { buildRepointSteps, listJoinedConditions } from "./follow";
 import { warnOfDelay } from "./promotion";
@@ -21,14 +21,14 @@ export const repointStandby: RecoveryAction<ServersSnapshot> = {
   targets: (snapshot) => {
     const primary = findSolePrimary(snapshot);
     return listStandbys(snapshot)
-      .filter(({ standing }) => primary === null || isConfirmedNotStreaming(standing.state, primary.standing.state))
+      .filter(({ memberState }) => primary === null || isConfirmedNotStreaming(memberState.state, primary.memberState.state))
       .map((server) => ({
         target: server.member,
         objections: [
           ...(hasReadableConninfo(server) ? [] : [createMessage("postgresql/connection-not-readable", { member: server.member })]),
           ...(primary === null ? [] : checkSameIdentifier(primary, server)),
           ...listLostSlotBlockers(snapshot, server),
-          ...(findUpstreamServer(server.standing.state, snapshot.servers) === primary ? listApplyDelayBlockers(server) : []),
+          ...(findUpstreamServer(server.memberState.state, snapshot.servers) === primary ? listApplyDelayBlockers(server) : []),
         ],
       }));
   },
@@ -36,8 +36,8 @@ export const repointStandby: RecoveryAction<ServersSnapshot> = {
   plan: (snapshot, targetName) => {
     const primary = findSolePrimary(snapshot);
     const target = findServer(snapshot, targetName);
-    if (primary === null || target?.standing.kind !== "standby") return emptyPlannedSteps;
-    const before = target.standing.state.primaryConnection;
+    if (primary === null || target?.memberState.kind !== "standby") return emptyPlannedSteps;
+    const before = target.memberState.state.primaryConnection;
     return {
       steps: [...ensureConfiguredSlot(primary, target), ...buildRepointSteps(target, primary)],
       warnings: [
@@ -47,9 +47,9 @@ export const repointStandby: RecoveryAction<ServersSnapshot> = {
       ],
       assumptions: [
         ...listTopologyConditions(snapshot),
-        ...(before === null ? [] : [holds.pointsAt({ member: target.member, connection: before })]),
+        ...(before === null ? [] : [conditions.pointsAt({ member: target.member, connection: before })]),
       ],
-      goal: [holds.solePrimary(primary.member), ...listJoinedConditions(target, primary)],
+      goal: [conditions.solePrimary(primary.member), ...listJoinedConditions(target, primary)],
     };
   },
 };

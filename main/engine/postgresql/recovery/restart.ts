@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { isDelayed, isStreamingFrom, findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
-import { holds, listTopologyConditions, checkNoReachablePrimary, findServer } from "./judges";
+import { conditions, listTopologyConditions, checkNoReachablePrimary, findServer } from "./judges";
 import { listStartBlockers } from "./joining";
 import { getPrimaryRestartConditions, buildPreStopCheckpointStep, buildStartStep, buildStopStep } from "./steps";
 import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./beside-managers";
@@ -17,7 +17,7 @@ export const restartServerAction: RecoveryAction<ServersSnapshot> = {
   objections: () => [],
   targets: (snapshot) =>
     snapshot.servers
-      .filter(({ standing }) => standing.kind === "primary" || standing.kind === "standby")
+      .filter(({ memberState }) => memberState.kind === "primary" || memberState.kind === "standby")
       .map((server) => ({
         target: server.member,
         objections: [...listStartBlockers(server), ...listRoleBlockers(snapshot, server)],
@@ -27,15 +27,15 @@ export const restartServerAction: RecoveryAction<ServersSnapshot> = {
     const server = findServer(snapshot, targetName);
     const primary = findSolePrimary(snapshot);
     if (server === null || primary === null) return emptyPlannedSteps;
-    const { member, standing } = server;
-    const isPrimary = standing.kind === "primary";
+    const { member, memberState } = server;
+    const isPrimary = memberState.kind === "primary";
     const streamed =
-      standing.kind === "standby" && !isDelayed(server) && isStreamingFrom(standing.state, primary.standing.state);
+      memberState.kind === "standby" && !isDelayed(server) && isStreamingFrom(memberState.state, primary.memberState.state);
     const roleConditions = isPrimary
-      ? [holds.solePrimary(member)]
-      : [holds.standby(member), ...(streamed ? [holds.streams({ member, primary: primary.member })] : [])];
+      ? [conditions.solePrimary(member)]
+      : [conditions.standby(member), ...(streamed ? [conditions.streams({ member, primary: primary.member })] : [])];
     // Start the primary again only if no other server was promoted while it was stopped.
-    const startPreconditions = isPrimary ? getPrimaryRestartConditions(server).atOnce : [holds.solePrimary(primary.member)];
+    const startPreconditions = isPrimary ? getPrimaryRestartConditions(server).atOnce : [conditions.solePrimary(primary.member)];
     const haManagerRisk = isPrimary ? assessHaManagerRisk(snapshot) : { warnings: [] };
     return {
       steps: [
@@ -58,8 +58,8 @@ export const restartServerAction: RecoveryAction<ServersSnapshot> = {
 };
 
 /** Blocks stopping a primary that could not be started again because another server's role is unknown. */
-function listRoleBlockers(snapshot: ServersSnapshot, { standing, member }: Server): readonly Message[] {
+function listRoleBlockers(snapshot: ServersSnapshot, { memberState, member }: Server): readonly Message[] {
   if (findSolePrimary(snapshot) === null) return [createMessage("postgresql/no-sole-primary")];
-  const other = standing.kind === "primary" ? checkNoReachablePrimary(snapshot, member) : null;
+  const other = memberState.kind === "primary" ? checkNoReachablePrimary(snapshot, member) : null;
   return other === null ? [] : [other];
 }

@@ -6,11 +6,11 @@ import type { JoinContext } from "./joining";
 import { chooseRewindLogin } from "./renew-steps";
 
 export function checkProgramInstalled(
-  { missingPrograms, node, site }: Server,
+  { missingPrograms, node, memberConfig }: Server,
   program: "pg_rewind" | "pg_basebackup",
 ): readonly Message[] {
   return missingPrograms.kind === "value" && missingPrograms.value.includes(program)
-    ? [createMessage("postgresql/program-missing", { node, path: `${site.settings.binDirectory}/${program}` })]
+    ? [createMessage("postgresql/program-missing", { node, path: `${memberConfig.settings.binDirectory}/${program}` })]
     : [];
 }
 
@@ -45,8 +45,8 @@ function describeRewindLogin(
   const { primary, target, upstream } = joinContext;
   const { user, isReplicationUser } = chooseRewindLogin(joinContext);
   if (isReplicationUser) return [];
-  const role = parseConnection(upstream.connection).get("user") ?? target.site.settings.account;
+  const role = parseConnection(upstream.connection).get("user") ?? target.memberConfig.settings.account;
   const grant = `GRANT EXECUTE ON FUNCTION ${rewindFunctions.join(", ")} TO "${role.replaceAll('"', '""')}";`;
-  const { database } = primary.site.settings;
+  const { database } = primary.memberConfig.settings;
   return [createMessage(code, { member: target.member, primary: primary.member, database, user, role, grant })];
 }

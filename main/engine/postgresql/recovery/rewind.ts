@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { isLogShippingStandby, isConfirmedNotStreaming, findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
 import { checkSameIdentifier } from "../strangers";
-import { canBeAttestedOff, holds, listTopologyConditions, mayBePrimary } from "./judges";
+import { canBeAttestedOff, conditions, listTopologyConditions, mayBePrimary } from "./judges";
 import {
   findConninfoSource,
   buildJoinContext,
@@ -63,10 +63,10 @@ function createResyncAction(
       if (joinContext === null) return emptyPlannedSteps;
       const { primary, target, slot, joined } = joinContext;
       const { member } = target;
-      const isPrimary = [holds.solePrimary(primary.member)];
+      const isPrimary = [conditions.solePrimary(primary.member)];
       return {
         steps: [
-          ...(target.standing.kind === "standby" ? [buildStopStep(target, isPrimary, isPrimary)] : []),
+          ...(target.memberState.kind === "standby" ? [buildStopStep(target, isPrimary, isPrimary)] : []),
           ...ensureSlot(primary, slot),
           // Until the first checkpoint after a promotion, pg_rewind 13 to 15 sees the old timeline on both servers and
           // reports that no rewind is required.
@@ -80,7 +80,7 @@ function createResyncAction(
             member,
             primary: primary.member,
             user: chooseRewindLogin(joinContext).user,
-            account: target.site.settings.account,
+            account: target.memberConfig.settings.account,
           }),
           ...(isRewind ? [...warnOfRewindLogin(joinContext), ...listLostSlotWarnings(snapshot, target)] : []),
         ],
@@ -112,26 +112,26 @@ function listConninfoBlockers(snapshot: ServersSnapshot, server: Server): readon
  */
 function listSourceBlockers({ servers }: ServersSnapshot): readonly Message[] {
   const others = servers.filter(
-    (server) => server.standing.kind !== "primary" && mayBePrimary(server) && !canBeAttestedOff(server),
+    (server) => server.memberState.kind !== "primary" && mayBePrimary(server) && !canBeAttestedOff(server),
   );
   const members = others.map(({ member }) => member).join(", ");
   return others.length === 0 ? [] : [createMessage("postgresql/may-be-primary", { members })];
 }
 
 /** Returns true if the server is confirmed stopped, or is a standby that is not streaming from the primary. */
-function mayNeedResync(snapshot: ServersSnapshot, { standing }: Server): boolean {
+function mayNeedResync(snapshot: ServersSnapshot, { memberState }: Server): boolean {
   const primary = findSolePrimary(snapshot);
-  if (standing.kind === "stopped") return true;
-  if (standing.kind !== "standby" || isLogShippingStandby(standing.state)) return false;
-  return primary !== null && isConfirmedNotStreaming(standing.state, primary.standing.state);
+  if (memberState.kind === "stopped") return true;
+  if (memberState.kind !== "standby" || isLogShippingStandby(memberState.state)) return false;
+  return primary !== null && isConfirmedNotStreaming(memberState.state, primary.memberState.state);
 }
 
 function listRewindTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
-  const { member, site } = server;
-  const { configFile, dataDirectory } = site.settings;
+  const { member, memberConfig } = server;
+  const { configFile, dataDirectory } = memberConfig.settings;
   const primary = findSolePrimary(snapshot);
   const joinContext = buildJoinContext(snapshot, member);
-  const version = primary?.standing.state.versionNumber ?? 0;
+  const version = primary?.memberState.state.versionNumber ?? 0;
   const cannotFindConfig = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`) && version < configFileMinVersion;
   return [
     ...(primary === null ? [] : checkSameIdentifier(primary, server)),

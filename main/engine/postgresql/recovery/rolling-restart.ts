@@ -3,12 +3,12 @@ import type { RecoveryAction } from "../../engine";
 import { createRollingRecovery, buildRollingTurns } from "../../shared/one-after-the-other";
 import { getSynchronousRequirement } from "../commits";
 import { findSolePrimary, listStandbys, type ServersSnapshot } from "../snapshot";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { restartServerAction } from "./restart";
 
 const baseRollingRestart = createRollingRecovery<ServersSnapshot>({
   action: "postgresql/rolling-restart",
-  between: { holds: holds.allStream, check: checks.allStream },
+  between: { holds: conditions.allStream, check: checks.allStream },
   turns: (snapshot) => {
     const primary = findSolePrimary(snapshot);
     return primary === null ? [] : buildRollingTurns(restartServerAction, snapshot, [...listStandbys(snapshot), primary]);
@@ -23,7 +23,7 @@ export const rollingRestart: RecoveryAction<ServersSnapshot> = {
   ...baseRollingRestart,
   plan: (snapshot, target) => {
     const [plan, primary] = [baseRollingRestart.plan(snapshot, target), findSolePrimary(snapshot)];
-    if (primary === null || getSynchronousRequirement(primary.standing.state) === null) return plan;
+    if (primary === null || getSynchronousRequirement(primary.memberState.state) === null) return plan;
     return { ...plan, warnings: [createMessage("postgresql/warning.commits-may-wait"), ...plan.warnings] };
   },
 };

@@ -3,7 +3,7 @@ import type { RecoveryAction, Step } from "../../engine";
 import type { PreparedTransaction } from "../../shared/postgresql-server/probes";
 import { buildPostgresLogin } from "../settings";
 import { findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
-import { holds, listTopologyConditions } from "./judges";
+import { conditions, listTopologyConditions } from "./judges";
 import { quoteSqlLiteral } from "./steps";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
@@ -45,12 +45,12 @@ function createResolveAction(action: ResolveActionId, sqlCommand: string, warnin
       const transaction = listPreparedTransactions(snapshot).find(({ gid }) => gid === target);
       if (primary === null || transaction === undefined) return emptyPlannedSteps;
       const { gid, owner, database, lockedCount } = transaction;
-      const stillPrepared = holds.thisPrepared({ ...identifyTransaction(primary, transaction), database });
+      const stillPrepared = conditions.thisPrepared({ ...identifyTransaction(primary, transaction), database });
       return {
         steps: [buildResolveStep(action, sqlCommand, primary, transaction)],
         warnings: [createMessage(warning, { gid, owner, database, lockedCount })],
         assumptions: [...listTopologyConditions(snapshot), stillPrepared],
-        goal: [holds.solePrimary(primary.member), holds.thisNotPrepared(identifyTransaction(primary, transaction))],
+        goal: [conditions.solePrimary(primary.member), conditions.thisNotPrepared(identifyTransaction(primary, transaction))],
       };
     },
   };
@@ -59,21 +59,21 @@ function createResolveAction(action: ResolveActionId, sqlCommand: string, warnin
 /** A prepared transaction can be committed or rolled back only from a session in its own database. */
 function buildResolveStep(action: ResolveActionId, sqlCommand: string, primary: Server, transaction: PreparedTransaction): Step {
   const { gid, database } = transaction;
-  const { member, node, site } = primary;
+  const { member, node, memberConfig } = primary;
   return {
     title: createMessage(`${action}.step`, { gid, database, member }),
     node,
     effect: {
       kind: "postgres",
-      login: { ...buildPostgresLogin(site), database },
+      login: { ...buildPostgresLogin(memberConfig), database },
       statement: `${sqlCommand} ${quoteSqlLiteral(gid)}`,
       endsSession: true,
     },
     undo: { kind: "none", reason: createMessage("postgresql/no-undo.settled", { gid }) },
     changes: true,
     deadlineMs: 30_000,
-    preconditions: [holds.solePrimary(member), holds.thisPrepared({ ...identifyTransaction(primary, transaction), database })],
-    postconditions: [holds.thisNotPrepared(identifyTransaction(primary, transaction))],
+    preconditions: [conditions.solePrimary(member), conditions.thisPrepared({ ...identifyTransaction(primary, transaction), database })],
+    postconditions: [conditions.thisNotPrepared(identifyTransaction(primary, transaction))],
   };
 }
 

@@ -6,7 +6,7 @@ import { failoverLockPrefix, type StartLock } from "../on-disk";
 import type { PostgresqlMemberConfig } from "../settings";
 import type { Server } from "../snapshot";
 import { findHostAccount, findHostDataDirectory } from "../tools";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 import { getPrimaryRestartConditions, markIrreversible } from "./steps";
 
 const lockTimeoutMs = 15_000;
@@ -16,11 +16,11 @@ const lockTimeoutMs = 15_000;
  * to allow it again.
  */
 export function buildLockCommands(
-  site: PostgresqlMemberConfig,
+  memberConfig: PostgresqlMemberConfig,
   lock: StartLock,
 ): { readonly command: string; readonly back: string } {
-  const file = `${findHostDataDirectory(site)}/recovery.conf`;
-  const service = parseServiceControl(site.settings.control);
+  const file = `${findHostDataDirectory(memberConfig)}/recovery.conf`;
+  const service = parseServiceControl(memberConfig.settings.control);
   return lock === "masked" && service?.kind === "systemd"
     ? { command: quoteShellArgs(["systemctl", "mask", service.unit]), back: quoteShellArgs(["systemctl", "unmask", service.unit]) }
     : { command: quoteShellArgs(["touch", file]), back: quoteShellArgs(["rm", file]) };
@@ -48,9 +48,9 @@ for p in /proc/[0-9]*; do name=; [ "$p/cwd" -ef . ] && read -r name <"$p/comm"
  case $name in postgres|postmaster) kill -KILL "\${p#/proc/}";; esac; done 2>/dev/null; exit 0`;
 const unlockScript = `cd "$1" && read -r line <recovery.conf && case $line in ${quoteShellArgs([failoverLockPrefix])}*) rm recovery.conf ;; esac`;
 
-function buildScriptEffect({ site }: Server, script: string, ...words: readonly string[]): StepEffect {
-  const argv = ["/bin/sh", "-c", script, "sh", findHostDataDirectory(site), ...words] as const;
-  return { kind: "run", command: { argv, runAs: findHostAccount(site) } };
+function buildScriptEffect({ memberConfig }: Server, script: string, ...words: readonly string[]): StepEffect {
+  const argv = ["/bin/sh", "-c", script, "sh", findHostDataDirectory(memberConfig), ...words] as const;
+  return { kind: "run", command: { argv, runAs: findHostAccount(memberConfig) } };
 }
 
 /**
@@ -75,7 +75,7 @@ function buildLockStep(
     changes: true,
     deadlineMs: lockTimeoutMs,
     preconditions,
-    postconditions: [holds.locked(member)],
+    postconditions: [conditions.locked(member)],
     undo: {
       kind: "by",
       title: createMessage("postgresql/step.unlock", { member }),
@@ -83,7 +83,7 @@ function buildLockStep(
       effect: buildScriptEffect(server, unlockScript),
       deadlineMs: lockTimeoutMs,
       ...rollback,
-      postconditions: [holds.unlocked(member)],
+      postconditions: [conditions.unlocked(member)],
     },
   };
 }
@@ -93,23 +93,23 @@ function buildLockStep(
  * server has been promoted.
  */
 export function lockFailedPrimary(lost: Server): Step {
-  const { member, standing } = lost;
-  const rollback = { preconditions: [holds.noOtherPrimary(member)] };
-  return standing.kind === "hung" || standing.kind === "silent"
-    ? buildLockStep(lost, standing.pid, [holds.noPrimary(), holds.silentAs({ member, pid: standing.pid })], rollback)
-    : buildLockStep(lost, null, [holds.noPrimary(), holds.stopped(member)], rollback);
+  const { member, memberState } = lost;
+  const rollback = { preconditions: [conditions.noOtherPrimary(member)] };
+  return memberState.kind === "hung" || memberState.kind === "silent"
+    ? buildLockStep(lost, memberState.pid, [conditions.noPrimary(), conditions.silentAs({ member, pid: memberState.pid })], rollback)
+    : buildLockStep(lost, null, [conditions.noPrimary(), conditions.stopped(member)], rollback);
 }
 
 /** Builds the lock step for a primary that the previous step stopped. */
 export function lockStoppedPrimary(primary: Server): Step {
-  return buildLockStep(primary, null, [holds.noPrimary(), holds.stopped(primary.member)], getPrimaryRestartConditions(primary));
+  return buildLockStep(primary, null, [conditions.noPrimary(), conditions.stopped(primary.member)], getPrimaryRestartConditions(primary));
 }
 
 /** Builds the lock step for a running second primary, which the next step stops. */
 export function lockRunningPrimary(primary: Server, preconditions: readonly Condition[]): Step {
   const { liveness, member } = primary;
   const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
-  return buildLockStep(primary, pid, [holds.primary(member), ...preconditions], { preconditions: [holds.primary(member)] });
+  return buildLockStep(primary, pid, [conditions.primary(member), ...preconditions], { preconditions: [conditions.primary(member)] });
 }
 
 /** Builds the step that removes the start lock from a stopped server. */
@@ -121,8 +121,8 @@ export function buildUnlockStep(server: Server, preconditions: readonly Conditio
     effect: buildScriptEffect(server, unlockScript),
     changes: true,
     deadlineMs: lockTimeoutMs,
-    preconditions: [holds.stopped(member), ...preconditions],
-    postconditions: [holds.unlocked(member)],
+    preconditions: [conditions.stopped(member), ...preconditions],
+    postconditions: [conditions.unlocked(member)],
     undo: markIrreversible("postgresql/no-undo.unlocked", member),
   };
 }

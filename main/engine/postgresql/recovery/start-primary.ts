@@ -13,7 +13,7 @@ import {
 } from "../snapshot";
 import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./beside-managers";
 import { listStartBlockers } from "./joining";
-import { holds, listTopologyConditions, findServer } from "./judges";
+import { conditions, listTopologyConditions, findServer } from "./judges";
 import { findFailedPrimary, joinServerNames, listOtherPossiblePrimaries } from "./lost-primary";
 import { assessUnknownSlots } from "./other-slots";
 import { findReplacementEvidence } from "./replaced";
@@ -49,13 +49,13 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
 
   plan: (snapshot, targetName) => {
     const target = findServer(snapshot, targetName);
-    if (target?.standing.kind !== "stopped") return emptyPlannedSteps;
+    if (target?.memberState.kind !== "stopped") return emptyPlannedSteps;
     const { member } = target;
-    const startPreconditions = [holds.unlocked(member), holds.noOtherPrimary(member), holds.notReplaced(member)];
+    const startPreconditions = [conditions.unlocked(member), conditions.noOtherPrimary(member), conditions.notReplaced(member)];
     const haManagerRisk = assessHaManagerRisk(snapshot);
     const slots = assessUnknownSlots(snapshot, target);
     return {
-      steps: [buildStartStep(target, startPreconditions, [holds.solePrimary(member)], crashRecoveryTimeoutMs)],
+      steps: [buildStartStep(target, startPreconditions, [conditions.solePrimary(member)], crashRecoveryTimeoutMs)],
       warnings: [
         ...haManagerRisk.warnings,
         ...slots.warnings,
@@ -66,8 +66,8 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
       ],
       assumptions: [...listTopologyConditions(snapshot), ...startPreconditions],
       goal: [
-        holds.solePrimary(member),
-        ...listRecentStandbys(snapshot, target).map((one) => holds.streams({ member: one.member, primary: member })),
+        conditions.solePrimary(member),
+        ...listRecentStandbys(snapshot, target).map((one) => conditions.streams({ member: one.member, primary: member })),
       ],
       ...((haManagerRisk.risk ?? slots.risk) !== undefined && { risk: "R3" }),
     };
@@ -88,19 +88,19 @@ function findLastPrimary(snapshot: ServersSnapshot): Server | Message {
 }
 
 function listTargetBlockers(snapshot: ServersSnapshot, last: Server): readonly Message[] {
-  const { member, node, site, standing, liveness, keeper } = last;
-  if (standing.kind !== "stopped" || liveness.kind !== "value")
+  const { member, node, memberConfig, memberState, liveness, keeper } = last;
+  if (memberState.kind !== "stopped" || liveness.kind !== "value")
     return [createMessage("postgresql/not-proven-stopped", { member })];
   const { isDirectoryClosed, locks } = liveness.value;
   if (isDirectoryClosed) return [createMessage("postgresql/role-not-seen", { member, node })];
   if (wasStandby(last)) return [createMessage("postgresql/was-standby", { member })];
   const undetermined = listOtherPossiblePrimaries(snapshot, last);
   if (undetermined.length > 0) return [createMessage("postgresql/may-be-primary", { members: joinServerNames(undetermined) })];
-  const masked = buildLockCommands(site, "masked");
+  const masked = buildLockCommands(memberConfig, "masked");
   const replaced = findReplacementEvidence(snapshot, last);
   return [
     ...(locks.includes("own")
-      ? [createMessage("postgresql/was-replaced", { member, node, back: buildLockCommands(site, "own").back })]
+      ? [createMessage("postgresql/was-replaced", { member, node, back: buildLockCommands(memberConfig, "own").back })]
       : []),
     ...listStartBlockers(last),
     // A runtime mask lasts until the next boot and is visible only through the service manager.
@@ -120,7 +120,7 @@ function listRecentStandbys(snapshot: ServersSnapshot, primary: Server): readonl
   if (controlFile.kind !== "value") return [];
   return listStandbys(snapshot).filter(
     (one) =>
-      findUpstreamServer(one.standing.state, snapshot.servers) === primary &&
+      findUpstreamServer(one.memberState.state, snapshot.servers) === primary &&
       (getReceivedWalPosition(one) ?? 0) > controlFile.value.checkpointBytes,
   );
 }

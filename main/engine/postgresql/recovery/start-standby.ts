@@ -3,7 +3,7 @@ import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { wasStandby, type ServersSnapshot } from "../snapshot";
 import { listStartBlockers } from "./joining";
-import { holds, listTopologyConditions, findServer } from "./judges";
+import { conditions, listTopologyConditions, findServer } from "./judges";
 import { buildStartStep } from "./steps";
 
 /**
@@ -20,15 +20,15 @@ export const startStandby: RecoveryAction<ServersSnapshot> = {
   objections: () => [],
   targets: (snapshot) =>
     snapshot.servers
-      .filter((server) => server.standing.kind === "stopped" && wasStandby(server))
+      .filter((server) => server.memberState.kind === "stopped" && wasStandby(server))
       .map((server) => ({ target: server.member, objections: listStartBlockers(server) })),
 
   plan: (snapshot, targetName) => {
     const target = findServer(snapshot, targetName);
-    if (target?.standing.kind !== "stopped" || !wasStandby(target)) return emptyPlannedSteps;
-    const isStandby = [holds.standby(target.member)];
+    if (target?.memberState.kind !== "stopped" || !wasStandby(target)) return emptyPlannedSteps;
+    const isStandby = [conditions.standby(target.member)];
     return {
-      steps: [buildStartStep(target, [holds.unlocked(target.member)], isStandby)],
+      steps: [buildStartStep(target, [conditions.unlocked(target.member)], isStandby)],
       warnings: [createMessage("postgresql/warning.may-lag", { member: target.member })],
       assumptions: listTopologyConditions(snapshot),
       goal: isStandby,

@@ -9,7 +9,7 @@ import {
   type Server,
   type ServersSnapshot,
 } from "../snapshot";
-import { hasReadableConninfo, checkNoLaterTimeline, holds, listTopologyConditions, checkReceiveLag, findServer, checkReplayLag } from "./judges";
+import { hasReadableConninfo, checkNoLaterTimeline, conditions, listTopologyConditions, checkReceiveLag, findServer, checkReplayLag } from "./judges";
 import { listFileAccessBlockers, listStartBlockers } from "./joining";
 import { chooseStandbyName, findStandbyName } from "../standby-names";
 import { findTooLowSetting, findUnreachableListener } from "./candidates";
@@ -47,7 +47,7 @@ export const switchoverAction: RecoveryAction<ServersSnapshot> = {
   objections: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
   targets: (snapshot) =>
     snapshot.servers
-      .filter((server) => server.standing.kind !== "primary")
+      .filter((server) => server.memberState.kind !== "primary")
       .map((server) => ({
         target: server.member,
         objections: listTargetBlockers(snapshot, server),
@@ -57,7 +57,7 @@ export const switchoverAction: RecoveryAction<ServersSnapshot> = {
   plan: (snapshot, targetName) => {
     const primary = findSolePrimary(snapshot);
     const target = findServer(snapshot, targetName);
-    if (primary === null || target?.standing.kind !== "standby") return emptyPlannedSteps;
+    if (primary === null || target?.memberState.kind !== "standby") return emptyPlannedSteps;
     const rejoined = listJoinedConditions(primary, target);
     const slot = getSlotName(primary);
     const haManagerRisk = assessHaManagerRisk(snapshot);
@@ -67,31 +67,31 @@ export const switchoverAction: RecoveryAction<ServersSnapshot> = {
       steps: [
         buildPreStopCheckpointStep(primary),
         buildStopStep(primary, [
-          holds.solePrimary(primary.member),
-          holds.streams({ member: target.member, primary: primary.member }),
-          holds.near({ member: target.member, allowedBytes: maxSwitchoverLagBytes }),
-          holds.replays(target.member),
+          conditions.solePrimary(primary.member),
+          conditions.streams({ member: target.member, primary: primary.member }),
+          conditions.near({ member: target.member, allowedBytes: maxSwitchoverLagBytes }),
+          conditions.replays(target.member),
           ...listStandbys(snapshot)
             .filter(({ member }) => member !== target.member)
-            .map(({ member }) => holds.receivesClosely({ member, allowedBytes: maxSwitchoverLagBytes })),
+            .map(({ member }) => conditions.receivesClosely({ member, allowedBytes: maxSwitchoverLagBytes })),
         ]),
         // The old primary stays locked against starting until it has been reconfigured as a standby.
         lockStoppedPrimary(primary),
         buildPromoteStep(target, [
-          holds.stopped(primary.member),
+          conditions.stopped(primary.member),
           // Another operator or an HA manager may have promoted a different standby as soon as the primary stopped.
-          holds.noOtherPrimary(target.member),
+          conditions.noOtherPrimary(target.member),
           // If the replication link failed unnoticed, the target lacks the last WAL. The old primary is then started
           // again.
-          holds.receivedAll({ member: target.member, primary: primary.member }),
+          conditions.receivedAll({ member: target.member, primary: primary.member }),
         ]),
         ...repointPlan.steps,
         ...ensureSlot(target, slot),
         buildMakeStandbyStep(primary, upstream, slot),
         buildUnlockStep(primary, [
-          holds.setAsStandby({ member: primary.member, mark: buildStandbyMarker(primary, upstream.connection, slot) }),
+          conditions.setAsStandby({ member: primary.member, mark: buildStandbyMarker(primary, upstream.connection, slot) }),
         ]),
-        buildStartStep(primary, [holds.solePrimary(target.member)], rejoined),
+        buildStartStep(primary, [conditions.solePrimary(target.member)], rejoined),
         ...dropLeftoverSlots(snapshot, primary),
       ],
       warnings: [
@@ -105,7 +105,7 @@ export const switchoverAction: RecoveryAction<ServersSnapshot> = {
         ...warnOfHiddenHaManagers(snapshot),
       ],
       assumptions: listTopologyConditions(snapshot),
-      goal: [...repointPlan.goal, ...rejoined, holds.commitsComplete(target.member)],
+      goal: [...repointPlan.goal, ...rejoined, conditions.commitsComplete(target.member)],
       ...(haManagerRisk.risk !== undefined && { risk: haManagerRisk.risk }),
     };
   },
@@ -123,12 +123,12 @@ function listLogicalSlotWarnings({ slots, member }: Server, target: Server): rea
 function listTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
   const primary = findSolePrimary(snapshot);
   const { member } = server;
-  if (primary === null || server.standing.kind !== "standby")
+  if (primary === null || server.memberState.kind !== "standby")
     return [createMessage("postgresql/is-not-standby", { member })];
   const reasons: Message[] = [];
-  const promoted = checkNoLaterTimeline(snapshot, primary.standing.state.timeline ?? Infinity);
+  const promoted = checkNoLaterTimeline(snapshot, primary.memberState.state.timeline ?? Infinity);
   if (promoted !== null) reasons.push(promoted);
-  if (!isStreamingFrom(server.standing.state, primary.standing.state))
+  if (!isStreamingFrom(server.memberState.state, primary.memberState.state))
     reasons.push(createMessage("postgresql/does-not-stream", { member, primary: primary.member }));
   if (listStandbysOfClones(snapshot).includes(server))
     reasons.push(createMessage("postgresql/follows-another", { member, primary: primary.member }));

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, Step } from "../../engine";
 import { isListedAsSynchronous, getSynchronousRequirement } from "../commits";
 import type { Server } from "../snapshot";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 import { quoteSqlLiteral, buildSqlCall } from "./steps";
 
 /**
@@ -53,8 +53,8 @@ export function planDisablingSynchronous(
     },
     changes: true,
     deadlineMs: 30_000,
-    preconditions: [holds.solePrimary(member)],
-    postconditions: [holds.commitsComplete(member)],
+    preconditions: [conditions.solePrimary(member)],
+    postconditions: [conditions.commitsComplete(member)],
     undo: { kind: "none", reason: createMessage("postgresql/no-undo.synchronous-disabled", { member, restore }) },
   };
   const warning = createMessage("postgresql/warning.disables-synchronous", { ...shortage.facts, restore });

@@ -33,7 +33,7 @@ export function buildUpstream(primary: Server, conninfoSource: Server, name?: st
   const options = new Map(parseConnection(readConnection(conninfoSource)));
   const applicationName = name ?? options.get("application_name");
   for (const keyword of ["host", "hostaddr", "port", "application_name"]) options.delete(keyword);
-  const { host, port } = primary.site.settings;
+  const { host, port } = primary.memberConfig.settings;
   const connection = formatConnection([
     ["host", host],
     ["port", String(port)],
@@ -78,7 +78,7 @@ export function buildSettingsEffect(
     readonly state: "running" | "stopped";
   },
 ): StepEffect {
-  const { binDirectory, dataDirectory, configFile } = server.site.settings;
+  const { binDirectory, dataDirectory, configFile } = server.memberConfig.settings;
   const isOwn = secretsFrom?.member === server.member && canReadOwnSecrets(server);
   const readOwn = `given=$("$bin/postgres" -D "$data" \${config:+-c "config_file=$config"} -C primary_conninfo </dev/null) || exit 1`;
   const functions =
@@ -88,8 +88,8 @@ export function buildSettingsEffect(
   const stdin = Object.entries({ primary_conninfo: connection, ...run.otherSettings })
     .map(([name, value]) => `${name} = '${value.replace(/['\\]/g, "$&$&")}'\n`)
     .join("");
-  const command = { ...buildServerCommand(server.site, argv, run.state), stdin };
+  const command = { ...buildServerCommand(server.memberConfig, argv, run.state), stdin };
   if (secretsFrom === null || isOwn) return { kind: "run", command };
-  const call = { kind: "postgres", login: buildPostgresLogin(secretsFrom.site), statement: conninfoSecretsSql } as const;
+  const call = { kind: "postgres", login: buildPostgresLogin(secretsFrom.memberConfig), statement: conninfoSecretsSql } as const;
   return { kind: "run", command, secretInput: { node: secretsFrom.node, call } };
 }

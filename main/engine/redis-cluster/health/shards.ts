@@ -46,7 +46,7 @@ export const shardWithoutMasterRule: RedisClusterRule = {
 /** Returns true if the node is serving, reports `cluster_state:ok` and has no peer flagged as failed. */
 function hasRejoined(node: ClusterNode): boolean {
   const known = node.nodes.kind === "value" ? node.nodes.value : [];
-  return node.standing.kind === "serving" && !reportsClusterFail(node) && known.every(({ failure }) => failure !== "agreed");
+  return node.memberState.kind === "serving" && !reportsClusterFail(node) && known.every(({ failure }) => failure !== "agreed");
 }
 
 /**
@@ -87,7 +87,7 @@ export const shardNotServedRule: RedisClusterRule = {
       ? []
       : snapshot.shards.flatMap(({ master }): readonly Detection[] => {
           const node = findNodeById(snapshot, master.id);
-          if (node?.standing.kind !== "serving" || !hasUnreassignedSlots(snapshot, master)) return [];
+          if (node?.memberState.kind !== "serving" || !hasUnreassignedSlots(snapshot, master)) return [];
           if (master.failure === "agreed" && hasRejoined(node)) return [];
           if (master.failure !== "agreed" && !reportsClusterFail(node)) return [];
           const slots = formatSlotRanges(master.ranges);
@@ -107,7 +107,7 @@ export function isShardMasterDown(snapshot: ClusterSnapshot, { master }: Shard):
   // If peers are still linked to the node, it was polled at the wrong address or was only slow. A killed node loses its
   // links immediately but is flagged as suspect only later.
   if (node !== null && isServerDown(node))
-    return master.failure !== "none" || (node.standing.kind === "stopped" && !isLinkedToAnyPeer(snapshot, master));
+    return master.failure !== "none" || (node.memberState.kind === "stopped" && !isLinkedToAnyPeer(snapshot, master));
   return master.failure === "agreed" && (node === null || isServerStateUnknown(node));
 }
 
@@ -128,7 +128,7 @@ function isLinkedToAnyPeer({ nodes }: ClusterSnapshot, { id }: KnownNode): boole
 }
 
 function isReachable(snapshot: ClusterSnapshot, { id }: KnownNode): boolean {
-  return findNodeById(snapshot, id)?.standing.kind === "serving";
+  return findNodeById(snapshot, id)?.memberState.kind === "serving";
 }
 
 export function listShardEvidence(snapshot: ClusterSnapshot, { id }: KnownNode): readonly string[] {

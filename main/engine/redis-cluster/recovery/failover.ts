@@ -22,7 +22,7 @@ import {
 import { formatSlotRanges } from "../topology";
 import {
   checkClusterReplication,
-  holds,
+  conditions,
   checkIsClusterMaster,
   listFailedMasters,
   checkHasHighestOffset,
@@ -63,31 +63,31 @@ export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
     const taken = buildPromotionConditions(snapshot, replica, master);
     const moved = [
       ...taken,
-      holds.copies({ member: master.member, master: target }),
-      holds.wentOn({ member: target, fullCopies: getServerInfo(replica)?.statistics.fullSyncs ?? 0 }),
+      conditions.copies({ member: master.member, master: target }),
+      conditions.wentOn({ member: target, fullCopies: getServerInfo(replica)?.statistics.fullSyncs ?? 0 }),
     ];
     return {
       steps: [
         {
           ...buildFailoverStep(replica, []),
           preconditions: [
-            holds.copies({ member: target, master: master.member }),
-            holds.master(master.member),
-            holds.near({ member: target, allowedBytes: maxFailoverLagBytes }),
-            holds.settled(target),
-            holds.majority(),
+            conditions.copies({ member: target, master: master.member }),
+            conditions.master(master.member),
+            conditions.near({ member: target, allowedBytes: maxFailoverLagBytes }),
+            conditions.settled(target),
+            conditions.majority(),
           ],
           postconditions: moved,
           undo: {
             kind: "by",
             ...buildFailoverStep(master, []),
             preconditions: [
-              holds.copies({ member: master.member, master: target }),
-              holds.master(target),
-              holds.settled(master.member),
-              holds.majority(),
+              conditions.copies({ member: master.member, master: target }),
+              conditions.master(target),
+              conditions.settled(master.member),
+              conditions.majority(),
             ],
-            postconditions: [holds.master(master.member), holds.copies({ member: target, master: master.member })],
+            postconditions: [conditions.master(master.member), conditions.copies({ member: target, master: master.member })],
           },
         },
       ],
@@ -117,9 +117,9 @@ function buildPromotionConditions(snapshot: ClusterSnapshot, replica: ClusterNod
     (node) => node !== replica && node.own?.masterId === master.id && isReplica(node),
   );
   return [
-    holds.master(replica.member),
-    holds.owns({ member: replica.member, slots: formatSlotRanges(ranges) }),
-    ...others.map(({ member }) => holds.copies({ member, master: replica.member })),
+    conditions.master(replica.member),
+    conditions.owns({ member: replica.member, slots: formatSlotRanges(ranges) }),
+    ...others.map(({ member }) => conditions.copies({ member, master: replica.member })),
   ];
 }
 
@@ -130,7 +130,7 @@ function buildFailoverStep(
   return {
     title: createMessage("redis-cluster/step.failover", { member: replica.member }),
     node: replica.node,
-    effect: { kind: "redis", login: getRedisLogin(replica.site), command: ["CLUSTER", "FAILOVER", ...failoverMode] },
+    effect: { kind: "redis", login: getRedisLogin(replica.memberConfig), command: ["CLUSTER", "FAILOVER", ...failoverMode] },
     changes: true,
     deadlineMs: failoverTimeoutMs,
   };
@@ -163,7 +163,7 @@ export const takeoverAction: RecoveryAction<ClusterSnapshot> = {
       .map(({ master }) => findNodeById(snapshot, master.id))
       .filter(
         (node) =>
-          node !== null && node.standing.kind !== "serving" && !isServerDown(node) && node.reachability.state === "reachable",
+          node !== null && node.memberState.kind !== "serving" && !isServerDown(node) && node.reachability.state === "reachable",
       )
       .filter((node) => node !== null);
     return hostReachableNodes.length === 0 ? [] : [createMessage("redis-cluster/host-answers", { members: joinMemberNames(hostReachableNodes) })];
@@ -181,7 +181,7 @@ function listShardsWithFailedMaster(snapshot: ClusterSnapshot): readonly Shard[]
  */
 function listShardsToFailOver(snapshot: ClusterSnapshot, failoverMode: "FORCE" | "TAKEOVER"): readonly Shard[] {
   if (failoverMode === "FORCE") return listShardsWithFailedMaster(snapshot);
-  return snapshot.shards.filter(({ master }) => findNodeById(snapshot, master.id)?.standing.kind !== "serving");
+  return snapshot.shards.filter(({ master }) => findNodeById(snapshot, master.id)?.memberState.kind !== "serving");
 }
 
 function createEmergencyFailover(
@@ -208,7 +208,7 @@ function createEmergencyFailover(
       const isProven = master !== null && isServerDown(master);
       // If the old master restarts anyway, the other nodes demote it to a replica before it accepts writes.
       const down = isProven ? planMemberFencing("redis-cluster", master, { isDemotedByOthers: true }) : null;
-      const taken = [holds.master(target), holds.owns({ member: target, slots: formatSlotRanges(shard.master.ranges) })];
+      const taken = [conditions.master(target), conditions.owns({ member: target, slots: formatSlotRanges(shard.master.ranges) })];
       const leftOut = assessUnreadableReplicas("redis-cluster", target, listUnresponsiveReplicas(snapshot, shard));
       return {
         steps: [
@@ -216,11 +216,11 @@ function createEmergencyFailover(
           {
             ...buildFailoverStep(replica, [failoverMode]),
             preconditions: [
-              holds.serving(target),
-              holds.mostAdvanced(target),
-              holds.holdsCopy({ member: target, copy: `redis-cluster/copy.${copy.kind}` }),
-              ...(isProven ? [holds.stopped(master.member)] : []),
-              failoverMode === "FORCE" ? holds.majority() : holds.noMajority(),
+              conditions.serving(target),
+              conditions.mostAdvanced(target),
+              conditions.holdsCopy({ member: target, copy: `redis-cluster/copy.${copy.kind}` }),
+              ...(isProven ? [conditions.stopped(master.member)] : []),
+              failoverMode === "FORCE" ? conditions.majority() : conditions.noMajority(),
             ],
             postconditions: taken,
             undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.promoted", { member: target }) },
@@ -233,7 +233,7 @@ function createEmergencyFailover(
           ...(down?.warnings ?? []),
         ],
         assumptions: buildShardAssumptions(snapshot, shard.master.id),
-        goal: [...taken, ...(isProven ? [holds.replaced(master.member)] : []), ...(down?.goal ?? [])],
+        goal: [...taken, ...(isProven ? [conditions.replaced(master.member)] : []), ...(down?.goal ?? [])],
         ...(down !== null && { watchMs: down.watchMs }),
         // Data may be lost: Redis would not promote this replica automatically, and the old master discards its
         // unreplicated writes when it returns.
@@ -260,7 +260,7 @@ function listReplicaDataWarnings(copy: ReplicaDataState, member: string, master:
  */
 function listUnresponsiveReplicas(snapshot: ClusterSnapshot, { master, replicas }: Shard): readonly string[] {
   return replicas
-    .filter(({ id }) => findNodeById(snapshot, id)?.standing.kind !== "serving")
+    .filter(({ id }) => findNodeById(snapshot, id)?.memberState.kind !== "serving")
     .filter(({ heardAt }) => heardAt >= master.heardAt - getNodeTimeoutMs(snapshot))
     .map((one) => getNodeName(snapshot, one));
 }

@@ -5,7 +5,7 @@ import { getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listFailedNodes, getNodeName, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import type { KnownNode } from "../topology";
-import { holds, checkNodeStopped } from "./judges";
+import { conditions, checkNodeStopped } from "./judges";
 
 const commandTimeoutMs = 10_000;
 /**
@@ -36,22 +36,22 @@ export const forgetNodeAction: RecoveryAction<ClusterSnapshot> = {
       steps: members.map((member) => ({
         title: createMessage("redis-cluster/step.forget", { member: member.member, name: target }),
         node: member.node,
-        effect: { kind: "redis", login: getRedisLogin(member.site), command: ["CLUSTER", "FORGET", node.id] },
+        effect: { kind: "redis", login: getRedisLogin(member.memberConfig), command: ["CLUSTER", "FORGET", node.id] },
         changes: true,
         deadlineMs: commandTimeoutMs,
         preconditions: [
-          holds.knows({ member: member.member, id: node.id, name: target }),
-          holds.dead({ id: node.id, name: target }),
+          conditions.knows({ member: member.member, id: node.id, name: target }),
+          conditions.dead({ id: node.id, name: target }),
         ],
-        postconditions: [holds.knowsNot({ member: member.member, id: node.id, name: target })],
+        postconditions: [conditions.knowsNot({ member: member.member, id: node.id, name: target })],
         undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.forgotten", { name: target }) },
       })),
       warnings: [createMessage("redis-cluster/warning.forgotten", { name: target })],
       assumptions: [
-        holds.dead({ id: node.id, name: target }),
-        ...members.map((member) => holds.knows({ member: member.member, id: node.id, name: target })),
+        conditions.dead({ id: node.id, name: target }),
+        ...members.map((member) => conditions.knows({ member: member.member, id: node.id, name: target })),
       ],
-      goal: members.map((member) => holds.knowsNot({ member: member.member, id: node.id, name: target })),
+      goal: members.map((member) => conditions.knowsNot({ member: member.member, id: node.id, name: target })),
     };
   },
 };

@@ -6,7 +6,7 @@ import { getRedisLogin } from "../../shared/redis-server/settings";
 import { isShardMasterDown } from "../health/shards";
 import { listSlotOwningMasters, getNodeNameById, findNodeById, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { buildSlotOwnerTable, findMatchingSlotRanges, formatSlotRanges, type SlotRange } from "../topology";
-import { listSurvivingReplicas, holds, listFailedMasters } from "./judges";
+import { listSurvivingReplicas, conditions, listFailedMasters } from "./judges";
 import { buildSlotsCommand } from "./slots";
 
 const commandTimeoutMs = 15_000;
@@ -40,8 +40,8 @@ export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
       return node !== null && isServerDown(node) ? listRoleAssumptions("redis-cluster", [node]) : [];
     });
     // The remaining masters must keep the slots that they already own.
-    const unchangedOwnership = listSlotOwningMasters(snapshot).map(({ member, own }) => holds.owns({ member, slots: formatSlotRanges(own.ranges) }));
-    const newOwnership = assignments.map(({ node, ranges }) => holds.owns({ member: node.member, slots: formatSlotRanges(ranges) }));
+    const unchangedOwnership = listSlotOwningMasters(snapshot).map(({ member, own }) => conditions.owns({ member, slots: formatSlotRanges(own.ranges) }));
+    const newOwnership = assignments.map(({ node, ranges }) => conditions.owns({ member: node.member, slots: formatSlotRanges(ranges) }));
     return {
       steps: assignments.map(({ node, ranges }) => ({
         title: createMessage("redis-cluster/step.giveUp", {
@@ -53,13 +53,13 @@ export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
         effect: { kind: "calls", calls: buildSlotTakeoverCalls(node, ranges) },
         changes: true,
         deadlineMs: commandTimeoutMs,
-        preconditions: [holds.unserved({ slots: formatSlotRanges(ranges) }), holds.master(node.member), ...downConditions],
-        postconditions: [holds.owns({ member: node.member, slots: formatSlotRanges(ranges) })],
+        preconditions: [conditions.unserved({ slots: formatSlotRanges(ranges) }), conditions.master(node.member), ...downConditions],
+        postconditions: [conditions.owns({ member: node.member, slots: formatSlotRanges(ranges) })],
         undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.given-up") },
       })),
       warnings: [createMessage("redis-cluster/warning.data-given-up", { members: target })],
       assumptions: [...downConditions, ...unchangedOwnership],
-      goal: [...unchangedOwnership, ...newOwnership, holds.allOwned(), holds.mastersServe()],
+      goal: [...unchangedOwnership, ...newOwnership, conditions.allOwned(), conditions.mastersServe()],
     };
   },
 };
@@ -106,7 +106,7 @@ function buildSlotTakeoverCalls(node: ClusterNode, ranges: readonly SlotRange[])
   const wanted = buildSlotOwnerTable([{ id: "wanted", ranges }]);
   const seen = buildSlotOwnerTable(node.nodes.kind === "value" ? node.nodes.value : []);
   const owned = findMatchingSlotRanges((slot) => wanted[slot] != null && seen[slot] != null);
-  const bump = { kind: "redis", login: getRedisLogin(node.site), command: ["CLUSTER", "BUMPEPOCH"] } as const;
+  const bump = { kind: "redis", login: getRedisLogin(node.memberConfig), command: ["CLUSTER", "BUMPEPOCH"] } as const;
   return [
     bump,
     ...(owned.length === 0 ? [] : [buildSlotsCommand(node, "DEL", owned)]),

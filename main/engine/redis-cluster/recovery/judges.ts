@@ -39,7 +39,7 @@ interface KnownNodeParams {
 
 /** The conditions that Redis Cluster recovery actions check. */
 export const {
-  holds,
+  conditions,
   checks,
   judges: redisClusterEvaluators,
 } = defineConditions<ClusterSnapshot>("redis-cluster")({
@@ -189,7 +189,7 @@ export function checkFailoverCooldown(now: ClusterSnapshot, member: string): Mes
 export function checkMasterMajority(now: ClusterSnapshot): Message | null {
   const all = now.shards.length;
   const needs = Math.floor(all / 2) + 1;
-  const serving = now.shards.filter(({ master }) => findNodeById(now, master.id)?.standing.kind === "serving").length;
+  const serving = now.shards.filter(({ master }) => findNodeById(now, master.id)?.memberState.kind === "serving").length;
   return now.leading !== null && all > 0 && serving >= needs
     ? null
     : createMessage("redis-cluster/no-majority", { serving, needs });
@@ -267,7 +267,7 @@ export function checkNoOpenSlots(now: ClusterSnapshot): Message | null {
 }
 
 export function checkAllMastersServing(now: ClusterSnapshot): Message | null {
-  const unresponsive = now.shards.filter(({ master }) => findNodeById(now, master.id)?.standing.kind !== "serving");
+  const unresponsive = now.shards.filter(({ master }) => findNodeById(now, master.id)?.memberState.kind !== "serving");
   if (now.leading === null || now.shards.length === 0) return createMessage("redis-cluster/nobody-tells");
   return unresponsive.length === 0
     ? null
@@ -282,7 +282,7 @@ export function checkAllMastersServing(now: ClusterSnapshot): Message | null {
  */
 function checkNodeJoined(now: ClusterSnapshot, member: string): Message | null {
   const node = findClusterNode(now, member);
-  if (node?.standing.kind !== "serving" || node.standing.info.persistence?.isLoading === true || node.own === null)
+  if (node?.memberState.kind !== "serving" || node.memberState.info.persistence?.isLoading === true || node.own === null)
     return createMessage("redis-cluster/does-not-serve", { member });
   const seen = now.leading?.known.find(({ id }) => id === node.id);
   if (seen === undefined || seen.failure !== "none") return createMessage("redis-cluster/not-seen-by-others", { member });
@@ -317,7 +317,7 @@ function containsAllSlots(owned: readonly SlotRange[], wanted: readonly SlotRang
  */
 export function checkNodeStopped(now: ClusterSnapshot, id: string, name: string): Message | null {
   const node = findNodeById(now, id);
-  return node !== null && node.standing.kind !== "stopped"
+  return node !== null && node.memberState.kind !== "stopped"
     ? createMessage("redis-cluster/not-proven-stopped", { member: name })
     : null;
 }

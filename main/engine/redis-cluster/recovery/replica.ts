@@ -12,7 +12,7 @@ import {
   type ClusterSnapshot,
   type Shard,
 } from "../snapshot";
-import { holds, checkIsClusterMaster, buildShardAssumptions } from "./judges";
+import { conditions, checkIsClusterMaster, buildShardAssumptions } from "./judges";
 
 /** The replica discards its data and performs a full resync. */
 const fullResyncTimeoutMs = 300_000;
@@ -38,7 +38,7 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
       ({
         title: createMessage("redis-cluster/step.replicate", { member: target, master: of.member }),
         node: replica.node,
-        effect: { kind: "redis", login: getRedisLogin(replica.site), command: ["CLUSTER", "REPLICATE", of.id] },
+        effect: { kind: "redis", login: getRedisLogin(replica.memberConfig), command: ["CLUSTER", "REPLICATE", of.id] },
         deadlineMs: fullResyncTimeoutMs,
       }) as const;
     return {
@@ -46,19 +46,19 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
         {
           ...replicate(master),
           changes: true,
-          preconditions: [holds.copies({ member: target, master: before.member }), holds.master(master.member)],
-          postconditions: [holds.copies({ member: target, master: master.member })],
+          preconditions: [conditions.copies({ member: target, master: before.member }), conditions.master(master.member)],
+          postconditions: [conditions.copies({ member: target, master: master.member })],
           undo: {
             kind: "by",
             ...replicate(before),
-            preconditions: [holds.copies({ member: target, master: master.member }), holds.master(before.member)],
-            postconditions: [holds.copies({ member: target, master: before.member })],
+            preconditions: [conditions.copies({ member: target, master: master.member }), conditions.master(before.member)],
+            postconditions: [conditions.copies({ member: target, master: before.member })],
           },
         },
       ],
       warnings: [createMessage("redis-cluster/warning.whole-copy", { member: target, master: master.member })],
-      assumptions: [...buildShardAssumptions(snapshot, before.id), holds.copies({ member: target, master: before.member })],
-      goal: [holds.copies({ member: target, master: master.member })],
+      assumptions: [...buildShardAssumptions(snapshot, before.id), conditions.copies({ member: target, master: before.member })],
+      goal: [conditions.copies({ member: target, master: master.member })],
     };
   },
 };
@@ -67,7 +67,7 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
 function findMasterWithoutReplica(snapshot: ClusterSnapshot): ClusterNode | null {
   const shard = snapshot.shards.find(
     ({ master, replicas }) =>
-      !replicas.some((one) => canAutoFailOver(snapshot, one)) && findNodeById(snapshot, master.id)?.standing.kind === "serving",
+      !replicas.some((one) => canAutoFailOver(snapshot, one)) && findNodeById(snapshot, master.id)?.memberState.kind === "serving",
   );
   return shard === undefined ? null : findNodeById(snapshot, shard.master.id);
 }

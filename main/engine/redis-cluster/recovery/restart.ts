@@ -5,9 +5,9 @@ import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps, createProc
 import { mayStartEmpty, redisServerTimeouts } from "../../shared/redis-server/steps";
 import { canAutoFailOver, isReplica, getNodeName, findNodeById, findClusterNode, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { countSlots } from "../topology";
-import { holds, listFailedMasters } from "./judges";
+import { conditions, listFailedMasters } from "./judges";
 
-export const clusterNodeSteps = createProcessSteps("redis-cluster", { ...holds, runs: holds.joined }, redisServerTimeouts);
+export const clusterNodeSteps = createProcessSteps("redis-cluster", { ...conditions, runs: conditions.joined }, redisServerTimeouts);
 
 /** Restarts a replica or a hung node. A master must fail over to a replica first. */
 export const restartNodeAction: RecoveryAction<ClusterSnapshot> = {
@@ -18,17 +18,17 @@ export const restartNodeAction: RecoveryAction<ClusterSnapshot> = {
   objections: () => [],
   targets: (snapshot) =>
     snapshot.nodes
-      .filter(({ standing }) => standing.kind === "serving" || standing.kind === "hung")
+      .filter(({ memberState }) => memberState.kind === "serving" || memberState.kind === "hung")
       .map((node) => ({ target: node.member, objections: listRestartBlockers(snapshot, node) })),
   plan: (snapshot, target) => {
     const node = findClusterNode(snapshot, target);
     if (node === null) return emptyPlannedSteps;
     const before = listRoleAssumptions("redis-cluster", [node]);
-    const joined = [holds.joined(target)];
+    const joined = [conditions.joined(target)];
     return {
       // Check that the node owns no slots, because it may have been promoted since planning, for example during a
       // rolling restart.
-      steps: clusterNodeSteps.restart(node, [...before, holds.ownsCount({ member: target, count: 0 })], joined),
+      steps: clusterNodeSteps.restart(node, [...before, conditions.ownsCount({ member: target, count: 0 })], joined),
       warnings: [
         ...listDataLossWarnings(snapshot, node),
         ...(isReplica(node) ? [] : [createMessage("redis-cluster/warning.restart", { member: target })]),
@@ -50,22 +50,22 @@ export const startNodeAction: RecoveryAction<ClusterSnapshot> = {
   objections: () => [],
   targets: (snapshot) =>
     snapshot.nodes
-      .filter(({ standing }) => standing.kind === "stopped")
+      .filter(({ memberState }) => memberState.kind === "stopped")
       .map((node) => ({ target: node.member, objections: listControlBlockers("redis-cluster", node) })),
   plan: (snapshot, target) => {
     const node = findClusterNode(snapshot, target);
     if (node === null) return emptyPlannedSteps;
-    const joined: readonly Condition[] = [holds.joined(target)];
+    const joined: readonly Condition[] = [conditions.joined(target)];
     const emptied = listEmptyStartWarnings(snapshot, node);
     return {
-      steps: [{ ...clusterNodeSteps.start(node, joined), preconditions: [holds.stopped(target)] }],
+      steps: [{ ...clusterNodeSteps.start(node, joined), preconditions: [conditions.stopped(target)] }],
       warnings: [
         ...emptied,
         ...(listFailedMasters(snapshot).includes(target)
           ? []
           : [createMessage("redis-cluster/warning.writes-dropped", { member: target })]),
       ],
-      assumptions: [holds.stopped(target)],
+      assumptions: [conditions.stopped(target)],
       goal: joined,
       ...(emptied.length > 0 && { risk: "R3" }),
     };
@@ -101,7 +101,7 @@ function holdsOnlyCopyOfShard(snapshot: ClusterSnapshot, node: ClusterNode): boo
   );
   if (shard === undefined) return false;
   const others = shard.replicas.filter(({ id }) => id !== node.id);
-  const isMasterThere = shard.master.id !== node.id && findNodeById(snapshot, shard.master.id)?.standing.kind === "serving";
+  const isMasterThere = shard.master.id !== node.id && findNodeById(snapshot, shard.master.id)?.memberState.kind === "serving";
   return !isMasterThere && !others.some((one) => canAutoFailOver(snapshot, one));
 }
 
@@ -110,14 +110,14 @@ function listReplicasAtRisk(snapshot: ClusterSnapshot, node: ClusterNode): reado
   if (!mayStartEmpty(node)) return [];
   // The replication topology is unknown, so any node that is not known to be stopped may be a replica.
   if (snapshot.leading === null)
-    return snapshot.nodes.filter((one) => one !== node && one.standing.kind !== "stopped").map(({ member }) => member);
+    return snapshot.nodes.filter((one) => one !== node && one.memberState.kind !== "stopped").map(({ member }) => member);
   const replicas = snapshot.shards.find(({ master }) => master.id === node.id)?.replicas ?? [];
   return replicas.filter(({ id }) => !isStopped(snapshot, id)).map((one) => getNodeName(snapshot, one));
 }
 
 /** An unreachable node does not count as stopped, because it may still be running. */
 function isStopped(snapshot: ClusterSnapshot, id: string): boolean {
-  return findNodeById(snapshot, id)?.standing.kind === "stopped";
+  return findNodeById(snapshot, id)?.memberState.kind === "stopped";
 }
 
 /**

@@ -2,13 +2,13 @@ import { listControlBlockers } from "../../shared/member-process";
 import { buildLeaderTurn, createRollingRecovery, buildRollingTurns, type RollingTurn } from "../../shared/one-after-the-other";
 import { isReplica, getNodeTimeoutMs, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { clusterFailoverAction } from "./failover";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { clusterNodeSteps, restartNodeAction } from "./restart";
 
 /** Restarts every server: first the replicas, then each master after it has failed over to a replica. */
 export const clusterRollingRestartAction = createRollingRecovery<ClusterSnapshot>({
   action: "redis-cluster/rolling-restart",
-  between: { holds: holds.allCopy, check: checks.allCopy },
+  between: { holds: conditions.allCopy, check: checks.allCopy },
   turns: (snapshot) => {
     const masters = snapshot.nodes.filter(({ own }) => (own?.ranges.length ?? 0) > 0);
     const others = snapshot.nodes.filter((node) => !masters.includes(node));
@@ -37,6 +37,6 @@ function buildMasterRestartStage(snapshot: ClusterSnapshot, master: ClusterNode,
       awaited: step.preconditions,
       deadlineMs: step.deadlineMs + 2 * getNodeTimeoutMs(snapshot),
     })),
-    ...clusterNodeSteps.restart(master, [holds.allCopy(), holds.ownsCount({ member, count: 0 })], [holds.joined(member)]),
+    ...clusterNodeSteps.restart(master, [conditions.allCopy(), conditions.ownsCount({ member, count: 0 })], [conditions.joined(member)]),
   ]);
 }

@@ -7,7 +7,7 @@ import { emptyPlannedSteps } from "../../shared/member-process";
 import { planSlotMoves, roundToStableCount, allMastersTarget, type BalanceMeasure, type SlotMove } from "../balance";
 import { listSlotOwningMasters, findSlotConflicts, findClusterNode, findUnassignedSlots, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { countSlots, formatSlotRanges, type SlotRange } from "../topology";
-import { holds, checkMemoryHeadroom, checkAllMastersServing, checkNoOpenSlots } from "./judges";
+import { conditions, checkMemoryHeadroom, checkAllMastersServing, checkNoOpenSlots } from "./judges";
 import { findContainer, buildToolCommand } from "../../shared/control/container";
 
 const commandTimeoutMs = 15_000;
@@ -24,7 +24,7 @@ const maxChunks = 40;
  * would point at the sender itself.
  */
 function buildClusterManagerCommand(node: ClusterNode, ...words: readonly string[]): Extract<StepEffect, { readonly kind: "run" }> {
-  const { programDirectory, host, port, tls, certFile, keyFile } = node.site.settings;
+  const { programDirectory, host, port, tls, certFile, keyFile } = node.memberConfig.settings;
   const address = node.own === null || node.own.host === "" ? `${host}:${port}` : `${node.own.host}:${node.own.port}`;
   const [verb = "", ...rest] = words;
   // The command runs on the host, so it cannot use certificate files from this computer. Servers are identified only by
@@ -33,7 +33,7 @@ function buildClusterManagerCommand(node: ClusterNode, ...words: readonly string
   const secured = tls ? ["--tls", "--insecure", ...files] : [];
   const program = `${programDirectory}/${getServerInfo(node)?.product === "Valkey" ? "valkey-cli" : "redis-cli"}`;
   const argv = [program, ...secured, "--cluster", verb, address, ...rest, "--cluster-yes"] as const;
-  const control = getRedisServiceControl(node.site);
+  const control = getRedisServiceControl(node.memberConfig);
   return {
     kind: "run",
     command: findContainer(control) === null ? { argv } : buildToolCommand(control, "", argv, "running"),
@@ -51,7 +51,7 @@ export function buildSlotsCommand(node: ClusterNode, verb: "ADD" | "DEL", ranges
   );
   return {
     kind: "redis",
-    login: getRedisLogin(node.site),
+    login: getRedisLogin(node.memberConfig),
     command: ["CLUSTER", takesRanges ? `${verb}SLOTSRANGE` : `${verb}SLOTS`, ...words.map(String)],
   };
 }
@@ -87,22 +87,22 @@ export const assignSlotsAction: RecoveryAction<ClusterSnapshot> = {
           effect: buildSlotsCommand(node, "ADD", ranges),
           changes: true,
           deadlineMs: commandTimeoutMs,
-          preconditions: [holds.unowned({ slots }), holds.master(target)],
-          postconditions: [holds.owns({ member: target, slots })],
+          preconditions: [conditions.unowned({ slots }), conditions.master(target)],
+          postconditions: [conditions.owns({ member: target, slots })],
           undo: {
             kind: "by",
             title: createMessage("redis-cluster/step.unassign", { member: target, slots }),
             node: node.node,
             effect: buildSlotsCommand(node, "DEL", ranges),
             deadlineMs: commandTimeoutMs,
-            preconditions: [holds.owns({ member: target, slots })],
-            postconditions: [holds.unowned({ slots })],
+            preconditions: [conditions.owns({ member: target, slots })],
+            postconditions: [conditions.unowned({ slots })],
           },
         },
       ],
       warnings: [createMessage("redis-cluster/warning.hidden-keys", { member: target })],
-      assumptions: [holds.unowned({ slots })],
-      goal: [holds.owns({ member: target, slots }), holds.allOwned()],
+      assumptions: [conditions.unowned({ slots })],
+      goal: [conditions.owns({ member: target, slots }), conditions.allOwned()],
     };
   },
 };
@@ -135,14 +135,14 @@ export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
           effect: buildClusterManagerCommand(node, "fix"),
           changes: true,
           deadlineMs: fixTimeoutMs,
-          preconditions: [holds.mastersServe()],
-          postconditions: [holds.noneOpen(), holds.allOwned()],
+          preconditions: [conditions.mastersServe()],
+          postconditions: [conditions.noneOpen(), conditions.allOwned()],
           undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.moved") },
         },
       ],
       warnings: [createMessage("redis-cluster/warning.moving-slots")],
-      assumptions: [holds.mastersServe()],
-      goal: [holds.noneOpen(), holds.allOwned()],
+      assumptions: [conditions.mastersServe()],
+      goal: [conditions.noneOpen(), conditions.allOwned()],
     };
   },
 };
@@ -187,7 +187,7 @@ function createRebalanceAction(balanceBy: BalanceMeasure): RecoveryAction<Cluste
       const made = chunks.slice(0, maxChunks);
       const counts = new Map(listRespondingMasters(snapshot).map(({ member, own }) => [member, countSlots(own?.ranges ?? [])]));
       const buildSlotCountConditions = (members: readonly string[]): readonly Condition[] =>
-        members.map((member) => holds.ownsCount({ member, count: counts.get(member) ?? 0 }));
+        members.map((member) => conditions.ownsCount({ member, count: counts.get(member) ?? 0 }));
       const assumptions = buildSlotCountConditions([...counts.keys()]);
       const steps = made.flatMap((move): readonly Step[] => {
         const before = buildSlotCountConditions([move.from, move.to]);
@@ -203,8 +203,8 @@ function createRebalanceAction(balanceBy: BalanceMeasure): RecoveryAction<Cluste
             ? [createMessage("redis-cluster/warning.more-chunks", { made: made.length, all: chunks.length })]
             : []),
         ],
-        assumptions: [...assumptions, holds.noneOpen()],
-        goal: [...buildSlotCountConditions([...counts.keys()]), holds.allOwned(), holds.noneOpen()],
+        assumptions: [...assumptions, conditions.noneOpen()],
+        goal: [...buildSlotCountConditions([...counts.keys()]), conditions.allOwned(), conditions.noneOpen()],
       };
     },
   };
@@ -255,18 +255,18 @@ function buildSlotMoveSteps(
     deadlineMs: chunkTimeoutMs,
   });
   const buildMemoryCondition = (member: string): Condition =>
-    bytes === null ? holds.unlimited(member) : holds.hasRoom({ member, bytes });
+    bytes === null ? conditions.unlimited(member) : conditions.hasRoom({ member, bytes });
   return [
     {
       ...move(sourceNode, destination),
       changes: true,
-      preconditions: [buildMemoryCondition(to), ...before, holds.noneOpen(), holds.mastersServe()],
-      postconditions: [...after, holds.noneOpen()],
+      preconditions: [buildMemoryCondition(to), ...before, conditions.noneOpen(), conditions.mastersServe()],
+      postconditions: [...after, conditions.noneOpen()],
       undo: {
         kind: "by",
         ...move(destination, sourceNode),
-        preconditions: [buildMemoryCondition(from), ...after, holds.noneOpen(), holds.mastersServe()],
-        postconditions: [...before, holds.noneOpen()],
+        preconditions: [buildMemoryCondition(from), ...after, conditions.noneOpen(), conditions.mastersServe()],
+        postconditions: [...before, conditions.noneOpen()],
       },
     },
   ];

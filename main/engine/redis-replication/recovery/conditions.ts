@@ -28,7 +28,7 @@ type WithMaster = MemberParams & { readonly master: string };
 /** Three times the master's ping interval. Without traffic, a link to a dead host stays up until `repl-timeout`. */
 const maxLinkIdleSeconds = 30;
 
-export const { holds, checks, judges } = defineConditions<Snapshot>("redis-replication")({
+export const { conditions, checks, judges } = defineConditions<Snapshot>("redis-replication")({
   ...createRedisServerChecks<Snapshot>("redis-replication", findServer),
   noSentinel: (now) => checkNoSentinel(now),
   noMaster: (now) => (listMasters(now).length === 0 ? null : describeMasters(now)),
@@ -89,8 +89,8 @@ function describeMasters(now: Snapshot): Message {
 
 /** Sentinel would undo a role change or race it with a failover of its own. */
 function checkNoSentinel({ servers }: Snapshot): Message | null {
-  for (const { member, standing, sentinelCount } of servers) {
-    if (standing.kind !== "serving") continue;
+  for (const { member, memberState, sentinelCount } of servers) {
+    if (memberState.kind !== "serving") continue;
     if (sentinelCount.kind !== "value") return createMessage("redis-replication/sentinel-unknown", { member });
     if (sentinelCount.value > 0) return createMessage("redis-replication/sentinel-manages", { member });
   }

@@ -18,7 +18,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { checks, collectBlockers, holds } from "./conditions";
+import { checks, collectBlockers, conditions } from "./conditions";
 import { readSavedMaster } from "./saved-role";
 import {
   buildPromoteStep,
@@ -66,21 +66,21 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
     const existingFollowers = listReplicas(snapshot).filter((replica) => findReplicationSource(snapshot, replica) === candidate);
     const fenced = fences.flatMap(({ goal = [] }) => goal);
     return {
-      assumptions: [holds.noMaster(), ...listRoleAssumptions("redis-replication", snapshot.servers)],
+      assumptions: [conditions.noMaster(), ...listRoleAssumptions("redis-replication", snapshot.servers)],
       watchMs: Math.max(0, ...fences.map(({ watchMs }) => watchMs)),
       ...joinPlanFragments(
         describeLoss(snapshot, candidate),
         ...fences,
         {
-          steps: [buildPromoteStep(candidate, [holds.noLiveSource(), holds.mostAdvanced(target), ...fenced])],
-          goal: [holds.acceptsWrites(target)],
+          steps: [buildPromoteStep(candidate, [conditions.noLiveSource(), conditions.mostAdvanced(target), ...fenced])],
+          goal: [conditions.acceptsWrites(target)],
           objections: collectBlockers(checkEnoughFollowers(candidate, followers.length + existingFollowers.length)),
           warnings: collectBlockers(...cutOff.values()),
         },
         // Replication is restored before any file is written, because a failed write ends the run.
         ...followers.map((replica) => planRepoint(replica, candidate)),
-        planSaveRole(candidate, null, [holds.soleMaster(target)]),
-        ...followers.map((replica) => planSaveRole(replica, getAnnouncedAddress(candidate), [holds.replica(replica.member)])),
+        planSaveRole(candidate, null, [conditions.soleMaster(target)]),
+        ...followers.map((replica) => planSaveRole(replica, getAnnouncedAddress(candidate), [conditions.replica(replica.member)])),
       ),
     };
   },
@@ -95,19 +95,19 @@ function needsRepointing(snapshot: ReplicationSnapshot, replica: ReplicationServ
 /** The replicas may have missed an earlier failover, so a server that they do not follow may also be a master. */
 function mayBeMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): boolean {
   const isFollowed = listReplicas(snapshot).some((replica) => findReplicationSource(snapshot, replica) === server);
-  return isFollowed || server.standing.kind === "hung" || (readSavedMaster(server) ?? "") === "";
+  return isFollowed || server.memberState.kind === "hung" || (readSavedMaster(server) ?? "") === "";
 }
 
 /** The configuration file fences a server across restarts and reboots. Stopping its service alone lasts only until the next boot. */
 function planFence(server: ReplicationServer): PlanFragment & { readonly watchMs: number } {
-  const saved = planSaveRole(server, fenceAddress, [holds.noMaster(), ...listRoleAssumptions("redis-replication", [server])]);
+  const saved = planSaveRole(server, fenceAddress, [conditions.noMaster(), ...listRoleAssumptions("redis-replication", [server])]);
   const [lock] = saved.steps ?? [];
   const down = planMemberFencing("redis-replication", server, lock === undefined ? {} : { lock });
   const writable = collectBlockers(checkReadOnlyAsReplica(server));
   const isSaved = saved.risk === undefined && writable.length === 0;
   return {
     steps: down.steps,
-    goal: [...(saved.goal ?? []), ...(isSaved ? [holds.replaced(server.member)] : down.goal)],
+    goal: [...(saved.goal ?? []), ...(isSaved ? [conditions.replaced(server.member)] : down.goal)],
     warnings: [
       ...(saved.warnings ?? []),
       ...writable,

@@ -13,7 +13,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { checks, collectBlockers, holds } from "./conditions";
+import { checks, collectBlockers, conditions } from "./conditions";
 import { planStartAsReplica } from "./start";
 import {
   buildReplicaOfCall,
@@ -52,7 +52,7 @@ export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
     const server = findServer(snapshot, member);
     if (server === null) return emptyPlannedSteps;
     const masters = listMasters(snapshot);
-    const assumptions = [holds.noSentinel(), ...masters.map((master) => holds.master(master.member))];
+    const assumptions = [conditions.noSentinel(), ...masters.map((master) => conditions.master(master.member))];
     const isClearlyStale =
       countReplicas(server) === 0 && masters.some((other) => other !== server && countReplicas(other) > 0);
     return {
@@ -67,16 +67,16 @@ export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
               changes: true,
               deadlineMs: commandTimeoutMs,
               preconditions: assumptions,
-              postconditions: [holds.fenced(member)],
+              postconditions: [conditions.fenced(member)],
               undo: { kind: "none", reason: createMessage("redis-replication/no-undo.fenced", { member }) },
             },
           ],
-          goal: [holds.fenced(member)],
+          goal: [conditions.fenced(member)],
           objections: collectBlockers(checkReadOnlyAsReplica(server)),
           warnings: [...masters.map(describeMaster), createMessage("redis-replication/warning.fenced", { member })],
           ...(!isClearlyStale && { risk: "R3" }),
         },
-        planSaveRole(server, fenceAddress, [holds.fenced(member)]),
+        planSaveRole(server, fenceAddress, [conditions.fenced(member)]),
       ),
     };
   },
@@ -112,15 +112,15 @@ export const rejoinAction: RecoveryAction<ReplicationSnapshot> = {
   targets: (snapshot) => {
     const master = findSoleMaster(snapshot);
     return snapshot.servers
-      .filter((server) => server !== master && ["serving", "stopped"].includes(server.standing.kind))
+      .filter((server) => server !== master && ["serving", "stopped"].includes(server.memberState.kind))
       .map((server) => ({ target: server.member, objections: listRejoinBlockers(snapshot, server, master) }));
   },
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
     const master = findSoleMaster(snapshot);
     if (server === null || master === null) return emptyPlannedSteps;
-    const assumptions = [holds.soleMaster(master.member), ...listRoleAssumptions("redis-replication", [server])];
-    if (server.standing.kind === "stopped") return { assumptions, ...planStartAsReplica(snapshot, server, master) };
+    const assumptions = [conditions.soleMaster(master.member), ...listRoleAssumptions("redis-replication", [server])];
+    if (server.memberState.kind === "stopped") return { assumptions, ...planStartAsReplica(snapshot, server, master) };
     const keys = getServerInfo(server)?.keyCount ?? 0;
     const masterKeys = getServerInfo(master)?.keyCount ?? 0;
     const facts = { member: target, master: master.member, keys, masterKeys };
@@ -140,7 +140,7 @@ export const rejoinAction: RecoveryAction<ReplicationSnapshot> = {
  * A failover disables a container's restart policy, and Evenkeel restores the policy only when it starts the container.
  */
 function describeRestartPolicy(server: ReplicationServer): readonly Message[] {
-  const container = findContainer(getRedisServiceControl(server.site));
+  const container = findContainer(getRedisServiceControl(server.memberConfig));
   if (container === null || !isFenced(server) || ["", "no"].includes(container.restartPolicy)) return [];
   const command = quoteShellArgs(buildRuntimeCommand(container, "update", "--restart", container.restartPolicy, container.name).argv);
   return [createMessage("redis-replication/warning.restart-policy", { node: server.node, command })];
@@ -159,7 +159,7 @@ function listRejoinBlockers(
   server: ReplicationServer,
   master: ReplicationServer | null,
 ): readonly Message[] {
-  if (server.standing.kind === "stopped") return listControlBlockers("redis-replication", server);
+  if (server.memberState.kind === "stopped") return listControlBlockers("redis-replication", server);
   if (master === null || !isDownstream(snapshot, server, master)) return [];
   const isDirect = listFollowers(snapshot, master).includes(server);
   const facts = { member: server.member, master: master.member };

@@ -16,7 +16,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { checks, collectBlockers, holds } from "./conditions";
+import { checks, collectBlockers, conditions } from "./conditions";
 import { findSavedSource, planStartAsReplica, planStartWithoutMaster, serverSteps } from "./start";
 import { getAnnouncedAddress, joinPlanFragments, planRepoint, resyncTimeoutMs, planSaveRole, type PlanFragment } from "./steps";
 import { switchoverAction } from "./switchover";
@@ -34,14 +34,14 @@ export const startServerAction: RecoveryAction<ReplicationSnapshot> = {
     ),
   targets: (snapshot) =>
     snapshot.servers
-      .filter(({ standing }) => standing.kind === "stopped")
+      .filter(({ memberState }) => memberState.kind === "stopped")
       .map((server) => ({ target: server.member, objections: listControlBlockers("redis-replication", server) })),
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
     if (server === null) return emptyPlannedSteps;
     const master = findSoleMaster(snapshot);
     return {
-      assumptions: [holds.stopped(target), master === null ? holds.noMaster() : holds.soleMaster(master.member)],
+      assumptions: [conditions.stopped(target), master === null ? conditions.noMaster() : conditions.soleMaster(master.member)],
       ...(master === null ? planStartWithoutMaster(snapshot, server) : planStartAsReplica(snapshot, server, master)),
     };
   },
@@ -56,7 +56,7 @@ export const restartServerAction: RecoveryAction<ReplicationSnapshot> = {
   objections: (snapshot) => collectBlockers(checks.noSentinel(snapshot)),
   targets: (snapshot) =>
     snapshot.servers
-      .filter(({ standing }) => standing.kind === "serving" || standing.kind === "hung")
+      .filter(({ memberState }) => memberState.kind === "serving" || memberState.kind === "hung")
       .map((server) => ({
         target: server.member,
         objections: [
@@ -81,7 +81,7 @@ function checkRestartable(snapshot: ReplicationSnapshot, server: ReplicationServ
   if (isAlone && getReplicaState(server) === null) return null;
   if (master === null) return createMessage("redis-replication/needs-one-master");
   if (master === server) return createMessage("redis-replication/switch-over-first", { member });
-  return server.standing.kind === "hung" || isDownstream(snapshot, server, master)
+  return server.memberState.kind === "hung" || isDownstream(snapshot, server, master)
     ? null
     : createMessage("redis-replication/rejoin-first", { member });
 }
@@ -89,12 +89,12 @@ function checkRestartable(snapshot: ReplicationSnapshot, server: ReplicationServ
 function planSingleRestart(server: ReplicationServer): PlannedSteps {
   const { member, saving } = server;
   const assumptions = listRoleAssumptions("redis-replication", [server]);
-  const goal = [holds.acceptsWrites(member)];
+  const goal = [conditions.acceptsWrites(member)];
   // SIGTERM saves a snapshot if save points are set. A hung server is killed and saves nothing.
   const savesData =
     getServerInfo(server)?.persistence?.usesAppendOnlyFile === true || (saving?.kind === "value" && !saving.value.isOff);
   return {
-    steps: serverSteps.restart(server, [...assumptions, holds.noSentinel()], goal),
+    steps: serverSteps.restart(server, [...assumptions, conditions.noSentinel()], goal),
     warnings: [
       createMessage("redis-replication/warning.outage", { member }),
       ...(savesData ? [] : [createMessage("redis-replication/warning.memory-only", { member })]),
@@ -106,7 +106,7 @@ function planSingleRestart(server: ReplicationServer): PlannedSteps {
 }
 
 function planReplicaRestart(snapshot: ReplicationSnapshot, server: ReplicationServer, master: ReplicationServer): PlannedSteps {
-  const assumptions = [holds.soleMaster(master.member), ...listRoleAssumptions("redis-replication", [server])];
+  const assumptions = [conditions.soleMaster(master.member), ...listRoleAssumptions("redis-replication", [server])];
   const source = findReplicationSource(snapshot, server) ?? master;
   const isSaved = findSavedSource(snapshot, server) === source;
   const saved = isSaved ? {} : planSaveRole(server, getAnnouncedAddress(source), assumptions);
@@ -114,10 +114,10 @@ function planReplicaRestart(snapshot: ReplicationSnapshot, server: ReplicationSe
     assumptions,
     ...joinPlanFragments(
       saved,
-      { steps: serverSteps.restart(server, [...assumptions, holds.noSentinel()], [holds.serving(server.member)]) },
+      { steps: serverSteps.restart(server, [...assumptions, conditions.noSentinel()], [conditions.serving(server.member)]) },
       isSaved || source !== master ? {} : planRepoint(server, master),
       describeCascadeRisk(snapshot, server, saved),
-      { goal: [holds.copies({ member: server.member, master: source.member })] },
+      { goal: [conditions.copies({ member: server.member, master: source.member })] },
     ),
   };
 }
@@ -133,7 +133,7 @@ function describeCascadeRisk(snapshot: ReplicationSnapshot, server: ReplicationS
 function listRestartStages(snapshot: ReplicationSnapshot): readonly RollingTurn[] {
   const master = findSoleMaster(snapshot);
   if (master === null) return [];
-  const isReplica = [holds.replica(master.member)];
+  const isReplica = [conditions.replica(master.member)];
   return [
     ...buildRollingTurns(restartServerAction, snapshot, listReplicas(snapshot)),
     buildLeaderTurn(
@@ -142,7 +142,7 @@ function listRestartStages(snapshot: ReplicationSnapshot): readonly RollingTurn[
       listControlBlockers("redis-replication", master),
       ({ steps }) => [
         ...steps,
-        { ...serverSteps.stop(master, isReplica), awaited: [holds.allReplicate()] },
+        { ...serverSteps.stop(master, isReplica), awaited: [conditions.allReplicate()] },
         serverSteps.start(master, isReplica),
       ],
     ),
@@ -151,7 +151,7 @@ function listRestartStages(snapshot: ReplicationSnapshot): readonly RollingTurn[
 
 const baseRollingRestart = createRollingRecovery<ReplicationSnapshot>({
   action: "redis-replication/rolling-restart",
-  between: { holds: holds.allReplicate, check: checks.allReplicate },
+  between: { holds: conditions.allReplicate, check: checks.allReplicate },
   turns: listRestartStages,
 });
 

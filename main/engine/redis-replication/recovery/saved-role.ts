@@ -26,14 +26,14 @@ END { if (word[1] != "") print "replicaof", word[1], word[2] }`;
  * the reason if the file cannot be edited.
  */
 export function planRoleEdit(server: ReplicationServer, master: Address | null): StepEffect | Message {
-  const { member, config, configAccount, site } = server;
+  const { member, config, configAccount, memberConfig } = server;
   if (config === null) return createMessage("redis-replication/unsaved.no-file", { member });
   if (config.kind !== "value")
-    return createMessage("redis-replication/unsaved.unreadable", { member, file: site.settings.configFile });
+    return createMessage("redis-replication/unsaved.unreadable", { member, file: memberConfig.settings.configFile });
   const { roleFiles, writableFiles } = config.value;
   if (roleFiles.length > 1)
     return createMessage("redis-replication/unsaved.several-files", { member, files: roleFiles.join(", ") });
-  const file = roleFiles[0] ?? site.settings.configFile;
+  const file = roleFiles[0] ?? memberConfig.settings.configFile;
   if (!writableFiles.includes(file)) return createMessage("redis-replication/unsaved.read-only", { member, file });
   const argv = buildRewriteFileArgv(file, replaceRoleAwkScript, master === null ? [] : [master.host, String(master.port)]);
   return { kind: "run", command: { argv, runAs: configAccount } };

@@ -13,33 +13,33 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { collectBlockers, holds } from "./conditions";
+import { collectBlockers, conditions } from "./conditions";
 import { readSavedMaster } from "./saved-role";
 import { checkCanFollow, getAnnouncedAddress, joinPlanFragments, planRepoint, planSaveRole, type PlanFragment } from "./steps";
 
 type Plan = Omit<PlannedSteps, "assumptions">;
 
-export const serverSteps = createProcessSteps("redis-replication", { ...holds, runs: holds.serving }, redisServerTimeouts);
+export const serverSteps = createProcessSteps("redis-replication", { ...conditions, runs: conditions.serving }, redisServerTimeouts);
 
 /** Allows for the short delay between a server saving its RDB file and closing its replica links at shutdown. */
 const shutdownSlackSeconds = 2;
 
 function planStart(server: ReplicationServer, preconditions: readonly Condition[]): PlanFragment {
-  const goal = [holds.serving(server.member)];
+  const goal = [conditions.serving(server.member)];
   const step = serverSteps.start(server, goal);
-  return { steps: [{ ...step, preconditions: [holds.stopped(server.member), ...preconditions] }], goal };
+  return { steps: [{ ...step, preconditions: [conditions.stopped(server.member), ...preconditions] }], goal };
 }
 
 /** Returns the monitored server that this server's configuration file names as its master. */
 export function findSavedSource(snapshot: ReplicationSnapshot, server: ReplicationServer): ReplicationServer | null {
   const saved = readSavedMaster(server) ?? "";
-  return saved === "" ? null : findMemberByAddress(snapshot.servers, server.site, parseAddress(saved));
+  return saved === "" ? null : findMemberByAddress(snapshot.servers, server.memberConfig, parseAddress(saved));
 }
 
 /** Starts a stopped server while a master is running. Its role is saved first, so that it never runs as a second master. */
 export function planStartAsReplica(snapshot: ReplicationSnapshot, server: ReplicationServer, master: ReplicationServer): Plan {
   const { member } = server;
-  const isSoleMaster = [holds.soleMaster(master.member), holds.noSentinel()];
+  const isSoleMaster = [conditions.soleMaster(master.member), conditions.noSentinel()];
   const facts = { member, master: master.member };
   const emptying: PlanFragment =
     getServerInfo(master)?.keyCount === 0 && hasDataFiles(server) !== false
@@ -48,9 +48,9 @@ export function planStartAsReplica(snapshot: ReplicationSnapshot, server: Replic
   const source = findSavedSource(snapshot, server);
   if (source !== null && (source === master || isDownstream(snapshot, source, master)))
     return joinPlanFragments(emptying, planStart(server, isSoleMaster), {
-      goal: [holds.copies({ member, master: source.member })],
+      goal: [conditions.copies({ member, master: source.member })],
     });
-  const saved = planSaveRole(server, getAnnouncedAddress(master), [holds.stopped(member), ...isSoleMaster]);
+  const saved = planSaveRole(server, getAnnouncedAddress(master), [conditions.stopped(member), ...isSoleMaster]);
   const followers = listFollowers(snapshot, server);
   const mayStartAsMaster = saved.risk !== undefined;
   return joinPlanFragments(
@@ -78,7 +78,7 @@ export function planStartAsReplica(snapshot: ReplicationSnapshot, server: Replic
  */
 export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): Plan {
   const { member } = server;
-  const start = planStart(server, [holds.noMaster(), holds.noSentinel()]);
+  const start = planStart(server, [conditions.noMaster(), conditions.noSentinel()]);
   const saved = readSavedMaster(server);
   if (saved === formatAddress(fenceAddress))
     return joinPlanFragments(start, { warnings: [createMessage("redis-replication/warning.fenced", { member })] });
@@ -95,8 +95,8 @@ export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: Re
     {
       objections,
       goal: [
-        ...(saved === "" || followers.length > 0 ? [holds.acceptsWrites(member)] : []),
-        ...followers.map((replica) => holds.copies({ member: replica.member, master: member })),
+        ...(saved === "" || followers.length > 0 ? [conditions.acceptsWrites(member)] : []),
+        ...followers.map((replica) => conditions.copies({ member: replica.member, master: member })),
       ],
       warnings: isCurrent || unreadable.length > 0 ? [] : [createMessage("redis-replication/warning.last-snapshot", { member })],
     },

@@ -6,7 +6,7 @@ import { formatAddress, parseAddress, type Address } from "../../shared/redis-se
 import { getServerInfo } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { fenceAddress, getReplicaState, type ReplicationServer } from "../snapshot";
-import { holds } from "./conditions";
+import { conditions } from "./conditions";
 import { planRoleEdit, readSavedMaster } from "./saved-role";
 
 export const commandTimeoutMs = 20_000;
@@ -26,16 +26,16 @@ export function joinPlanFragments(...fragments: readonly PlanFragment[]): Omit<P
   };
 }
 
-export function buildRedisCall({ site }: ReplicationServer, ...command: RedisCall["command"]): RedisCall {
-  return { kind: "redis", login: getRedisLogin(site), command };
+export function buildRedisCall({ memberConfig }: ReplicationServer, ...command: RedisCall["command"]): RedisCall {
+  return { kind: "redis", login: getRedisLogin(memberConfig), command };
 }
 
 export function buildReplicaOfCall(server: ReplicationServer, { host, port }: Address): RedisCall {
   return buildRedisCall(server, "REPLICAOF", host, String(port));
 }
 
-export function getAnnouncedAddress({ site }: ReplicationServer): Address {
-  return parseAddress(site.settings.announced);
+export function getAnnouncedAddress({ memberConfig }: ReplicationServer): Address {
+  return parseAddress(memberConfig.settings.announced);
 }
 
 /**
@@ -46,7 +46,7 @@ export function getAnnouncedAddress({ site }: ReplicationServer): Address {
 export function planSaveRole(server: ReplicationServer, master: Address | null, preconditions: readonly Condition[]): PlanFragment {
   const { member, node } = server;
   const address = master === null ? "" : formatAddress(master);
-  const saved = holds.savedMaster({ member, address });
+  const saved = conditions.savedMaster({ member, address });
   // A replica whose file names no master got its role at runtime, or from a --replicaof option that overrides any edit.
   const warnings =
     getReplicaState(server) !== null && readSavedMaster(server) === ""
@@ -96,15 +96,15 @@ export function planRepoint(server: ReplicationServer, master: ReplicationServer
     effect: buildReplicaOfCall(server, getAnnouncedAddress(master)),
     changes: true,
     deadlineMs: commandTimeoutMs,
-    preconditions: [holds.soleMaster(master.member), holds.noSentinel()],
-    postconditions: [holds.follows(facts)],
+    preconditions: [conditions.soleMaster(master.member), conditions.noSentinel()],
+    postconditions: [conditions.follows(facts)],
     undo: { kind: "none", reason: createMessage("redis-replication/no-undo.repointed", facts) },
   };
-  return { steps: [step], goal: [holds.copies(facts)] };
+  return { steps: [step], goal: [conditions.copies(facts)] };
 }
 
 export function planRepointAndSave(server: ReplicationServer, master: ReplicationServer): PlanFragment {
-  const follows = holds.follows({ member: server.member, master: master.member });
+  const follows = conditions.follows({ member: server.member, master: master.member });
   return joinPlanFragments(planRepoint(server, master), planSaveRole(server, getAnnouncedAddress(master), [follows]));
 }
 
@@ -116,15 +116,15 @@ export function buildPromoteStep(server: ReplicationServer, preconditions: reado
     effect: buildRedisCall(server, "REPLICAOF", "NO", "ONE"),
     changes: true,
     deadlineMs: commandTimeoutMs,
-    preconditions: [holds.noMaster(), holds.noSentinel(), ...preconditions],
-    postconditions: [holds.soleMaster(member)],
+    preconditions: [conditions.noMaster(), conditions.noSentinel(), ...preconditions],
+    postconditions: [conditions.soleMaster(member)],
     undo: { kind: "none", reason: createMessage("redis-replication/no-undo.promoted", { member }) },
   };
 }
 
 /** Returns the reason why `replica` could not replicate from `master`, or null. */
 export function checkCanFollow(replica: ReplicationServer, master: ReplicationServer): Message | null {
-  const facts = { member: replica.member, master: master.member, address: master.site.settings.announced };
+  const facts = { member: replica.member, master: master.member, address: master.memberConfig.settings.announced };
   const isUnreachable =
     master.announcedPing.kind !== "value" || (isLoopback(getAnnouncedAddress(master).host) && replica.node !== master.node);
   if (isUnreachable) return createMessage("redis-replication/master-unreachable", facts);

@@ -13,7 +13,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { checks, collectBlockers, holds } from "./conditions";
+import { checks, collectBlockers, conditions } from "./conditions";
 import {
   buildRedisCall,
   buildPromoteStep,
@@ -68,11 +68,11 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
     if (master === null || candidate === null) return emptyPlannedSteps;
     const others = listFollowers(snapshot, master).filter((replica) => replica !== candidate);
     const assumptions = [
-      holds.noSentinel(),
-      holds.soleMaster(master.member),
-      holds.copies({ member: target, master: master.member }),
+      conditions.noSentinel(),
+      conditions.soleMaster(master.member),
+      conditions.copies({ member: target, master: master.member }),
     ];
-    const ready = [...assumptions, holds.near({ member: target, allowedBytes })];
+    const ready = [...assumptions, conditions.near({ member: target, allowedBytes })];
     const unmonitored = listUnmonitoredReplicas(snapshot, master).join(", ");
     return {
       assumptions,
@@ -86,11 +86,11 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
           ),
         },
         planFailoverCommand(snapshot, master, candidate, ready) ?? planWriteBlock(master, candidate, ready),
-        planSaveRole(candidate, null, [holds.soleMaster(target)]),
-        planSaveRole(master, getAnnouncedAddress(candidate), [holds.replica(master.member)]),
+        planSaveRole(candidate, null, [conditions.soleMaster(target)]),
+        planSaveRole(master, getAnnouncedAddress(candidate), [conditions.replica(master.member)]),
         ...others.map((replica) => planRepointAndSave(replica, candidate)),
         {
-          goal: [holds.acceptsWrites(target), holds.copies({ member: master.member, master: target })],
+          goal: [conditions.acceptsWrites(target), conditions.copies({ member: master.member, master: target })],
           warnings:
             unmonitored === ""
               ? []
@@ -136,7 +136,7 @@ function planFailoverCommand(
     changes: true,
     deadlineMs: catchUpTimeoutMs * 2,
     preconditions,
-    postconditions: [holds.soleMaster(candidate.member), holds.handedOver(master.member)],
+    postconditions: [conditions.soleMaster(candidate.member), conditions.handedOver(master.member)],
     takesBack: true,
     // TIMEOUT covers only the catch-up. A master that cannot connect to the replica stays paused until FAILOVER ABORT.
     undo: {
@@ -145,8 +145,8 @@ function planFailoverCommand(
       node: master.node,
       effect: buildRedisCall(master, "FAILOVER", "ABORT"),
       deadlineMs: commandTimeoutMs,
-      preconditions: [holds.noMaster(), holds.replica(candidate.member)],
-      postconditions: [holds.acceptsWrites(master.member)],
+      preconditions: [conditions.noMaster(), conditions.replica(candidate.member)],
+      postconditions: [conditions.acceptsWrites(master.member)],
     },
   };
   return joinPlanFragments(
@@ -171,10 +171,10 @@ function planWriteBlock(master: ReplicationServer, candidate: ReplicationServer,
     node,
     effect: setMinReplicas(replicasNeeded.value),
     deadlineMs: commandTimeoutMs,
-    postconditions: [holds.minReplicas({ member, count: replicasNeeded.value })],
+    postconditions: [conditions.minReplicas({ member, count: replicasNeeded.value })],
   };
-  const caughtUp = [holds.rejectsWrites(member), holds.near({ member: candidate.member, allowedBytes: 0 })];
-  const follows = holds.follows({ member, master: candidate.member });
+  const caughtUp = [conditions.rejectsWrites(member), conditions.near({ member: candidate.member, allowedBytes: 0 })];
+  const follows = conditions.follows({ member, master: candidate.member });
   const steps: readonly Step[] = [
     {
       title: createMessage("redis-replication/step.block", { member }),
@@ -185,7 +185,7 @@ function planWriteBlock(master: ReplicationServer, candidate: ReplicationServer,
       preconditions,
       postconditions: caughtUp,
       takesBack: true,
-      undo: { kind: "by", ...restore, preconditions: [holds.replica(candidate.member)] },
+      undo: { kind: "by", ...restore, preconditions: [conditions.replica(candidate.member)] },
     },
     {
       title: createMessage("redis-replication/step.repoint", { member, master: candidate.member }),
@@ -193,19 +193,19 @@ function planWriteBlock(master: ReplicationServer, candidate: ReplicationServer,
       effect: buildReplicaOfCall(master, getAnnouncedAddress(candidate)),
       changes: true,
       deadlineMs: commandTimeoutMs,
-      preconditions: [holds.rejectsWrites(member), holds.replica(candidate.member)],
+      preconditions: [conditions.rejectsWrites(member), conditions.replica(candidate.member)],
       awaited: caughtUp,
       postconditions: [follows],
       undo: {
         kind: "by",
-        ...buildPromoteOperation(master, [holds.replica(candidate.member)]),
+        ...buildPromoteOperation(master, [conditions.replica(candidate.member)]),
       },
     },
     buildPromoteStep(candidate, [follows]),
     {
       ...restore,
       changes: true,
-      preconditions: [holds.replica(member)],
+      preconditions: [conditions.replica(member)],
       undo: { kind: "needless", reason: createMessage("redis-replication/no-undo.promoted", { member: candidate.member }) },
     },
   ];

@@ -158,7 +158,7 @@ export const noQuorumRule: SentinelRule = {
  */
 function buildQuorumRemedy(
   snapshot: SentinelSnapshot,
-  { master, site }: Sentinel,
+  { master, memberConfig }: Sentinel,
   usable: number,
 ): Readonly<Record<string, MessageParam>> {
   const all = Math.max(snapshot.sentinels.length, countKnownSentinels(snapshot) ?? 0);
@@ -168,7 +168,7 @@ function buildQuorumRemedy(
   return {
     next: "redis-sentinel/quorum.too-high",
     quorum: master.value.quorum,
-    command: `SENTINEL SET ${site.settings.masterName} quorum ${needs}`,
+    command: `SENTINEL SET ${memberConfig.settings.masterName} quorum ${needs}`,
   };
 }
 
@@ -211,7 +211,7 @@ function isDown(flags: readonly string[]): boolean {
 
 /** Returns the name of the sentinel or data server at an address that a sentinel reports. */
 export function getMemberNameByAddress(snapshot: SentinelSnapshot, address: string): string {
-  const sentinel = snapshot.sentinels.find(({ site }) => site.settings.announced === address);
+  const sentinel = snapshot.sentinels.find(({ memberConfig }) => memberConfig.settings.announced === address);
   return sentinel?.member ?? getServerNameByAddress(snapshot, address);
 }
 

@@ -38,7 +38,7 @@ function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentine
   const listed = sentinels.kind === "value" ? sentinels.value.filter(isUp) : [];
   if (listed.length < snapshot.sentinels.length) return [];
   return listed
-    .filter(({ address }) => !snapshot.sentinels.some(({ site }) => site.settings.announced === address))
+    .filter(({ address }) => !snapshot.sentinels.some(({ memberConfig }) => memberConfig.settings.announced === address))
     .map(({ address }) => toUnmonitoredMember(address, sentinels.evidence.id));
 }
 

@@ -4,7 +4,7 @@ import type { Condition, StepEffect, Step } from "../../engine";
 import { parseAddress } from "../../shared/redis-server/address";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { listActiveSentinels, type Sentinel, type SentinelSnapshot } from "../snapshot";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 
 /** A write pause must end at least this long before `down-after-milliseconds`. */
 const marginMs = 5_000;
@@ -35,7 +35,7 @@ export function planDownAfterChange(
   preconditions: readonly Condition[],
 ): DownAfterChange {
   const neededMs = pauseMs + marginMs;
-  const unchanged = { raise: [], restore: [], warnings: [], objections: [], isPatient: holds.patient({ neededMs }) };
+  const unchanged = { raise: [], restore: [], warnings: [], objections: [], isPatient: conditions.patient({ neededMs }) };
   const watching = listActiveSentinels(snapshot);
   const saved = watching.map(getDownAfterMs);
   if (saved.every((ms) => ms >= neededMs)) return unchanged;
@@ -45,7 +45,7 @@ export function planDownAfterChange(
     .map(({ address }) => address)
     .toSorted();
   const peerValues = peers.map((address) => {
-    const member = watching.find(({ site }) => site.settings.announced === address);
+    const member = watching.find(({ memberConfig }) => memberConfig.settings.announced === address);
     return member === undefined ? (new Set(saved).size === 1 ? getDownAfterMs(coordinator) : null) : getDownAfterMs(member);
   });
   if (peers.length !== watching.length - 1 || peerValues.includes(null))
@@ -63,7 +63,7 @@ export function planDownAfterChange(
     effect: buildEffect((ms) => ms),
     deadlineMs,
     preconditions: [],
-    postconditions: [holds.downAfter({ member: coordinator.member, ms: String(getDownAfterMs(coordinator)) })],
+    postconditions: [conditions.downAfter({ member: coordinator.member, ms: String(getDownAfterMs(coordinator)) })],
   };
   const raise: Step = {
     title: createMessage("redis-sentinel/step.raiseDownAfter", { raisedMs }),
@@ -76,7 +76,7 @@ export function planDownAfterChange(
     takesBack: true,
     undo: { kind: "by", ...restore },
   };
-  const command = `SENTINEL SET ${coordinator.site.settings.masterName} down-after-milliseconds ${Math.min(...saved)}`;
+  const command = `SENTINEL SET ${coordinator.memberConfig.settings.masterName} down-after-milliseconds ${Math.min(...saved)}`;
   return {
     ...unchanged,
     raise: [raise],
@@ -91,11 +91,11 @@ function getDownAfterMs({ master }: Sentinel): number {
   return master.kind === "value" ? master.value.downAfterMs : 0;
 }
 
-function buildSetCall({ site }: Sentinel, address: string | null, ms: number): RedisCall {
-  const login = getRedisLogin(site);
+function buildSetCall({ memberConfig }: Sentinel, address: string | null, ms: number): RedisCall {
+  const login = getRedisLogin(memberConfig);
   return {
     kind: "redis",
     login: address === null ? login : { ...login, target: { kind: "tcp", ...parseAddress(address) } },
-    command: ["SENTINEL", "SET", site.settings.masterName, "down-after-milliseconds", String(ms)],
+    command: ["SENTINEL", "SET", memberConfig.settings.masterName, "down-after-milliseconds", String(ms)],
   };
 }

@@ -20,7 +20,7 @@ import {
 import {
   checkReplicaAcks,
   checkSentinelsAgree,
-  holds,
+  conditions,
   checkPreferredReplicaLag,
   checkSentinelsIdle,
   getReplicaPriority,
@@ -75,22 +75,22 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
     const master = findSoleMaster(snapshot);
     const coordinator = master === null ? null : (findSentinelOnHost(snapshot, master.node) ?? findSentinelOnOtherHost(snapshot, master.node));
     if (master === null || master.member !== target || coordinator === null || snapshot.told === null) return emptyPlannedSteps;
-    const done = [holds.movedOn({ member: target, configEpoch: snapshot.told.configEpoch }), holds.demoted(target)];
+    const done = [conditions.movedOn({ member: target, configEpoch: snapshot.told.configEpoch }), conditions.demoted(target)];
     const isSafe = [
-      holds.soleMaster(target),
-      holds.agree(target),
-      holds.calm(),
-      holds.candidatesSeen(),
-      holds.acknowledged(),
+      conditions.soleMaster(target),
+      conditions.agree(target),
+      conditions.calm(),
+      conditions.candidatesSeen(),
+      conditions.acknowledged(),
     ];
-    const rest = { assumptions: [holds.soleMaster(target), holds.agree(target)], goal: done };
+    const rest = { assumptions: [conditions.soleMaster(target), conditions.agree(target)], goal: done };
     const next = predictPromotedReplica(snapshot);
     if (next === null || !canPauseWrites(master))
       return {
         steps: [
           {
             ...buildFailoverStep(coordinator),
-            preconditions: [...isSafe, holds.goodReplica({ allowedBytes: maxFailoverLagBytes })],
+            preconditions: [...isSafe, conditions.goodReplica({ allowedBytes: maxFailoverLagBytes })],
             postconditions: done,
           },
         ],
@@ -98,7 +98,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
         ...rest,
         risk: "R3",
       };
-    const all = holds.goodReplica({ allowedBytes: 0 });
+    const all = conditions.goodReplica({ allowedBytes: 0 });
     const isOnMasterHost = coordinator.node === master.node;
     const step = buildFailoverStep(coordinator);
     // A pause that is renewed just before it expires adds to the total, so the two pauses share the limit.
@@ -114,7 +114,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
           effect: buildPauseCommand(master, firstHoldMs),
           changes: true,
           deadlineMs: catchUpTimeoutMs,
-          preconditions: [...isSafe, downAfter.isPatient, holds.goodReplica({ allowedBytes: maxFailoverLagBytes })],
+          preconditions: [...isSafe, downAfter.isPatient, conditions.goodReplica({ allowedBytes: maxFailoverLagBytes })],
           postconditions: [all],
           takesBack: true,
           undo: {
@@ -123,7 +123,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
             node: master.node,
             effect: buildPauseCommand(master, 0),
             deadlineMs: catchUpTimeoutMs,
-            preconditions: [holds.mayResume(target)],
+            preconditions: [conditions.mayResume(target)],
             // Redis does not report whether writes are paused, so there is nothing to verify.
             postconditions: [],
           },
@@ -137,7 +137,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
           }),
           withinMs: failoverStartWindowMs,
           preconditions: [...isSafe, all],
-          postconditions: [holds.anotherMaster(target)],
+          postconditions: [conditions.anotherMaster(target)],
         },
         {
           title: createMessage("redis-sentinel/step.demote", { member: target }),
@@ -147,10 +147,10 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
           effect: { kind: "calls", calls: [buildReplicaOfCommand(master, next), buildPauseCommand(master, 0)] },
           changes: true,
           deadlineMs: failoverTimeoutMs,
-          preconditions: [holds.anotherMaster(target)],
+          preconditions: [conditions.anotherMaster(target)],
           // The goal waits for the replication link, so that a slow resync does not delay restoring
           // `down-after-milliseconds`.
-          postconditions: [holds.replaced(target)],
+          postconditions: [conditions.replaced(target)],
           undo: { kind: "none", reason: createMessage("redis-sentinel/no-undo.promoted") },
         },
         ...downAfter.restore,
@@ -163,14 +163,14 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
 
 function buildPauseCommand(master: DataServer, forMs: number): RedisCall {
   const command = ["CLIENT", ...(forMs === 0 ? ["UNPAUSE"] : ["PAUSE", String(forMs), "WRITE"])] as const;
-  return { kind: "redis", login: getRedisLogin(master.site), command };
+  return { kind: "redis", login: getRedisLogin(master.memberConfig), command };
 }
 
 function buildReplicaOfCommand(master: DataServer, next: DataServer): RedisCall {
   return {
     kind: "redis",
-    login: getRedisLogin(master.site),
-    command: ["REPLICAOF", ...splitHostAndPort(next.site.settings.announced)],
+    login: getRedisLogin(master.memberConfig),
+    command: ["REPLICAOF", ...splitHostAndPort(next.memberConfig.settings.announced)],
   };
 }
 
@@ -212,7 +212,7 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
     const lost = findAdvertisedMaster(snapshot);
     const coordinator = findSentinelOnOtherHost(snapshot, lost?.node ?? "");
     if (lost === null || lost.member !== target || coordinator === null || snapshot.told === null) return emptyPlannedSteps;
-    const moved = holds.movedOn({ member: target, configEpoch: snapshot.told.configEpoch });
+    const moved = conditions.movedOn({ member: target, configEpoch: snapshot.told.configEpoch });
     // Fence the old master, because after a restart it would accept writes for about ten seconds until a sentinel
     // demotes it.
     const down = planMemberFencing("redis-sentinel", lost);
@@ -223,14 +223,14 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
         {
           ...buildFailoverStep(coordinator),
           preconditions: [
-            holds.stopped(target),
-            holds.unheard(target),
-            holds.noMaster(),
-            holds.noVotes(),
-            holds.calm(),
+            conditions.stopped(target),
+            conditions.unheard(target),
+            conditions.noMaster(),
+            conditions.noVotes(),
+            conditions.calm(),
           ],
           // Immediately after a hung master is killed, the sentinel may not consider any replica promotable yet.
-          awaited: [holds.promotable(coordinator.member)],
+          awaited: [conditions.promotable(coordinator.member)],
           postconditions: [moved],
         },
       ],
@@ -280,12 +280,12 @@ function findSentinelOnOtherHost(snapshot: SentinelSnapshot, host: string): Sent
   return latest.find(({ node }) => node !== host) ?? latest[0] ?? null;
 }
 
-function buildFailoverCommand({ site }: Sentinel): RedisCall {
-  return { kind: "redis", login: getRedisLogin(site), command: ["SENTINEL", "FAILOVER", site.settings.masterName] };
+function buildFailoverCommand({ memberConfig }: Sentinel): RedisCall {
+  return { kind: "redis", login: getRedisLogin(memberConfig), command: ["SENTINEL", "FAILOVER", memberConfig.settings.masterName] };
 }
 
 function buildFailoverStep(coordinator: Sentinel): Omit<Step, "preconditions" | "postconditions"> {
-  const { masterName } = coordinator.site.settings;
+  const { masterName } = coordinator.memberConfig.settings;
   return {
     title: createMessage("redis-sentinel/step.failover", { member: coordinator.member, name: masterName }),
     node: coordinator.node,

@@ -6,7 +6,7 @@ import { getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listStaleEntries, getMemberNameByAddress } from "../health/sentinels";
 import { findDataServerByAddress, findSoleMaster, listActiveSentinels, type DataServer, type SentinelSnapshot } from "../snapshot";
-import { checkSentinelsAgree, holds, checkSentinelsIdle } from "./judges";
+import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./judges";
 
 /** The target of the action, which applies to all stale entries and not to one member. */
 const allStaleEntriesTarget = "all that are dead";
@@ -39,7 +39,7 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
       unproven.length === 0 ? null : createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unproven) }),
       checkNoStaleEntryServing(snapshot),
       ...listDeadDataServers(snapshot)
-        .filter(({ standing }) => standing.kind === "hung")
+        .filter(({ memberState }) => memberState.kind === "hung")
         .map(({ member }) => createMessage("redis-sentinel/not-proven-stopped", { member })),
       // The time since a sentinel was reset can be determined only from its replica entries, so at least one replica is
       // required.
@@ -56,7 +56,7 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
     const watching = listActiveSentinels(snapshot);
     if (master === null) return emptyPlannedSteps;
     const replicas = countServingReplicas(snapshot, master);
-    const counts = watching.map(({ member }) => holds.countsOnly({ member, sentinels: watching.length, replicas }));
+    const counts = watching.map(({ member }) => conditions.countsOnly({ member, sentinels: watching.length, replicas }));
     const dead = listStaleEntries(snapshot).filter(({ kind }) => kind === "replica");
     const dataWarnings =
       dead.length === 0
@@ -71,25 +71,25 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
     const fencedConditions = down.flatMap(({ goal }) => goal);
     const names = listStaleEntries(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address));
     const resets = watching.map((one, at): Step => ({
-      title: createMessage("redis-sentinel/step.reset", { member: one.member, name: one.site.settings.masterName }),
+      title: createMessage("redis-sentinel/step.reset", { member: one.member, name: one.memberConfig.settings.masterName }),
       node: one.node,
       effect: {
         kind: "redis",
-        login: getRedisLogin(one.site),
-        command: ["SENTINEL", "RESET", one.site.settings.masterName],
+        login: getRedisLogin(one.memberConfig),
+        command: ["SENTINEL", "RESET", one.memberConfig.settings.masterName],
       },
       changes: true,
       deadlineMs: rediscoveryMs,
       preconditions: [
-        holds.soleMaster(master.member),
-        holds.agree(master.member),
-        holds.calm(),
+        conditions.soleMaster(master.member),
+        conditions.agree(master.member),
+        conditions.calm(),
         ...fencedConditions,
-        ...watching.map(({ member }) => holds.watches(member)),
+        ...watching.map(({ member }) => conditions.watches(member)),
       ],
       postconditions: [
-        holds.countsOnly({ member: one.member, sentinels: watching.length, replicas }),
-        ...(at === watching.length - 1 ? [] : [holds.watchedFor({ member: one.member, neededMs: resetIntervalMs })]),
+        conditions.countsOnly({ member: one.member, sentinels: watching.length, replicas }),
+        ...(at === watching.length - 1 ? [] : [conditions.watchedFor({ member: one.member, neededMs: resetIntervalMs })]),
       ],
       undo: { kind: "needless", reason: createMessage("redis-sentinel/no-undo.reset") },
     }));
@@ -100,8 +100,8 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
         ...dataWarnings,
         ...down.flatMap(({ warnings }) => warnings),
       ],
-      assumptions: [holds.soleMaster(master.member)],
-      goal: [...counts, holds.agree(master.member), ...fencedConditions],
+      assumptions: [conditions.soleMaster(master.member)],
+      goal: [...counts, conditions.agree(master.member), ...fencedConditions],
       watchMs: Math.max(0, ...down.map(({ watchMs }) => watchMs)),
       ...(down.some(({ risk }) => risk === "R3") && { risk: "R3" }),
     };
@@ -115,7 +115,7 @@ function listDeadDataServers(snapshot: SentinelSnapshot): readonly DataServer[] 
 }
 
 function countServingReplicas({ data }: SentinelSnapshot, master: DataServer): number {
-  return data.filter((one) => one !== master && one.standing.kind === "serving").length;
+  return data.filter((one) => one !== master && one.memberState.kind === "serving").length;
 }
 
 /**
@@ -124,6 +124,6 @@ function countServingReplicas({ data }: SentinelSnapshot, master: DataServer): n
  */
 function checkNoStaleEntryServing(snapshot: SentinelSnapshot): Message | null {
   const names = new Set(listStaleEntries(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address)));
-  const serving = snapshot.members.filter(({ member, standing }) => standing.kind === "serving" && names.has(member));
+  const serving = snapshot.members.filter(({ member, memberState }) => memberState.kind === "serving" && names.has(member));
   return serving.length === 0 ? null : createMessage("redis-sentinel/dead-serves", { members: joinMemberNames(serving) });
 }

@@ -29,7 +29,7 @@ interface AllowedLagParams {
 
 /** The conditions that Sentinel recovery actions check. */
 export const {
-  holds,
+  conditions,
   checks,
   judges: redisSentinelEvaluators,
 } = defineConditions<SentinelSnapshot>("redis-sentinel")({

@@ -12,7 +12,7 @@ import {
   type DataServer,
   type SentinelSnapshot,
 } from "../snapshot";
-import { checkSentinelsAgree, holds, checkSentinelsIdle } from "./judges";
+import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./judges";
 
 const fullResyncTimeoutMs = 300_000;
 
@@ -39,22 +39,22 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
     return {
       steps: [
         buildRepointStep(replica, master, told.address, [
-          holds.soleMaster(master.member),
-          holds.agree(master.member),
-          holds.calm(),
-          holds.serving(target),
+          conditions.soleMaster(master.member),
+          conditions.agree(master.member),
+          conditions.calm(),
+          conditions.serving(target),
         ]),
       ],
       warnings: [createMessage("redis-sentinel/warning.whole-copy", { member: target, source: getServerNameByAddress(snapshot, before) })],
-      assumptions: [holds.soleMaster(master.member), holds.serving(target)],
-      goal: [holds.copies({ member: target, master: master.member })],
+      assumptions: [conditions.soleMaster(master.member), conditions.serving(target)],
+      goal: [conditions.copies({ member: target, master: master.member })],
     };
   },
 };
 
 /** `address` is the master's address as the sentinels advertise it. */
 export function buildRepointStep(
-  { member, node, site }: DataServer,
+  { member, node, memberConfig }: DataServer,
   master: DataServer,
   address: string,
   preconditions: readonly Condition[],
@@ -62,11 +62,11 @@ export function buildRepointStep(
   return {
     title: createMessage("redis-sentinel/step.repoint", { member, master: master.member }),
     node,
-    effect: { kind: "redis", login: getRedisLogin(site), command: ["REPLICAOF", ...splitHostAndPort(address)] },
+    effect: { kind: "redis", login: getRedisLogin(memberConfig), command: ["REPLICAOF", ...splitHostAndPort(address)] },
     changes: true,
     deadlineMs: fullResyncTimeoutMs,
     preconditions,
-    postconditions: [holds.copies({ member, master: master.member })],
+    postconditions: [conditions.copies({ member, master: master.member })],
     // There is no rollback, because the previous source was not this deployment's master.
     undo: { kind: "none", reason: createMessage("redis-sentinel/no-undo.repointed", { member }) },
   };

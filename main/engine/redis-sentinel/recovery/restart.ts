@@ -15,10 +15,10 @@ import {
   type SentinelSnapshot,
 } from "../snapshot";
 import { countRequiredVotes } from "../tolerance";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 import { buildRepointStep } from "./replica";
 
-export const sentinelMemberSteps = createProcessSteps("redis-sentinel", { ...holds, runs: holds.serving }, redisServerTimeouts);
+export const sentinelMemberSteps = createProcessSteps("redis-sentinel", { ...conditions, runs: conditions.serving }, redisServerTimeouts);
 type Member = SentinelSnapshot["members"][number];
 
 /** Restarts a replica, a sentinel or a hung member. A master must fail over first. */
@@ -30,7 +30,7 @@ export const restartMemberAction: RecoveryAction<SentinelSnapshot> = {
   objections: () => [],
   targets: (snapshot) =>
     snapshot.members
-      .filter(({ standing }) => standing.kind === "serving" || standing.kind === "hung")
+      .filter(({ memberState }) => memberState.kind === "serving" || memberState.kind === "hung")
       .map((one) => ({ target: one.member, objections: listRestartBlockers(snapshot, one) })),
   plan: (snapshot, target) => {
     const one = findSentinelMember(snapshot, target);
@@ -38,7 +38,7 @@ export const restartMemberAction: RecoveryAction<SentinelSnapshot> = {
     const before = listRoleAssumptions("redis-sentinel", [one]);
     // Check that another server is the master, because this one may have been promoted since planning, for example
     // during a rolling restart.
-    const stillReplica = one.kind === "data" ? [holds.anotherMaster(target)] : [];
+    const stillReplica = one.kind === "data" ? [conditions.anotherMaster(target)] : [];
     const recovered = buildRecoveredConditions(snapshot, one);
     const replaced = planDemotionAfterStart(snapshot, one);
     return {
@@ -65,7 +65,7 @@ export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
   objections: () => [],
   targets: (snapshot) =>
     snapshot.members
-      .filter(({ standing }) => standing.kind === "stopped")
+      .filter(({ memberState }) => memberState.kind === "stopped")
       .map((one) => ({ target: one.member, objections: listControlBlockers("redis-sentinel", one) })),
   plan: (snapshot, target) => {
     const one = findSentinelMember(snapshot, target);
@@ -75,14 +75,14 @@ export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
     const starts = isTopologyUnknown(snapshot) ? "may-be-copied" : "starts-empty";
     const replaced = planDemotionAfterStart(snapshot, one);
     return {
-      steps: [{ ...sentinelMemberSteps.start(one, recovered), preconditions: [holds.stopped(target)] }, ...replaced.steps],
+      steps: [{ ...sentinelMemberSteps.start(one, recovered), preconditions: [conditions.stopped(target)] }, ...replaced.steps],
       warnings: [
         ...(emptied.length > 0
           ? [createMessage(`redis-sentinel/warning.${starts}`, { member: target, replicas: joinMemberNames(emptied) })]
           : []),
         ...replaced.warnings,
       ],
-      assumptions: [holds.stopped(target)],
+      assumptions: [conditions.stopped(target)],
       goal: [...recovered, ...replaced.goal],
       ...(emptied.length > 0 && { risk: "R3" }),
     };
@@ -102,7 +102,7 @@ function planDemotionAfterStart(snapshot: SentinelSnapshot, one: Member): Pick<P
   const wasReplica = one.before?.info.replication?.role === "replica";
   if (wasReplica || master === null || told === null || findDataServerByAddress(snapshot, told.address) !== master)
     return { steps: [], warnings, goal: [] };
-  const step = buildRepointStep(one, master, told.address, [holds.serving(one.member), holds.agree(master.member)]);
+  const step = buildRepointStep(one, master, told.address, [conditions.serving(one.member), conditions.agree(master.member)]);
   return { steps: [step], warnings, goal: step.postconditions };
 }
 
@@ -125,11 +125,11 @@ function listReplicasAtRisk(snapshot: SentinelSnapshot, one: DataServer): readon
  * previous source.
  */
 function buildRecoveredConditions(snapshot: SentinelSnapshot, one: Member): readonly Condition[] {
-  if (one.kind === "sentinel") return [holds.watches(one.member)];
+  if (one.kind === "sentinel") return [conditions.watches(one.member)];
   const source = getReplicationSource(one);
   return [
-    holds.serving(one.member),
-    ...(source === null ? [] : [holds.copies({ member: one.member, master: getServerNameByAddress(snapshot, source) })]),
+    conditions.serving(one.member),
+    ...(source === null ? [] : [conditions.copies({ member: one.member, master: getServerNameByAddress(snapshot, source) })]),
   ];
 }
 

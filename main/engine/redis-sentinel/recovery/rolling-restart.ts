@@ -5,17 +5,17 @@ import { buildLeaderTurn, createRollingRecovery, buildRollingTurns } from "../..
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { listReplicas, findSoleMaster, type DataServer, type SentinelSnapshot } from "../snapshot";
 import { sentinelFailoverAction } from "./failover";
-import { checks, holds } from "./judges";
+import { checks, conditions } from "./judges";
 import { sentinelMemberSteps, restartMemberAction } from "./restart";
 
 /** Restarts the sentinels, then the replicas, then the master after it has failed over. */
 export const sentinelRollingRestartAction = createRollingRecovery<SentinelSnapshot>({
   action: "redis-sentinel/rolling-restart",
-  between: { holds: holds.allCopy, check: checks.allCopy },
+  between: { holds: conditions.allCopy, check: checks.allCopy },
   turns: (snapshot) => {
     const master = findSoleMaster(snapshot);
     if (master === null) return [];
-    const isReplica = [holds.demoted(master.member)];
+    const isReplica = [conditions.demoted(master.member)];
     return [
       ...buildRollingTurns(restartMemberAction, snapshot, [...snapshot.sentinels, ...listReplicas(snapshot)]),
       buildLeaderTurn(
@@ -25,7 +25,7 @@ export const sentinelRollingRestartAction = createRollingRecovery<SentinelSnapsh
         ({ steps }) => [
           ...steps,
           buildSaveRoleStep(master),
-          { ...sentinelMemberSteps.stop(master, isReplica), awaited: [holds.allCopy()] },
+          { ...sentinelMemberSteps.stop(master, isReplica), awaited: [conditions.allCopy()] },
           sentinelMemberSteps.start(master, isReplica),
         ],
       ),
@@ -34,15 +34,15 @@ export const sentinelRollingRestartAction = createRollingRecovery<SentinelSnapsh
 });
 
 /** Saves the replica role with CONFIG REWRITE. Otherwise the old master would restart as a master. */
-function buildSaveRoleStep({ member, node, site }: DataServer): Step {
+function buildSaveRoleStep({ member, node, memberConfig }: DataServer): Step {
   return {
     title: createMessage("redis-sentinel/step.keepRole", { member }),
     node,
-    effect: { kind: "redis", login: getRedisLogin(site), command: ["CONFIG", "REWRITE"] },
+    effect: { kind: "redis", login: getRedisLogin(memberConfig), command: ["CONFIG", "REWRITE"] },
     // No probe reads the file, so only the command's reply confirms success.
     changes: false,
     deadlineMs: 10_000,
-    preconditions: [holds.demoted(member)],
+    preconditions: [conditions.demoted(member)],
     postconditions: [],
     undo: { kind: "needless", reason: createMessage("redis-sentinel/no-undo.promoted") },
   };

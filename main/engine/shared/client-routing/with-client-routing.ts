@@ -17,7 +17,7 @@ export interface RoutingAdapter<F extends SettingFields, P extends Probes> {
   /** The recoveries that change the leader, by action. */
   readonly leaderChanges: Readonly<Record<string, LeaderChange>>;
   /** Returns the address of the member's data server, or null if the member has none. */
-  locateServer(site: MemberConfig<F>): { readonly host: string; readonly port: number } | null;
+  locateServer(memberConfig: MemberConfig<F>): { readonly host: string; readonly port: number } | null;
   identifyServer(readings: Readings<P>): RoutedMember["server"];
   /**
    * Creates the client address probe. It must open a new connection each time, because an existing one stays with the
@@ -77,7 +77,7 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
     ...engine,
     settings: { ...engine.settings, ...clientAddressSettings, ...adapter.settings },
     messages: { en: qualifyAll("en", en), "zh-CN": qualifyAll("zh-CN", zhCN) },
-    probes: (site) => ({ ...engine.probes(site), ...createProbes(adapter, site) }),
+    probes: (memberConfig) => ({ ...engine.probes(memberConfig), ...createProbes(adapter, memberConfig) }),
     snapshot: (members) => ({
       ...engine.snapshot(members),
       clientRouting: members.flatMap((member) => describeMember(adapter, member) ?? []),
@@ -95,30 +95,30 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
 }
 
 /** The cast is safe because `withClientRouting` adds these fields to every member's settings. */
-function readSettings<F extends SettingFields>(site: MemberConfig<F>): MemberConfig<F>["settings"] & RoutingSettings {
-  return site.settings as MemberConfig<F>["settings"] & RoutingSettings;
+function readSettings<F extends SettingFields>(memberConfig: MemberConfig<F>): MemberConfig<F>["settings"] & RoutingSettings {
+  return memberConfig.settings as MemberConfig<F>["settings"] & RoutingSettings;
 }
 
 function findTarget<F extends SettingFields, P extends Probes>(
   adapter: RoutingAdapter<F, P>,
-  site: MemberConfig<F>,
+  memberConfig: MemberConfig<F>,
 ): { readonly host: string; readonly port: number } | null {
-  const { clientHost, clientPort } = readSettings(site);
-  const server = adapter.locateServer(site);
+  const { clientHost, clientPort } = readSettings(memberConfig);
+  const server = adapter.locateServer(memberConfig);
   if (server === null || clientHost === "") return null;
   return { host: clientHost, port: clientPort === 0 ? server.port : clientPort };
 }
 
 function createProbes<F extends SettingFields, P extends Probes>(
   adapter: RoutingAdapter<F, P>,
-  site: MemberConfig<F>,
+  memberConfig: MemberConfig<F>,
 ): Partial<RoutingProbes> {
-  if (adapter.locateServer(site) === null) return {};
-  const target = findTarget(adapter, site);
+  if (adapter.locateServer(memberConfig) === null) return {};
+  const target = findTarget(adapter, memberConfig);
   return {
     routers: { ask: { kind: "read", script: routersScript }, parse: parseRouters, asked: "for-recoveries" },
     ...(target !== null && {
-      clientAddress: { ...adapter.createProbe(readSettings(site), target), deadlineMs: connectDeadlineMs },
+      clientAddress: { ...adapter.createProbe(readSettings(memberConfig), target), deadlineMs: connectDeadlineMs },
       clientAddressHolder: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses },
     }),
   };
@@ -126,18 +126,18 @@ function createProbes<F extends SettingFields, P extends Probes>(
 
 function describeMember<F extends SettingFields, P extends Probes>(
   adapter: RoutingAdapter<F, P>,
-  { site, reachability, readings }: MemberReadings<F, P>,
+  { memberConfig, reachability, readings }: MemberReadings<F, P>,
 ): RoutedMember | null {
-  const server = adapter.locateServer(site);
+  const server = adapter.locateServer(memberConfig);
   if (server === null) return null;
-  const target = findTarget(adapter, site);
+  const target = findTarget(adapter, memberConfig);
   // `createProbes` added these probes to the engine's own.
   const own = readings as unknown as Readings<Required<RoutingProbes>>;
   return {
-    member: site.member,
-    node: site.node,
+    member: memberConfig.member,
+    node: memberConfig.node,
     isReachable: reachability.state === "reachable",
-    settings: readSettings(site),
+    settings: readSettings(memberConfig),
     serverHost: server.host,
     server: adapter.identifyServer(readings),
     clientAddress: target === null ? null : { text: formatAddress(target), answer: own.clientAddress },

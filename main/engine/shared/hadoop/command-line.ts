@@ -36,8 +36,8 @@ export function buildCliEffect({ settings }: CliMemberConfig, args: readonly str
 /**
  * Uses the RPC, which avoids starting a JVM, unless the cluster uses Kerberos, which requires the command-line tool.
  */
-export function buildRpcOrCliEffect(site: CliMemberConfig, call: HadoopCall, args: readonly string[]): StepEffect {
-  return site.settings.kerberos ? buildCliEffect(site, args) : call;
+export function buildRpcOrCliEffect(memberConfig: CliMemberConfig, call: HadoopCall, args: readonly string[]): StepEffect {
+  return memberConfig.settings.kerberos ? buildCliEffect(memberConfig, args) : call;
 }
 
 /** Allows for starting a JVM and requesting a service ticket. */
@@ -51,12 +51,12 @@ const ticketCheckTimeoutMs = 120_000;
 export function createKerberosWrapper<S, T extends CliMemberConfig>(
   engine: HadoopEngine,
   listMembers: (snapshot: S) => readonly T[],
-  buildTestArgs: (site: T) => readonly string[],
+  buildTestArgs: (memberConfig: T) => readonly string[],
 ): (recovery: RecoveryAction<S>) => RecoveryAction<S> {
-  const buildTicketCheckStep = (site: T): Step => ({
-    title: createMessage(`${engine}/step.ticket`, { account: site.settings.account, node: site.node }),
-    node: site.node,
-    effect: buildCliEffect(site, buildTestArgs(site)),
+  const buildTicketCheckStep = (memberConfig: T): Step => ({
+    title: createMessage(`${engine}/step.ticket`, { account: memberConfig.settings.account, node: memberConfig.node }),
+    node: memberConfig.node,
+    effect: buildCliEffect(memberConfig, buildTestArgs(memberConfig)),
     changes: false,
     deadlineMs: ticketCheckTimeoutMs,
     preconditions: [],
@@ -68,9 +68,9 @@ export function createKerberosWrapper<S, T extends CliMemberConfig>(
     plan: (snapshot, target) => {
       const plan = recovery.plan(snapshot, target);
       const used = listMembers(snapshot).filter(
-        (site) => site.settings.kerberos && plan.steps.some((step) => usesCli(step, site)),
+        (memberConfig) => memberConfig.settings.kerberos && plan.steps.some((step) => usesCli(step, memberConfig)),
       );
-      const sites = used.filter((site) => used.find(({ node }) => node === site.node) === site);
+      const sites = used.filter((memberConfig) => used.find(({ node }) => node === memberConfig.node) === memberConfig);
       if (sites.length === 0) return plan;
       const ticketWarnings = sites.map(({ node, settings: { account } }) =>
         createMessage(`${engine}/warning.ticket`, { account, node }),
@@ -79,17 +79,17 @@ export function createKerberosWrapper<S, T extends CliMemberConfig>(
         ...plan,
         steps: [...sites.map(buildTicketCheckStep), ...plan.steps],
         warnings: [...ticketWarnings, ...plan.warnings],
-        objections: [...(plan.objections ?? []), ...sites.flatMap((site) => listCliBlockers(engine, site))],
+        objections: [...(plan.objections ?? []), ...sites.flatMap((memberConfig) => listCliBlockers(engine, memberConfig))],
       };
     },
   });
 }
 
-function usesCli({ node, effect }: Operation, site: CliMemberConfig): boolean {
+function usesCli({ node, effect }: Operation, memberConfig: CliMemberConfig): boolean {
   return (
-    node === site.node &&
+    node === memberConfig.node &&
     effect.kind === "run" &&
-    effect.command.argv.includes(`HADOOP_CONF_DIR=${site.settings.configurationDirectory}`) &&
-    effect.command.argv.includes(site.settings.tool)
+    effect.command.argv.includes(`HADOOP_CONF_DIR=${memberConfig.settings.configurationDirectory}`) &&
+    effect.command.argv.includes(memberConfig.settings.tool)
   );
 }

@@ -101,7 +101,7 @@ export interface ExcludeFileEdit {
   readonly master: {
     readonly member: string;
     readonly node: string;
-    readonly site: { readonly settings: { readonly excludeFile: string } };
+    readonly memberConfig: { readonly settings: { readonly excludeFile: string } };
   };
   readonly name: string;
   readonly ways: readonly string[];
@@ -113,23 +113,23 @@ const deadlineMs = 30_000;
 /** Builds the step that adds a worker to one master's exclude file (`exclude`) or removes it (`include`). */
 export function buildExcludeEditStep(
   engine: HadoopEngine,
-  holds: ExcludeConditions,
+  conditions: ExcludeConditions,
   edit: "exclude" | "include",
-  { master: { member, node, site }, name, ways, othersKept }: ExcludeFileEdit,
+  { master: { member, node, memberConfig }, name, ways, othersKept }: ExcludeFileEdit,
 ): Step {
-  const file = site.settings.excludeFile;
+  const file = memberConfig.settings.excludeFile;
   const isExclude = edit === "exclude";
   const argv = isExclude
     ? buildRewriteCommand(file, "{ print } END { for (name in named) print name }", [name])
     : buildRewriteCommand(file, removeNamesProgram, ways);
-  const written = isExclude ? holds.excluded({ member, name }) : holds.notExcluded({ member, name });
+  const written = isExclude ? conditions.excluded({ member, name }) : conditions.notExcluded({ member, name });
   return {
     title: createMessage(`${engine}/step.${edit}`, { name, file, node }),
     node,
     effect: { kind: "run", command: { argv, runAs: "root" } },
     changes: true,
     deadlineMs,
-    preconditions: [holds.runs(member), holds.listRead(member), othersKept],
+    preconditions: [conditions.runs(member), conditions.listRead(member), othersKept],
     postconditions: [written, othersKept],
     undo: { kind: "none", reason: createMessage(`${engine}/no-undo.${isExclude ? "emptying" : "returned"}`, { name }) },
   };

@@ -13,7 +13,7 @@ export interface UnmonitoredDaemon {
   readonly name: string;
 }
 
-type AnyDaemon = DaemonStatus<ProcessMember["site"]>;
+type AnyDaemon = DaemonStatus<ProcessMember["memberConfig"]>;
 
 /** Creates the health rules common to all Hadoop daemons. `getTlsEndpoint` returns a daemon's display name. */
 export function createDaemonRules<S, D extends AnyDaemon>(
@@ -24,8 +24,8 @@ export function createDaemonRules<S, D extends AnyDaemon>(
   const each = createMemberRuleFactory<"answer" | "liveness", D, S>(listDaemons, "answer");
   const rule = {
     hung: each(`${engine}/DaemonHung`, "degraded", (daemon) =>
-      daemon.standing.kind === "hung"
-        ? { facts: { pid: daemon.standing.pid, service: getServiceName(daemon) }, of: "liveness" }
+      daemon.memberState.kind === "hung"
+        ? { facts: { pid: daemon.memberState.pid, service: getServiceName(daemon) }, of: "liveness" }
         : null,
     ),
     keepsRestarting: each(`${engine}/KeepsRestarting`, "degraded", (daemon) =>
@@ -36,11 +36,11 @@ export function createDaemonRules<S, D extends AnyDaemon>(
     code: `${engine}/DaemonNotRead`,
     level: "unknown",
     find: (snapshot) =>
-      listUnknownMembers(listDaemons(snapshot)).map(({ member, answer, standing }) => ({
+      listUnknownMembers(listDaemons(snapshot)).map(({ member, answer, memberState }) => ({
         subject: { kind: "member", member },
         facts: { member },
         evidence: [answer.evidence.id],
-        cannotTell: "reason" in standing ? standing.reason : createMessage(`${engine}/does-not-run`, { member }),
+        cannotTell: "reason" in memberState ? memberState.reason : createMessage(`${engine}/does-not-run`, { member }),
       })),
   };
   return { ...rule, each, notRead };
@@ -76,7 +76,7 @@ export function createDaemonPartlyReadRule<S, D extends AnyDaemon>(
 ): HealthRule<S> {
   return createPartialReadRule(`${engine}/DaemonPartlyRead`, (snapshot) =>
     listDaemons(snapshot)
-      .filter(({ standing: { kind } }) => kind === "active" || kind === "standby" || kind === "observer")
+      .filter(({ memberState: { kind } }) => kind === "active" || kind === "standby" || kind === "observer")
       .map((daemon) => ({
         member: daemon.member,
         readings: [daemon.answer, daemon.liveness, ...listReadings(daemon)].filter(
@@ -87,8 +87,8 @@ export function createDaemonPartlyReadRule<S, D extends AnyDaemon>(
 }
 
 /** Before Hadoop 3.3, a standby ResourceManager redirects requests for its metrics. This is not an error. */
-function isStandbyRedirect({ standing }: AnyDaemon, reading: Reading<unknown>): boolean {
+function isStandbyRedirect({ memberState }: AnyDaemon, reading: Reading<unknown>): boolean {
   return (
-    standing.kind === "standby" && reading.kind === "not-there" && reading.reason.code === "yarn/only-active-tells"
+    memberState.kind === "standby" && reading.kind === "not-there" && reading.reason.code === "yarn/only-active-tells"
   );
 }

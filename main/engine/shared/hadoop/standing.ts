@@ -14,11 +14,11 @@ export type DaemonState = { readonly kind: "active" | "standby" | "observer" | "
 
 /** The status fields common to all Hadoop daemons. */
 export interface DaemonStatus<Site> {
-  readonly site: Site;
+  readonly memberConfig: Site;
   readonly member: string;
   readonly node: string;
   readonly reachability: Reachability;
-  readonly standing: DaemonState;
+  readonly memberState: DaemonState;
   readonly liveness: Reading<Liveness>;
   /** The daemon's own status report. */
   readonly answer: Reading<unknown>;
@@ -49,20 +49,20 @@ export function readReportedRole(answer: Reading<unknown>): string | null {
 }
 
 /** Returns the role to display for a member, or the reason why it is unknown. */
-export function buildRoleMetric(engine: HadoopEngine, { standing, answer, liveness }: DaemonStatus<unknown>): ObservedMetric {
-  switch (standing.kind) {
+export function buildRoleMetric(engine: HadoopEngine, { memberState, answer, liveness }: DaemonStatus<unknown>): ObservedMetric {
+  switch (memberState.kind) {
     case "active":
     case "standby":
     case "observer":
     case "starting":
     case "running":
-      return createKnownMetric(`${engine}/role.${standing.kind}`, "text", answer.evidence.id);
+      return createKnownMetric(`${engine}/role.${memberState.kind}`, "text", answer.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`${engine}/role.${standing.kind}`, "text", liveness.evidence.id);
+      return createKnownMetric(`${engine}/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
-      return createMissingMetric(standing.reason, answer.evidence.id);
+      return createMissingMetric(memberState.reason, answer.evidence.id);
   }
 }

@@ -19,21 +19,21 @@ export function buildInfoMetric(
 }
 
 /** Returns the role that a serving server reports, or its state (stopped, hung) if it is not serving. */
-export function getRedisRoleMetric(engine: RedisEngine, { standing, info, liveness }: RedisServer): ObservedMetric {
-  switch (standing.kind) {
+export function getRedisRoleMetric(engine: RedisEngine, { memberState, info, liveness }: RedisServer): ObservedMetric {
+  switch (memberState.kind) {
     case "serving": {
-      const role = standing.info.sentinel === null ? (standing.info.replication?.role ?? null) : "sentinel";
+      const role = memberState.info.sentinel === null ? (memberState.info.replication?.role ?? null) : "sentinel";
       return role === null
         ? createMissingMetric(createMessage("probe/not-told"), info.evidence.id)
         : createKnownMetric(`${engine}/role.${role}`, "text", info.evidence.id);
     }
     case "stopped":
     case "hung":
-      return createKnownMetric(`${engine}/role.${standing.kind}`, "text", liveness.evidence.id);
+      return createKnownMetric(`${engine}/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
-      return createMissingMetric(standing.reason, info.evidence.id);
+      return createMissingMetric(memberState.reason, info.evidence.id);
   }
 }
 

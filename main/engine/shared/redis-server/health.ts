@@ -91,19 +91,19 @@ export function createMemberSubject({ member }: { readonly member: string }): Fi
   return { kind: "member", member };
 }
 
-function detectStopped({ member, standing }: RedisServer): ServerDetection | null {
-  return standing.kind === "stopped" ? { facts: { member } } : null;
+function detectStopped({ member, memberState }: RedisServer): ServerDetection | null {
+  return memberState.kind === "stopped" ? { facts: { member } } : null;
 }
 
-function detectHung({ member, standing }: RedisServer): ServerDetection | null {
-  return standing.kind === "hung" ? { facts: { member, pid: standing.pid } } : null;
+function detectHung({ member, memberState }: RedisServer): ServerDetection | null {
+  return memberState.kind === "hung" ? { facts: { member, pid: memberState.pid } } : null;
 }
 
 /**
  * Once a script has run for `busy-reply-threshold` (five seconds by default), the server replies BUSY to every client.
  */
-function detectBusyScript({ member, standing }: RedisServer): ServerDetection | null {
-  const isBusy = standing.kind === "refusing" && String(standing.reason.facts.problem).startsWith("BUSY");
+function detectBusyScript({ member, memberState }: RedisServer): ServerDetection | null {
+  const isBusy = memberState.kind === "refusing" && String(memberState.reason.facts.problem).startsWith("BUSY");
   return isBusy ? { facts: { member } } : null;
 }
 
@@ -111,17 +111,17 @@ function detectBusyScript({ member, standing }: RedisServer): ServerDetection | 
  * Detects a server that rejects new connections with a "max number of clients" error. Existing connections keep
  * working.
  */
-function detectMaxClientsReached({ member, standing, before }: RedisServer): ServerDetection | null {
-  if (standing.kind !== "refusing" || standing.reason.code !== "wire/too-many-clients") return null;
+function detectMaxClientsReached({ member, memberState, before }: RedisServer): ServerDetection | null {
+  if (memberState.kind !== "refusing" || memberState.reason.code !== "wire/too-many-clients") return null;
   const isMaster = before === null || before.info.replication?.role === "master";
   return { facts: { member }, level: isMaster ? "critical" : "degraded" };
 }
 
 function detectUnreadable(server: RedisServer): ServerDetection<UnconfirmedDetection> | null {
-  const { member, standing } = server;
+  const { member, memberState } = server;
   const isReportedElsewhere = detectBusyScript(server) !== null || detectMaxClientsReached(server) !== null;
-  if (!isServerStateUnknown(server) || !("reason" in standing) || isReportedElsewhere) return null;
-  return { facts: { member }, cannotTell: standing.reason };
+  if (!isServerStateUnknown(server) || !("reason" in memberState) || isReportedElsewhere) return null;
+  return { facts: { member }, cannotTell: memberState.reason };
 }
 
 function detectLoading(server: RedisServer): ServerDetection | null {

@@ -18,10 +18,10 @@ const isOnHostScript = `{ inner=; while read -r field _ inner; do [ "$field" = N
  * but a different title, and zombies are skipped. If the process of the PID file or service serves another port, the
  * member is running but its configured port is wrong.
  */
-function buildProcessSearchScript(site: RedisServerConfig): string {
-  const pidFile = maySharePidFile(site) ? "" : site.settings.pidFile;
-  const port = findInternalPort(site);
-  const control = getRedisServiceControl(site);
+function buildProcessSearchScript(memberConfig: RedisServerConfig): string {
+  const pidFile = maySharePidFile(memberConfig) ? "" : memberConfig.settings.pidFile;
+  const port = findInternalPort(memberConfig);
+  const control = getRedisServiceControl(memberConfig);
   const owns = buildProcessOwnerTest(control, "$d");
   // Containers on a bridge network can all use the same port, and a manually started server on the host may use it too.
   const filter =
@@ -50,15 +50,15 @@ done 2>/dev/null`;
  * Manually started servers on one host often share a PID file, by default or through a copied configuration, so the
  * file may name another server. The file is still used if the configured port differs from the discovered one.
  */
-function maySharePidFile(site: RedisServerConfig): boolean {
-  const { pidFile, port } = site.settings;
-  const control = findDirectControl(getRedisServiceControl(site));
+function maySharePidFile(memberConfig: RedisServerConfig): boolean {
+  const { pidFile, port } = memberConfig.settings;
+  const control = findDirectControl(getRedisServiceControl(memberConfig));
   if (control?.kind !== "plain" || control.match?.includes(`:${port}`) === false) return false;
   return control.hasTwin === true || /^(?:\/var)?\/run\/(?:redis|valkey)\.pid$/.test(pidFile);
 }
 
-function buildLivenessScript(site: RedisServerConfig): string {
-  return `${buildProcessSearchScript(site)}
+function buildLivenessScript(memberConfig: RedisServerConfig): string {
+  return `${buildProcessSearchScript(memberConfig)}
 if [ -n "$found" ]; then echo "running $found"
 elif [ ! -r /proc/1/comm ]; then echo closed
 elif [ -n "$elsewhere" ]; then echo elsewhere
@@ -86,14 +86,14 @@ export function parseLiveness(text: string): Liveness {
   return { kind: "running", pid: Number(found[1]), isStopped: found[2] === "T" || found[2] === "t", ageMs: null };
 }
 
-export function createRedisLivenessProbe(site: RedisServerConfig): Probe<Liveness> {
-  return { ask: buildReadQuery(site, buildLivenessScript(site)), parse: parseLiveness };
+export function createRedisLivenessProbe(memberConfig: RedisServerConfig): Probe<Liveness> {
+  return { ask: buildReadQuery(memberConfig, buildLivenessScript(memberConfig)), parse: parseLiveness };
 }
 
-export function createRedisActivityProbe(site: RedisServerConfig): Probe<ProcessActivityStats> {
-  const script = `${buildProcessSearchScript(site)}
-[ -z "$found" ] || ${buildActivityScript('"${found%% *}"', findInternalPort(site))}`;
-  return { ask: buildReadQuery(site, script), parse: parseActivity, asked: "when-silent" };
+export function createRedisActivityProbe(memberConfig: RedisServerConfig): Probe<ProcessActivityStats> {
+  const script = `${buildProcessSearchScript(memberConfig)}
+[ -z "$found" ] || ${buildActivityScript('"${found%% *}"', findInternalPort(memberConfig))}`;
+  return { ask: buildReadQuery(memberConfig, script), parse: parseActivity, asked: "when-silent" };
 }
 
 function buildReadQuery({ settings }: RedisServerConfig, script: string): ProbeQuery {

@@ -4,8 +4,8 @@ import { listServiceLogSources } from "../control/logs";
 import type { RedisServerConfig } from "./settings";
 
 /** Lists the server's log file first. A server without a log file logs to its service manager. */
-export function listRedisLogSources(site: RedisServerConfig): readonly LogSource[] {
-  const { logFile, control } = site.settings;
+export function listRedisLogSources(memberConfig: RedisServerConfig): readonly LogSource[] {
+  const { logFile, control } = memberConfig.settings;
   return [...(logFile === "" ? [] : [{ kind: "file", path: logFile } as const]), ...listServiceLogSources(control)];
 }
 

@@ -20,9 +20,9 @@ export type RedisServerState = { readonly kind: "serving"; readonly info: RedisI
 
 /** The readings common to all data servers and sentinels. */
 export interface RedisServer extends ReplacedMember {
-  readonly site: RedisServerConfig;
+  readonly memberConfig: RedisServerConfig;
   readonly reachability: Reachability;
-  readonly standing: RedisServerState;
+  readonly memberState: RedisServerState;
   readonly info: Reading<RedisInfo>;
   /** The SLOWLOG entries. Null for a sentinel. */
   readonly slowCalls: Reading<readonly SlowLogEntry[]> | null;
@@ -48,29 +48,29 @@ const slowLogIntervalMs = 30_000;
 const configIntervalMs = 30_000;
 
 export function createRedisCommandProbe<T>(
-  site: RedisServerConfig,
+  memberConfig: RedisServerConfig,
   command: readonly [string, ...string[]],
   parse: (text: string) => T,
   everyMs = 0,
 ): Probe<T> {
-  return { ask: { kind: "redis", login: getRedisLogin(site), command }, parse, everyMs, deadlineMs: responseTimeoutMs };
+  return { ask: { kind: "redis", login: getRedisLogin(memberConfig), command }, parse, everyMs, deadlineMs: responseTimeoutMs };
 }
 
-export function createCommonRedisProbes(site: RedisServerConfig): ServerProbes {
+export function createCommonRedisProbes(memberConfig: RedisServerConfig): ServerProbes {
   return {
-    info: createRedisCommandProbe(site, ["INFO"], parseRedisInfo),
-    liveness: createRedisLivenessProbe(site),
-    activity: createRedisActivityProbe(site),
-    keeper: createServiceManagerProbe(site.settings.control),
+    info: createRedisCommandProbe(memberConfig, ["INFO"], parseRedisInfo),
+    liveness: createRedisLivenessProbe(memberConfig),
+    activity: createRedisActivityProbe(memberConfig),
+    keeper: createServiceManagerProbe(memberConfig.settings.control),
   };
 }
 
-export function createSlowLogProbe(site: RedisServerConfig): Probe<readonly SlowLogEntry[]> {
-  return createRedisCommandProbe(site, ["SLOWLOG", "GET", "10"], parseSlowLog, slowLogIntervalMs);
+export function createSlowLogProbe(memberConfig: RedisServerConfig): Probe<readonly SlowLogEntry[]> {
+  return createRedisCommandProbe(memberConfig, ["SLOWLOG", "GET", "10"], parseSlowLog, slowLogIntervalMs);
 }
 
-export function createMinReplicasProbe(site: RedisServerConfig): Probe<number> {
-  return createRedisCommandProbe(site, ["CONFIG", "GET", "min-*-to-write"], parseMinReplicas, configIntervalMs);
+export function createMinReplicasProbe(memberConfig: RedisServerConfig): Probe<number> {
+  return createRedisCommandProbe(memberConfig, ["CONFIG", "GET", "min-*-to-write"], parseMinReplicas, configIntervalMs);
 }
 
 /**
@@ -96,8 +96,8 @@ export interface RdbSaveSettings {
  * One glob matches both `save` and `stop-writes-on-bgsave-error`, because CONFIG GET on older servers accepts only one
  * pattern.
  */
-export function createRdbSettingsProbe(site: RedisServerConfig): Probe<RdbSaveSettings> {
-  return createRedisCommandProbe(site, ["CONFIG", "GET", "s[at][vo][ep]*"], parseRdbSettings, configIntervalMs);
+export function createRdbSettingsProbe(memberConfig: RedisServerConfig): Probe<RdbSaveSettings> {
+  return createRedisCommandProbe(memberConfig, ["CONFIG", "GET", "s[at][vo][ep]*"], parseRdbSettings, configIntervalMs);
 }
 
 /** Parses a reply such as `["save","3600 1 300 100","stop-writes-on-bgsave-error","yes"]`. */
@@ -110,7 +110,7 @@ function parseRdbSettings(text: string): RdbSaveSettings {
 
 /** One server's readings from the current and the previous poll. */
 export interface ServerReadings {
-  readonly site: RedisServerConfig;
+  readonly memberConfig: RedisServerConfig;
   readonly reachability: Reachability;
   readonly readings: Readings<{ readonly [N in keyof ServerProbes]: ServerProbes[N] }>;
   readonly previous?: Readings<{ readonly [N in keyof ServerProbes]: ServerProbes[N] }>;
@@ -119,16 +119,16 @@ export interface ServerReadings {
 /** `hearers` lists the members that have been in contact with this server since the previous poll. */
 export function buildRedisServer(
   engine: RedisEngine,
-  { site, reachability, readings, previous }: ServerReadings,
+  { memberConfig, reachability, readings, previous }: ServerReadings,
   peersInContact: readonly string[],
 ): Omit<RedisServer, "slowCalls" | "replicasNeeded" | "saving"> {
   const before = previous?.info.kind === "value" ? previous.info : null;
   return {
-    site,
-    member: site.member,
-    node: site.node,
+    memberConfig,
+    member: memberConfig.member,
+    node: memberConfig.node,
     reachability,
-    standing: determineServerState(engine, site.member, readings, previous, peersInContact),
+    memberState: determineServerState(engine, memberConfig.member, readings, previous, peersInContact),
     info: readings.info,
     liveness: readings.liveness,
     keeper: readings.keeper,
@@ -166,7 +166,7 @@ export function hasMasterContactSince(info: Reading<RedisInfo>, sinceMs: number 
 }
 
 export function getServerInfo(server: RedisServer): RedisInfo | null {
-  return server.standing.kind === "serving" ? server.standing.info : null;
+  return server.memberState.kind === "serving" ? server.memberState.info : null;
 }
 
 export function getReplicationInfo(server: RedisServer): RedisReplication | null {
@@ -174,13 +174,13 @@ export function getReplicationInfo(server: RedisServer): RedisReplication | null
 }
 
 /** Returns true if a check on the host confirmed that the server is stopped or hung. */
-export function isServerDown({ standing }: RedisServer): boolean {
-  return standing.kind === "stopped" || standing.kind === "hung";
+export function isServerDown({ memberState }: RedisServer): boolean {
+  return memberState.kind === "stopped" || memberState.kind === "hung";
 }
 
 /** Returns true if the server's state could not be determined. */
-export function isServerStateUnknown({ standing }: RedisServer): boolean {
-  return isUnknownState(standing);
+export function isServerStateUnknown({ memberState }: RedisServer): boolean {
+  return isUnknownState(memberState);
 }
 
 export function listServerEvidence(server: RedisServer): readonly EvidenceId[] {

@@ -46,21 +46,21 @@ export function getRedisServiceControl({ settings }: RedisServerConfig): Service
 }
 
 /** The port inside the server's container, which may differ from the published one. */
-export function findInternalPort(site: RedisServerConfig): number {
-  const { port } = site.settings;
-  return findContainer(getRedisServiceControl(site))?.ports.find(({ hostPort }) => hostPort === port)?.port ?? port;
+export function findInternalPort(memberConfig: RedisServerConfig): number {
+  const { port } = memberConfig.settings;
+  return findContainer(getRedisServiceControl(memberConfig))?.ports.find(({ hostPort }) => hostPort === port)?.port ?? port;
 }
 
 /**
  * Earlier releases stored `/` as the start directory of a manually started server. With `dir ./`, the server would
  * start there without its data.
  */
-export function migrateLegacyStartCommand<S extends RedisServerConfig>(site: S): S {
-  const control = getRedisServiceControl(site);
-  const { settings } = site;
-  if (control?.kind !== "plain" || control.environment !== undefined || control.workingDirectory !== "/") return site;
+export function migrateLegacyStartCommand<S extends RedisServerConfig>(memberConfig: S): S {
+  const control = getRedisServiceControl(memberConfig);
+  const { settings } = memberConfig;
+  if (control?.kind !== "plain" || control.environment !== undefined || control.workingDirectory !== "/") return memberConfig;
   const needsMode = "kind" in settings && settings.kind === "sentinel" && !control.argv[0].endsWith("-sentinel");
   const argv = [...control.argv, ...(needsMode ? ["--sentinel"] : [])] as const;
   const repaired = serializeControl({ ...control, argv, workingDirectory: settings.dataDirectory });
-  return { ...site, settings: { ...settings, control: repaired } };
+  return { ...memberConfig, settings: { ...settings, control: repaired } };
 }

@@ -23,19 +23,19 @@ export function createRedisServerChecks<S>(engine: RedisEngine, findServer: (now
   return {
     ...createProcessChecks(engine, findServer),
     serving: (now: S, { member }: MemberParams): Message | null => {
-      const standing = findServer(now, member)?.standing;
-      if (standing?.kind !== "serving")
+      const memberState = findServer(now, member)?.memberState;
+      if (memberState?.kind !== "serving")
         return createMessage(`${engine}/other-standing`, {
           member,
-          standing: `${engine}/role.${standing?.kind ?? "unseen"}`,
+          standing: `${engine}/role.${memberState?.kind ?? "unseen"}`,
         });
-      return standing.info.persistence?.isLoading === true ? createMessage(`${engine}/still-loads`, { member }) : null;
+      return memberState.info.persistence?.isLoading === true ? createMessage(`${engine}/still-loads`, { member }) : null;
     },
     /** Passes if the old master is stopped or has become a replica. */
     replaced: (now: S, { member }: MemberParams): Message | null => {
       const server = findServer(now, member);
       const isReplaced =
-        server !== null && (server.standing.kind === "stopped" || getReplicationInfo(server)?.role === "replica");
+        server !== null && (server.memberState.kind === "stopped" || getReplicationInfo(server)?.role === "replica");
       return isReplaced ? null : createMessage(`${engine}/not-replaced`, { member });
     },
   };

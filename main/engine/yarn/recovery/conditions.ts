@@ -27,7 +27,7 @@ function listNodeManagerStates(now: YarnSnapshot, host: string): readonly string
 
 /** The preconditions and postconditions that YARN recoveries use. */
 export const {
-  holds,
+  conditions,
   checks,
   judges: yarnEvaluators,
 } = defineConditions<YarnSnapshot>("yarn")({
@@ -37,7 +37,7 @@ export const {
    * unreadable one may also be active.
    */
   active: (now, { member }: MemberParams): Message | null => {
-    const unreadable = now.resourceManagers.filter(({ standing }) => isUnknownState(standing)).map((one) => one.member);
+    const unreadable = now.resourceManagers.filter(({ memberState }) => isUnknownState(memberState)).map((one) => one.member);
     if (unreadable.length > 0) return createMessage("yarn/not-all-seen", { members: unreadable.join(", ") });
     const active = listActiveResourceManagers(now).map((one) => one.member);
     return findActiveResourceManager(now)?.member === member
@@ -56,7 +56,7 @@ export const {
     return active.member === member ? createMessage("yarn/is-active", { member }) : null;
   },
   runs: (now, { member }: MemberParams): Message | null => {
-    const kind = findDaemon(now, member)?.standing.kind;
+    const kind = findDaemon(now, member)?.memberState.kind;
     return kind === "running" || kind === "active" || kind === "standby"
       ? null
       : createMessage("yarn/does-not-run", { member });
@@ -75,7 +75,7 @@ export const {
     const daemon = findDaemon(now, member);
     if (daemon?.kind !== "nodemanager" || daemon.answer.kind !== "value") return createMessage("yarn/not-read", { member });
     const { containers } = daemon.answer.value;
-    return containers === 0 || daemon.site.settings.keepsContainers
+    return containers === 0 || daemon.memberConfig.settings.keepsContainers
       ? null
       : createMessage("yarn/runs-containers", { member, containers });
   },
@@ -92,7 +92,7 @@ export const {
   allRun: (now): Message | null => {
     const active = findActiveResourceManager(now);
     if (active === null) return createMessage("yarn/no-one-active");
-    const down = now.daemons.find(({ standing }) => !["running", "active", "standby"].includes(standing.kind));
+    const down = now.daemons.find(({ memberState }) => !["running", "active", "standby"].includes(memberState.kind));
     if (down !== undefined) return createMessage("yarn/does-not-run", { member: down.member });
     const unfit = now.daemons.find(
       ({ kind, member }) => kind === "nodemanager" && findListedNodeManager(now, member)?.state !== "RUNNING",

@@ -14,7 +14,7 @@ import {
   type ResourceManager,
   type YarnSnapshot,
 } from "../snapshot";
-import { checks, holds, readNodeManagerExclusion } from "./conditions";
+import { checks, conditions, readNodeManagerExclusion } from "./conditions";
 
 const deadlineMs = 30_000;
 /** Running containers get this long to finish. After that they are killed and restarted on other nodes. */
@@ -22,7 +22,7 @@ export const decommissionTimeoutSeconds = 3_600;
 /** The protocol's value for graceful decommissioning, which lets running containers finish. */
 const gracefulDecommissionType = 2;
 
-const { start } = createProcessSteps("yarn", holds, { stopMs: 100_000, startMs: 120_000 });
+const { start } = createProcessSteps("yarn", conditions, { stopMs: 100_000, startMs: 120_000 });
 
 /**
  * Gracefully decommissions a NodeManager: it receives no new containers, and shuts down once the running ones have
@@ -79,13 +79,13 @@ export function listRefreshBlockers(snapshot: YarnSnapshot): readonly Message[] 
     ...unmonitored.map((name) => createMessage("yarn/DaemonNotFound", { service: serviceNames.resourcemanager, name })),
     ...resourceManagers.flatMap(({ member }) => checks.runs(snapshot, { member }) ?? []),
     ...resourceManagers
-      .filter(({ site }) => site.settings.excludeFile === "")
+      .filter(({ memberConfig }) => memberConfig.settings.excludeFile === "")
       .map(({ member }) => createMessage("yarn/no-exclude-file", { member })),
     // YARN chooses the file format by its extension. A plain-text line in an XML file would prevent the next
     // ResourceManager from becoming active.
     ...resourceManagers
-      .filter(({ site }) => /\.xml$/i.test(site.settings.excludeFile))
-      .map(({ member, site }) => createMessage("yarn/exclude-file-xml", { member, file: site.settings.excludeFile })),
+      .filter(({ memberConfig }) => /\.xml$/i.test(memberConfig.settings.excludeFile))
+      .map(({ member, memberConfig }) => createMessage("yarn/exclude-file-xml", { member, file: memberConfig.settings.excludeFile })),
   ];
 }
 
@@ -107,25 +107,25 @@ function planExcludeChange(snapshot: YarnSnapshot, target: string, edit: "exclud
   const active = findActiveResourceManager(snapshot);
   const found = listNodes(snapshot).find((one) => getTargetName(snapshot, one) === target);
   if (found === undefined || active === null) return emptyPlannedSteps;
-  const files = [...new Set(resourceManagers.map(({ site }) => site.settings.excludeFile))].join(", ");
+  const files = [...new Set(resourceManagers.map(({ memberConfig }) => memberConfig.settings.excludeFile))].join(", ");
   // YARN's exclude files list host names without a port.
   const name = found.host;
   const edits = resourceManagers.map((master) => {
     const { member } = master;
     const others = readNodeManagerExclusion(snapshot, { member, name })?.others ?? "";
-    const othersKept = holds.othersKept({ member, name, others });
-    return buildExcludeEditStep("yarn", holds, edit, { master, name, ways: [name], othersKept });
+    const othersKept = conditions.othersKept({ member, name, others });
+    return buildExcludeEditStep("yarn", conditions, edit, { master, name, ways: [name], othersKept });
   });
   const nodeManager = findNodeManagerMember(snapshot, found);
-  const needsStart = edit === "include" && nodeManager?.standing.kind === "stopped";
-  const goal = edit === "exclude" ? holds.emptying({ name }) : holds.inService({ name });
+  const needsStart = edit === "include" && nodeManager?.memberState.kind === "stopped";
+  const goal = edit === "exclude" ? conditions.emptying({ name }) : conditions.inService({ name });
   return {
     // All exclude files are edited before the active ResourceManager reloads its own. A standby reloads its file when
     // it takes over.
     steps: [
       ...edits,
       buildRefreshStep(active, name, edit, needsStart ? [] : [goal]),
-      ...(needsStart ? [start(nodeManager, [holds.runs(nodeManager.member), goal])] : []),
+      ...(needsStart ? [start(nodeManager, [conditions.runs(nodeManager.member), goal])] : []),
     ],
     warnings: [
       createMessage("yarn/warning.exclude-file", { files }),
@@ -139,7 +139,7 @@ function planExcludeChange(snapshot: YarnSnapshot, target: string, edit: "exclud
 }
 
 function buildRefreshStep(
-  { member, node, site }: ResourceManager,
+  { member, node, memberConfig }: ResourceManager,
   name: string,
   edit: "exclude" | "include",
   postconditions: Step["postconditions"],
@@ -148,12 +148,12 @@ function buildRefreshStep(
   return {
     title: createMessage("yarn/step.refreshNodes", { member }),
     node,
-    effect: buildRefreshNodesEffect(site),
+    effect: buildRefreshNodesEffect(memberConfig),
     changes: true,
     deadlineMs,
     preconditions: [
-      holds.active(member),
-      isExclude ? holds.excluded({ member, name }) : holds.notExcluded({ member, name }),
+      conditions.active(member),
+      isExclude ? conditions.excluded({ member, name }) : conditions.notExcluded({ member, name }),
     ],
     postconditions,
     undo:
@@ -163,12 +163,12 @@ function buildRefreshStep(
   };
 }
 
-export function buildRefreshNodesEffect(site: ResourceManager["site"]): StepEffect {
+export function buildRefreshNodesEffect(memberConfig: ResourceManager["memberConfig"]): StepEffect {
   return buildRpcOrCliEffect(
-    site,
+    memberConfig,
     {
       kind: "hadoop",
-      login: buildRpcLogin(site),
+      login: buildRpcLogin(memberConfig),
       protocol: "org.apache.hadoop.yarn.server.api.ResourceManagerAdministrationProtocolPB",
       method: "refreshNodes",
       request: { 1: gracefulDecommissionType, 2: decommissionTimeoutSeconds },

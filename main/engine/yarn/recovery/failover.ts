@@ -2,10 +2,10 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps, createProcessSteps } from "../../shared/member-process";
 import { findActiveResourceManager, getClusterView, type YarnSnapshot } from "../snapshot";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 import { hasStateStore } from "./restart";
 
-const { stop, start } = createProcessSteps("yarn", holds, { stopMs: 120_000, startMs: 120_000 });
+const { stop, start } = createProcessSteps("yarn", conditions, { stopMs: 120_000, startMs: 120_000 });
 
 /**
  * Restarts the active ResourceManager so that a standby takes over. With automatic failover this is the only safe
@@ -38,18 +38,18 @@ export const failover: RecoveryAction<YarnSnapshot> = {
       .map(({ host }) => host)
       .toSorted()
       .join(", ");
-    const handedOver = holds.handedOver(target);
+    const handedOver = conditions.handedOver(target);
     return {
       steps: [
-        stop(active, [holds.active(target), holds.succeeded(target)], [handedOver]),
-        start(active, [holds.runs(target)]),
+        stop(active, [conditions.active(target), conditions.succeeded(target)], [handedOver]),
+        start(active, [conditions.runs(target)]),
       ],
       warnings: [
         createMessage("yarn/warning.clients-wait"),
         ...(hosts === "" ? [] : [createMessage("yarn/warning.grace-ends", { hosts })]),
       ],
       assumptions: listRoleAssumptions("yarn", snapshot.resourceManagers),
-      goal: [handedOver, holds.runs(target)],
+      goal: [handedOver, conditions.runs(target)],
     };
   },
 };

@@ -4,7 +4,7 @@ import { formatExcludeList } from "../../shared/hadoop/exclude-file";
 import { previewNodeRefresh } from "../../shared/hadoop/refresh";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { listActiveResourceManagers, findActiveResourceManager, listKnownNodeManagers, type YarnSnapshot } from "../snapshot";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 import { decommissionTimeoutSeconds, listRefreshBlockers, buildRefreshNodesEffect, listNodeManagerWorkers } from "./decommission";
 
 /**
@@ -28,22 +28,22 @@ export const refreshNodes: RecoveryAction<YarnSnapshot> = {
 function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
   const [active, listed] = [findActiveResourceManager(snapshot), listKnownNodeManagers(snapshot)];
   if (active === null || active.excluded === null || listed === null) return emptyPlannedSteps;
-  const { member, node, site, excluded } = active;
+  const { member, node, memberConfig, excluded } = active;
   if (excluded.kind !== "value") return { ...emptyPlannedSteps, objections: [excluded.reason] };
   const { leaving, returning, warnings } = previewNodeRefresh("yarn", excluded.value, listNodeManagerWorkers(snapshot));
   const lists = snapshot.resourceManagers.map((one) => ({ member: one.member, names: formatExcludeList(excluded.value) }));
-  const listsMatch = lists.map((one) => holds.listIs(one));
+  const listsMatch = lists.map((one) => conditions.listIs(one));
   const postconditions = [
-    ...leaving.map((name) => holds.emptying({ name })),
-    ...returning.map((name) => holds.inService({ name })),
+    ...leaving.map((name) => conditions.emptying({ name })),
+    ...returning.map((name) => conditions.inService({ name })),
   ];
   const step: Step = {
     title: createMessage("yarn/step.readLists", { member }),
     node,
-    effect: buildRefreshNodesEffect(site),
+    effect: buildRefreshNodesEffect(memberConfig),
     changes: leaving.length + returning.length > 0,
     deadlineMs: 30_000,
-    preconditions: [holds.active(member), ...listsMatch],
+    preconditions: [conditions.active(member), ...listsMatch],
     postconditions,
     undo: { kind: "none", reason: createMessage("yarn/no-undo.lists") },
   };
@@ -64,7 +64,7 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
       ...staying
         .map(({ host }) => host)
         .toSorted()
-        .map((name) => holds.inService({ name })),
+        .map((name) => conditions.inService({ name })),
     ],
   };
 }

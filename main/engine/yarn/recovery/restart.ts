@@ -2,10 +2,10 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../engine";
 import { listControlBlockers, getHungPid, isUnknownState, listRoleAssumptions, emptyPlannedSteps, createProcessSteps } from "../../shared/member-process";
 import { findActiveResourceManager, findDaemon, listFailoverCandidates, type YarnDaemon, type YarnSnapshot } from "../snapshot";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 
 /** A ResourceManager that becomes active must first recover all applications. */
-const daemonSteps = createProcessSteps("yarn", holds, { stopMs: 100_000, startMs: 120_000 });
+const daemonSteps = createProcessSteps("yarn", conditions, { stopMs: 100_000, startMs: 120_000 });
 
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<YarnSnapshot> = {
@@ -29,11 +29,11 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
   plan: (snapshot, target) => {
     const daemon = findDaemon(snapshot, target);
     if (daemon === null) return emptyPlannedSteps;
-    const isRunning = daemon.standing.kind !== "stopped" && getHungPid(daemon) === null;
+    const isRunning = daemon.memberState.kind !== "stopped" && getHungPid(daemon) === null;
     const active = findActiveResourceManager(snapshot);
     const goal = [
-      holds.runs(target),
-      ...(daemon.kind === "nodemanager" && active !== null ? [holds.heard(target)] : []),
+      conditions.runs(target),
+      ...(daemon.kind === "nodemanager" && active !== null ? [conditions.heard(target)] : []),
     ];
     return {
       steps: daemonSteps.restart(daemon, isRunning ? listStopPreconditions(daemon, active?.member ?? null) : [], goal),
@@ -47,9 +47,9 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
 /** Lists the conditions that must be true immediately before a running daemon is stopped. */
 function listStopPreconditions(daemon: YarnDaemon, active: string | null): readonly Condition[] {
   const { kind, member } = daemon;
-  if (kind === "nodemanager") return [holds.idle(member)];
-  if (active === member && !hasStateStore(daemon)) return [holds.active(member), holds.noApplications(member)];
-  return active === null ? [] : [holds.active(active)];
+  if (kind === "nodemanager") return [conditions.idle(member)];
+  if (active === member && !hasStateStore(daemon)) return [conditions.active(member), conditions.noApplications(member)];
+  return active === null ? [] : [conditions.active(active)];
 }
 
 function buildRestartWarning({ member }: YarnDaemon, active: string | null): Message {
@@ -59,10 +59,10 @@ function buildRestartWarning({ member }: YarnDaemon, active: string | null): Mes
 }
 
 function listRestartBlockers(snapshot: YarnSnapshot, daemon: YarnDaemon): readonly Message[] {
-  const { member, standing } = daemon;
+  const { member, memberState } = daemon;
   const controlBlockers = listControlBlockers("yarn", daemon);
-  if (isUnknownState(standing)) return [...controlBlockers, createMessage("yarn/not-read", { member })];
-  if (standing.kind === "stopped" || standing.kind === "hung") return controlBlockers;
+  if (isUnknownState(memberState)) return [...controlBlockers, createMessage("yarn/not-read", { member })];
+  if (memberState.kind === "stopped" || memberState.kind === "hung") return controlBlockers;
   const reason = findStopBlocker(snapshot, daemon);
   return reason === null ? controlBlockers : [...controlBlockers, reason];
 }

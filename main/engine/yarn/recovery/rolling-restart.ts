@@ -1,13 +1,13 @@
 import { createRollingRecovery, buildRollingTurns } from "../../shared/one-after-the-other";
 import { findActiveResourceManager, type YarnSnapshot } from "../snapshot";
-import { checks, holds } from "./conditions";
+import { checks, conditions } from "./conditions";
 import { failover } from "./failover";
 import { restartDaemon } from "./restart";
 
 /** Restarts every daemon, the active ResourceManager last. */
 export const rollingRestart = createRollingRecovery<YarnSnapshot>({
   action: "yarn/rolling-restart",
-  between: { holds: holds.allRun, check: checks.allRun },
+  between: { holds: conditions.allRun, check: checks.allRun },
   turns: (snapshot) => {
     const active = findActiveResourceManager(snapshot);
     if (active === null) return [];

@@ -4,9 +4,9 @@ import { buildToolCommand } from "../../shared/control/container";
 import { createProcessSteps } from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";
 import type { ZookeeperServer } from "../snapshot";
-import { holds } from "./judges";
+import { conditions } from "./judges";
 
-export const serverSteps = createProcessSteps("zookeeper", holds);
+export const serverSteps = createProcessSteps("zookeeper", conditions);
 
 /**
  * Returns the name of the directory that preserves a server's old data until an operator deletes it. The name includes
@@ -21,14 +21,14 @@ export function getBackupDirectoryName(server: ZookeeperServer): string {
 
 /** Renames the `version-2` directories in place. No data is deleted. */
 export function buildDataBackupStep(server: ZookeeperServer): Step {
-  const { member, node, site } = server;
-  const { dataDirectory, dataLogDirectory, account } = site.settings;
+  const { member, node, memberConfig } = server;
+  const { dataDirectory, dataLogDirectory, account } = memberConfig.settings;
   const kept = getBackupDirectoryName(server);
   const directories = [...new Set([dataDirectory, dataLogDirectory].filter((one) => one !== ""))];
   const buildMoveEffect = (from: string, to: string): StepEffect => {
     const script = `for one in "$@"; do [ ! -e "$one/${to}" ] && mv "$one/${from}" "$one/${to}" || exit 1; done`;
     const argv = ["/bin/sh", "-c", script, "sh", ...directories] as const;
-    return { kind: "run", command: buildToolCommand(parseServiceControl(site.settings.control), account, argv, "stopped") };
+    return { kind: "run", command: buildToolCommand(parseServiceControl(memberConfig.settings.control), account, argv, "stopped") };
   };
   return {
     title: createMessage("zookeeper/step.keepAside", { member, kept }),
@@ -36,16 +36,16 @@ export function buildDataBackupStep(server: ZookeeperServer): Step {
     effect: buildMoveEffect("version-2", kept),
     changes: true,
     deadlineMs: 30_000,
-    preconditions: [holds.stopped(member), holds.majorityWithout(member)],
-    postconditions: [holds.emptied(member)],
+    preconditions: [conditions.stopped(member), conditions.majorityWithout(member)],
+    postconditions: [conditions.emptied(member)],
     undo: {
       kind: "by",
       title: createMessage("zookeeper/step.putBack", { member, kept }),
       node,
       effect: buildMoveEffect(kept, "version-2"),
       deadlineMs: 30_000,
-      preconditions: [holds.stopped(member), holds.emptied(member)],
-      postconditions: [holds.hasData(member)],
+      preconditions: [conditions.stopped(member), conditions.emptied(member)],
+      postconditions: [conditions.hasData(member)],
     },
   };
 }

@@ -17,23 +17,23 @@ export function CertificateList({
   readonly clusterId: string;
   readonly name: string;
 }): ReactElement {
-  const { word, said } = useTranslator();
+  const { t, said } = useTranslator();
   const [services, setServices] = useState<readonly ServiceCertificate[] | null>(null);
   useEffect(() => {
     void unwrapReply(request("certificates:read", { clusterId })).then((found) => setServices(found ?? []));
   }, [clusterId]);
-  if (services === null) return <Text size="sm">{word("ui/loading")}</Text>;
-  if (services.length === 0) return <Text size="sm">{word("ui/certificates.none")}</Text>;
+  if (services === null) return <Text size="sm">{t("ui/loading")}</Text>;
+  if (services.length === 0) return <Text size="sm">{t("ui/certificates.none")}</Text>;
   const others = services.filter(isCertificateChanged);
   return (
     <Stack>
-      <Text size="sm">{word("ui/certificates.help")}</Text>
+      <Text size="sm">{t("ui/certificates.help")}</Text>
       {services.map((one) => (
         <Stack key={`${one.member} ${one.service}`} gap={4}>
           <Text fw={600}>{`${one.member} · ${one.service} · ${one.target}`}</Text>
-          {one.known !== null && <CertificateDetails label={word("ui/certificates.known")} certificate={one.known} />}
+          {one.known !== null && <CertificateDetails label={t("ui/certificates.known")} certificate={one.known} />}
           {one.presented !== null && isCertificateChanged(one) && (
-            <CertificateDetails label={word("ui/certificates.presented")} certificate={one.presented} />
+            <CertificateDetails label={t("ui/certificates.presented")} certificate={one.presented} />
           )}
           {one.problem !== null && <Alert color="orange">{said(one.problem)}</Alert>}
         </Stack>
@@ -50,11 +50,11 @@ function isCertificateChanged(one: ServiceCertificate): one is ChangedCertificat
 }
 
 function CertificateDetails({ label, certificate }: { readonly label: string; readonly certificate: Certificate }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { fingerprint, subject, issuer, validUntil } = certificate;
   return (
     <div>
-      <Text size="sm">{`${label}: ${word("ui/certificates.until", { subject, issuer, until: validUntil })}`}</Text>
+      <Text size="sm">{`${label}: ${t("ui/certificates.until", { subject, issuer, until: validUntil })}`}</Text>
       <Code style={{ overflowWrap: "anywhere" }}>{escapeInvisibleChars(fingerprint)}</Code>
     </div>
   );
@@ -71,7 +71,7 @@ function AcceptCertificatesForm({
   readonly others: readonly ChangedCertificate[];
   readonly accepted: (services: readonly ServiceCertificate[]) => void;
 }): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [typed, setTyped] = useState("");
   const [reason, setReason] = useState("");
   const accept = async (): Promise<void> => {
@@ -84,20 +84,20 @@ function AcceptCertificatesForm({
   };
   return (
     <Stack>
-      <Alert color="orange">{word("ui/certificates.other", { count: others.length })}</Alert>
+      <Alert color="orange">{t("ui/certificates.other", { count: others.length })}</Alert>
       <TextInput
-        label={word("ui/host-keys.type", { name })}
+        label={t("ui/host-keys.type", { name })}
         value={typed}
         onChange={(event) => setTyped(event.currentTarget.value)}
       />
       <TextInput
-        label={word("ui/certificates.reason")}
+        label={t("ui/certificates.reason")}
         value={reason}
         onChange={(event) => setReason(event.currentTarget.value)}
       />
       <Group>
         <Button color="red" disabled={typed !== name || reason.trim() === ""} onClick={() => void accept()}>
-          {word("ui/certificates.accept")}
+          {t("ui/certificates.accept")}
         </Button>
       </Group>
     </Stack>

@@ -17,30 +17,30 @@ const settingsTabs = ["members", "certificates", "cluster"] as const;
 
 /** A button that opens the settings dialog of a saved cluster. */
 export function ClusterSettings({ clusterId, engine, name }: Props): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [isOpen, setOpen] = useState(false);
   return (
     <>
       <Button
         variant="default"
         leftSection={<IconSettings size={16} aria-hidden />}
-        aria-label={word("ui/correct.title", { name })}
+        aria-label={t("ui/correct.title", { name })}
         onClick={() => setOpen(true)}
       >
-        {word("ui/correct")}
+        {t("ui/correct")}
       </Button>
       <Modal
         opened={isOpen}
         onClose={() => setOpen(false)}
-        title={word("ui/correct.title", { name })}
+        title={t("ui/correct.title", { name })}
         size="xl"
-        closeButtonProps={{ "aria-label": word("ui/close") }}
+        closeButtonProps={{ "aria-label": t("ui/close") }}
       >
         <Tabs defaultValue="members" keepMounted={false}>
           <Tabs.List mb="md">
             {settingsTabs.map((tab) => (
               <Tabs.Tab key={tab} value={tab}>
-                {word(`ui/correct.${tab}`)}
+                {t(`ui/correct.${tab}`)}
               </Tabs.Tab>
             ))}
           </Tabs.List>

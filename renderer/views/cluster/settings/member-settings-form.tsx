@@ -27,7 +27,7 @@ interface Props {
  * members.
  */
 export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [members, setMembers] = useState<readonly MemberSettings[]>([]);
   const [chosen, setChosen] = useState<string | null>(null);
   const [change, setChange] = useState<SettingsChange>({});
@@ -52,9 +52,9 @@ export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
         void save();
       }}
     >
-      <Text size="sm">{word("ui/correct.help")}</Text>
+      <Text size="sm">{t("ui/correct.help")}</Text>
       <NativeSelect
-        label={word("ui/correct.member")}
+        label={t("ui/correct.member")}
         data={members.map((one) => one.member)}
         value={member?.member ?? ""}
         onChange={(event) => {
@@ -66,7 +66,7 @@ export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
         {member?.settings.map((setting) => (
           <SettingField
             key={`${member.member} ${setting.name}`}
-            label={word(`${engine}/setting.${setting.name}`)}
+            label={t(`${engine}/setting.${setting.name}`)}
             setting={setting}
             given={change[setting.name]}
             give={(value) => setChange((now) => applySettingEdit(now, setting, value))}
@@ -74,14 +74,14 @@ export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
         ))}
       </SimpleGrid>
       <Checkbox
-        label={word("ui/correct.for-all")}
-        description={word("ui/correct.for-all-help")}
+        label={t("ui/correct.for-all")}
+        description={t("ui/correct.for-all-help")}
         checked={isForAll}
         onChange={(event) => setForAll(event.currentTarget.checked)}
       />
       <Group>
         <Button type="submit" disabled={Object.keys(change).length === 0}>
-          {word("ui/correct.save")}
+          {t("ui/correct.save")}
         </Button>
       </Group>
     </Stack>
@@ -106,16 +106,16 @@ interface SettingFieldProps {
 }
 
 function SettingField({ label, setting, given, give }: SettingFieldProps): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const { name, kind, found, isChanged } = setting;
   const value = given === undefined ? setting.value : (given ?? found);
   const isOverridden = given === undefined ? isChanged : given !== null && given !== found;
-  const foundText = found === null || found === "" ? word("ui/correct.nothing") : String(found);
+  const foundText = found === null || found === "" ? t("ui/correct.nothing") : String(found);
   const description = isOverridden ? (
     <>
-      {word("ui/correct.found", { found: foundText })}{" "}
+      {t("ui/correct.found", { found: foundText })}{" "}
       <Anchor component="button" type="button" size="xs" onClick={() => give(isChanged ? null : setting.value)}>
-        {word("ui/correct.back")}
+        {t("ui/correct.back")}
       </Anchor>
     </>
   ) : undefined;

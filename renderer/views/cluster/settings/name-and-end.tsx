@@ -12,7 +12,7 @@ interface Props {
 
 /** A form for renaming a cluster or removing it from Evenkeel. Removal requires typing the cluster's name. */
 export function RenameOrRemoveForm({ clusterId, name, close }: Props): ReactElement {
-  const { word } = useTranslator();
+  const { t } = useTranslator();
   const [next, setNext] = useState(name);
   const [typed, setTyped] = useState("");
   const rename = async (): Promise<void> => {
@@ -28,27 +28,27 @@ export function RenameOrRemoveForm({ clusterId, name, close }: Props): ReactElem
     <Stack>
       <Group align="end">
         <TextInput
-          label={word("ui/name")}
+          label={t("ui/name")}
           value={next}
           maxLength={80}
           flex={1}
           onChange={(event) => setNext(event.currentTarget.value)}
         />
         <Button disabled={next.trim() === "" || next.trim() === name} onClick={() => void rename()}>
-          {word("ui/correct.rename")}
+          {t("ui/correct.rename")}
         </Button>
       </Group>
       <Divider />
-      <Text size="sm">{word("ui/correct.remove-help")}</Text>
+      <Text size="sm">{t("ui/correct.remove-help")}</Text>
       <Group align="end">
         <TextInput
-          label={word("ui/host-keys.type", { name })}
+          label={t("ui/host-keys.type", { name })}
           value={typed}
           flex={1}
           onChange={(event) => setTyped(event.currentTarget.value)}
         />
         <Button color="red" disabled={typed !== name} onClick={() => void remove()}>
-          {word("ui/correct.remove")}
+          {t("ui/correct.remove")}
         </Button>
       </Group>
     </Stack>

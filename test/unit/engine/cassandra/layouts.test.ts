@@ -166,9 +166,9 @@ describe("data centres of different sizes", () => {
 });
 
 it("calls no node removed that is known here by a name alone: the others list addresses", () => {
-  const members = replay(engine, "node-killed").map(({ site, ...rest }) => ({
+  const members = replay(engine, "node-killed").map(({ memberConfig, ...rest }) => ({
     ...rest,
-    site: { ...site, settings: { ...site.settings, address: `${site.member}:7000` } },
+    memberConfig: { ...memberConfig, settings: { ...memberConfig.settings, address: `${memberConfig.member}:7000` } },
   }));
   const snapshot = buildCassandraSnapshot(members);
   expect(snapshot.nodes.filter((node) => isRemoved(snapshot, node))).toEqual([]);
@@ -176,12 +176,12 @@ it("calls no node removed that is known here by a name alone: the others list ad
 
 it("has the history of repairs, which all nodes share, read by three nodes of a data centre", () => {
   const [, , third] = replay(engine, "healthy");
-  const { site, readings } = third!;
+  const { memberConfig, readings } = third!;
   const isAskedAfter = (count: number, dataCentre: string, connections: number): unknown => {
     const { peers, outbound } = readings;
     if (peers.kind !== "value" || outbound.kind !== "value") throw new Error("they are recorded");
     const addresses = Array.from({ length: count }, (_, at) => `198.18.0.10${at}:7000`);
-    return createCassandraProbes(site).repairHistory.isNeeded?.({
+    return createCassandraProbes(memberConfig).repairHistory.isNeeded?.({
       ...readings,
       peers: { ...peers, value: addresses.map((address) => ({ ...peers.value[0], address, dataCentre })) },
       outbound: { ...outbound, value: addresses.map((address) => ({ address, connections })) },

@@ -76,7 +76,7 @@ it("says that nobody serves where every node is gone, and not where one of them 
 it("calls no rows refused that nodes on the other side of a split may serve", () => {
   const refused = (isSeen: boolean): readonly unknown[] => {
     const members = recorded("rows-refused").map((one): Members[number] => {
-      if (isSeen || one.site.member === "cs1") return one;
+      if (isSeen || one.memberConfig.member === "cs1") return one;
       const reason = createMessage("ssh/unreachable");
       const failed = { kind: "failed", reason, evidence: one.readings.local.evidence } as const;
       return { ...one, readings: { ...one.readings, local: failed, liveness: failed } };
@@ -131,7 +131,7 @@ describe("a node is removed from the ring", () => {
   /** Why cs3 may not be removed where its own host and port say this; the others do not hear it. */
   function objections(code: MessageCode, liveness: Liveness | null): readonly string[] | undefined {
     const members = recorded("node-killed").map((one): Members[number] => {
-      if (one.site.member !== "cs3") return one;
+      if (one.memberConfig.member !== "cs3") return one;
       const { local, liveness: seen } = one.readings;
       const failed = { kind: "failed", reason: createMessage(code), evidence: local.evidence } as const;
       const told = liveness === null ? failed : ({ kind: "value", value: liveness, evidence: seen.evidence } as const);
@@ -161,7 +161,7 @@ describe("a node that the others ask for no rows, though they are connected to i
   const unread = (status: string): CassandraSnapshot =>
     buildCassandraSnapshot(
       replay(engine, "gossip-stopped", (raw) => raw.replaceAll("shutdown,true", status)).filter(
-        ({ site }) => site.member !== "cs3",
+        ({ memberConfig }) => memberConfig.member !== "cs3",
       ),
     );
 

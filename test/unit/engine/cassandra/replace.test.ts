@@ -57,11 +57,11 @@ function configure(...lines: readonly string[]): void {
   writeFileSync(join(root, "cassandra.yaml"), [...own, ...lines, ""].join("\n"));
 }
 
-function siteWith(changed: Partial<Member["site"]["settings"]>): Member["site"] {
+function siteWith(changed: Partial<Member["memberConfig"]["settings"]>): Member["memberConfig"] {
   const [old] = recorded;
   if (old === undefined) throw new Error("nothing is recorded");
   const own = { configFile: join(root, "cassandra.yaml"), dataDirectory: `${home}/data` };
-  return { ...old.site, settings: { ...old.site.settings, ...own, ...changed } };
+  return { ...old.memberConfig, settings: { ...old.memberConfig.settings, ...own, ...changed } };
 }
 
 interface Looked {
@@ -174,7 +174,7 @@ describe("the directories of a node that is to start empty", () => {
 it("is not started again where it last wrote before the others forgot deletions", () => {
   const offered = (): readonly string[] | undefined => {
     const node = stopped(look());
-    const members = recorded.map((one) => (one.site.member === "cs3" ? { ...one, readings: node.readings } : one));
+    const members = recorded.map((one) => (one.memberConfig.member === "cs3" ? { ...one, readings: node.readings } : one));
     const target = restartNode.targets(buildCassandraSnapshot(members)).find((one) => one.target === "cs3");
     return target?.objections.map(({ code }) => code);
   };
@@ -187,7 +187,7 @@ it("is not started again where it last wrote before the others forgot deletions"
 it("is kept from starting, and let start again, by a line of its configuration", () => {
   const file = join(root, "cassandra.yaml");
   const before = readFileSync(file, "utf8");
-  const step = buildBlockStartupStep({ ...stopped(look()), site: siteWith({}) });
+  const step = buildBlockStartupStep({ ...stopped(look()), memberConfig: siteWith({}) });
   expect(run(step?.effect)).toBe(0);
   expect(look().isBarred).toBe(true);
   expect(run(step?.undo.kind === "by" ? step.undo.effect : undefined)).toBe(0);
@@ -253,7 +253,7 @@ sed -n 1p ${root}/states | tr ' ' '\\n'
     writeFileSync(join(fakes, "systemctl"), systemctl, { mode: 0o755 });
     const members = recorded.map((one) => ({
       ...one,
-      site: { ...one.site, settings: { ...one.site.settings, port } },
+      memberConfig: { ...one.memberConfig, settings: { ...one.memberConfig.settings, port } },
     }));
     const effect = replaceNode.plan(buildCassandraSnapshot(members), "cs3").steps.at(-1)?.effect;
     const argv = effect?.kind === "run" ? effect.command.argv : [];

@@ -25,7 +25,7 @@ const recorded = (name: string): Members =>
 function changed<T>(members: Members, part: Part, valueOf: (member: string, now: unknown) => T | null): Members {
   return members.map((one) => {
     const reading: Reading<unknown> = one.readings[part];
-    const value = valueOf(one.site.member, reading.kind === "value" ? reading.value : null);
+    const value = valueOf(one.memberConfig.member, reading.kind === "value" ? reading.value : null);
     const read: Reading<unknown> =
       value === null
         ? { kind: "failed", reason: createMessage("probe/not-told"), evidence: reading.evidence }
@@ -87,7 +87,7 @@ describe("the NOSPACE alarm of a cluster of one", () => {
   const alone = (name: string): EtcdSnapshot => {
     const snapshot = buildEtcdSnapshot(recorded(name));
     const leader = findEtcdLeader(snapshot);
-    const one = recorded(name).filter(({ site }) => site.member === leader?.member);
+    const one = recorded(name).filter(({ memberConfig }) => memberConfig.member === leader?.member);
     return buildEtcdSnapshot(
       changed(one, "members", () => (snapshot.listed ?? []).filter(({ id }) => id === leader?.id)),
     );

@@ -42,7 +42,7 @@ it("names members whose messages to the others are slow, and not for one slow me
 it("moves the leadership to nobody who is not linked to a majority", () => {
   const cut = recorded.map((one) => {
     const { metrics } = one.readings;
-    if (metrics.kind !== "value" || one.site.member !== "e2") return one;
+    if (metrics.kind !== "value" || one.memberConfig.member !== "e2") return one;
     return {
       ...one,
       readings: { ...one.readings, metrics: { ...metrics, value: { ...metrics.value, links: new Map() } } },

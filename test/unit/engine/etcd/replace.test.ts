@@ -49,7 +49,7 @@ function looking(
       const { readings } = one;
       return {
         ...one,
-        site: { ...one.site, settings: { ...one.site.settings, walDirectory } },
+        memberConfig: { ...one.memberConfig, settings: { ...one.memberConfig.settings, walDirectory } },
         readings: {
           ...readings,
           directory: read(directory, readings.directory),
@@ -70,13 +70,13 @@ interface Beside {
 function listing(
   name: string,
   change: (list: readonly ListedMember[]) => readonly ListedMember[],
-  settings: Partial<Members[number]["site"]["settings"]> = {},
+  settings: Partial<Members[number]["memberConfig"]["settings"]> = {},
 ): EtcdSnapshot {
   const changed = recorded(name).map((one): Members[number] => {
     const { members } = one.readings;
     return {
       ...one,
-      site: { ...one.site, settings: { ...one.site.settings, ...settings } },
+      memberConfig: { ...one.memberConfig, settings: { ...one.memberConfig.settings, ...settings } },
       readings: {
         ...one.readings,
         members: members.kind === "value" ? { ...members, value: change(members.value) } : members,
@@ -88,7 +88,7 @@ function listing(
 
 /** The dead one as the recording shows it. */
 function memberOf(name: string): EtcdMember | undefined {
-  return buildEtcdSnapshot(recorded(name)).members.find(({ standing }) => standing.kind === "stopped");
+  return buildEtcdSnapshot(recorded(name)).members.find(({ memberState }) => memberState.kind === "stopped");
 }
 
 function removedIn(snapshot: EtcdSnapshot): readonly unknown[] {
@@ -100,7 +100,7 @@ function removedIn(snapshot: EtcdSnapshot): readonly unknown[] {
 const inPlace: DataDirectory = { isThere: true, kept: [] };
 
 function target(snapshot: EtcdSnapshot): string {
-  return snapshot.members.find(({ standing }) => standing.kind === "stopped")?.member ?? "";
+  return snapshot.members.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
 }
 
 function judged(snapshot: EtcdSnapshot, claims: readonly Condition[]): readonly (string | null)[] {
@@ -175,7 +175,7 @@ describe.each([
   });
 
   it("is refused while its log lies elsewhere than in its data directory", () => {
-    const data = before.members.find(({ member }) => member === target(before))?.site.settings.dataDirectory ?? "";
+    const data = before.members.find(({ member }) => member === target(before))?.memberConfig.settings.dataDirectory ?? "";
     const withWal = (walDirectory: string): readonly string[] =>
       objections(looking(name, inPlace, roomy, { walDirectory }));
     expect(withWal("/srv/log/")).toEqual(["etcd/wal-directory-elsewhere"]);
@@ -246,7 +246,7 @@ describe("the list that a dead member is replaced by", () => {
     expect(objections(elsewhere)).toContain("etcd/listed-elsewhere");
     const answers = listing("leader-killed", (list) =>
       list.flatMap((one, at) =>
-        others(one) ? [at === 0 ? { ...one, name: dead?.site.settings.name ?? "" } : one] : [],
+        others(one) ? [at === 0 ? { ...one, name: dead?.memberConfig.settings.name ?? "" } : one] : [],
       ),
     );
     expect(answers.members.find(({ member }) => member === dead?.member)?.id).toBeNull();
@@ -300,8 +300,8 @@ describe("who may rename a data directory, as a host with such folders tells", (
     const settings = {
       ...Object.fromEntries(Object.entries(etcdSettings).map(([key, field]) => [key, field.default])),
     };
-    const site = { member: "e1", node: "e1", settings: { ...settings, dataDirectory: data, account } } as EtcdMemberConfig;
-    const { ask, parse } = createEtcdProbes(site).rights;
+    const memberConfig = { member: "e1", node: "e1", settings: { ...settings, dataDirectory: data, account } } as EtcdMemberConfig;
+    const { ask, parse } = createEtcdProbes(memberConfig).rights;
     if (ask.kind !== "run") throw new Error("it is not asked by a command");
     const [program, ...words] = ask.command.argv;
     return parse(execFileSync(program, words, { encoding: "utf8" }));

@@ -13,8 +13,8 @@ const objectionsToRestart = ({ recoveries }: Assessment): readonly string[] | un
 
 it("counts no replica as lost when a DataNode that was emptied is switched off", () => {
   const seen = hdfs.open((opened) => {
-    const killed = replay(opened, "datanode-killed").find(({ site }) => site.member === "h3:datanode")!;
-    const members = replay(opened, "after-emptying").map((one) => (one.site.member === "h3:datanode" ? killed : one));
+    const killed = replay(opened, "datanode-killed").find(({ memberConfig }) => memberConfig.member === "h3:datanode")!;
+    const members = replay(opened, "after-emptying").map((one) => (one.memberConfig.member === "h3:datanode" ? killed : one));
     return assessMembers(opened, "changed", members);
   });
   expect([seen.level, replicas(seen), objectionsToRestart(seen)]).toEqual(["ok", 2, []]);

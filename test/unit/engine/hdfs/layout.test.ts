@@ -9,9 +9,9 @@ import { readResponse, replay } from "../../../../tools/record/case";
 const recorded = (member: string, probe: string): string => readResponse("hdfs", "healthy", member, probe);
 
 function siteOf(member: string, settings: Partial<HdfsMemberConfig["settings"]>): HdfsMemberConfig {
-  const found = hdfs.open((opened) => replay(opened, "healthy").find(({ site }) => site.member === member)?.site);
-  const site = found as unknown as HdfsMemberConfig;
-  return { ...site, settings: { ...site.settings, ...settings } };
+  const found = hdfs.open((opened) => replay(opened, "healthy").find(({ memberConfig }) => memberConfig.member === member)?.memberConfig);
+  const memberConfig = found as unknown as HdfsMemberConfig;
+  return { ...memberConfig, settings: { ...memberConfig.settings, ...settings } };
 }
 
 it("reads a journal that is not called as its nameservice", () => {

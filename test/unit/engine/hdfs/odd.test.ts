@@ -26,7 +26,7 @@ const parts = { id: "hdfs", settings: hdfsSettings, probes: createHdfsProbes };
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof hdfsSettings, HdfsProbes, unknown>, name);
 const without = (...names: readonly string[]): Members =>
-  recorded("healthy").filter(({ site }) => !names.includes(site.member));
+  recorded("healthy").filter(({ memberConfig }) => !names.includes(memberConfig.member));
 
 /** The healthy recording, with something changed in what both NameNodes tell. */
 function told(change: (view: NameNodeView) => Partial<NameNodeView>): HdfsSnapshot {
@@ -71,7 +71,7 @@ describe("a DataNode that is silent and not yet dead", () => {
 it("tells of a DataNode that runs for long and that no NameNode has taken", () => {
   const members = recorded("healthy").map((one): Members[number] => {
     const { dataNode } = one.readings;
-    if (dataNode === undefined || one.site.member !== "h3:datanode") return one;
+    if (dataNode === undefined || one.memberConfig.member !== "h3:datanode") return one;
     const reason = { code: "hdfs/not-registered", facts: {} } as const;
     const waiting: typeof dataNode = { kind: "not-there", reason, evidence: dataNode.evidence };
     const { liveness } = one.readings;
@@ -87,7 +87,7 @@ it("hands no role over between NameNodes whose hosts may not reach each other, a
     buildHdfsSnapshot(
       recorded("healthy").map((one): Members[number] => {
         const { dataNode } = one.readings;
-        if (dataNode?.kind !== "value" || one.site.member !== "h2:datanode") return one;
+        if (dataNode?.kind !== "value" || one.memberConfig.member !== "h2:datanode") return one;
         const nameNodes = dataNode.value.nameNodes.map((told) =>
           told.address === "h1:8020" ? { ...told, silentMs } : told,
         );
@@ -127,7 +127,7 @@ describe("JournalNodes", () => {
         buildHdfsSnapshot(
           recorded("healthy").map((one): Members[number] => {
             const { journal, liveness } = one.readings;
-            if (!names.includes(one.site.member) || journal === undefined || liveness.kind !== "value") return one;
+            if (!names.includes(one.memberConfig.member) || journal === undefined || liveness.kind !== "value") return one;
             const reason = { code: "ssh/dial-refused", facts: {} } as const;
             const readings = {
               ...one.readings,
@@ -184,7 +184,7 @@ describe("the list of DataNodes to be emptied", () => {
   const listing = (lines: string): HdfsSnapshot =>
     buildHdfsSnapshot(
       recorded("healthy").map((one): Members[number] => {
-        const { excluded } = createHdfsProbes(one.site);
+        const { excluded } = createHdfsProbes(one.memberConfig);
         if (excluded === undefined) return one;
         const value = excluded.parse(lines);
         return {
@@ -244,7 +244,7 @@ it("says that the end of a DataNode may lose blocks where each has one replica",
   const ends = (replication: number): readonly string[] => {
     const members = recorded("healthy").map((one) => ({
       ...one,
-      site: { ...one.site, settings: { ...one.site.settings, replication } },
+      memberConfig: { ...one.memberConfig, settings: { ...one.memberConfig.settings, replication } },
     }));
     return assessHdfsFailureImpact(buildHdfsSnapshot(members), new Set()).flatMap(({ member, level }) =>
       member === "h3:datanode" ? [level] : [],
@@ -260,7 +260,7 @@ function listAfter(
   before: string,
   within: readonly string[] = [],
 ): string {
-  const { excludeFile } = snapshot.nameNodes[0]!.site.settings;
+  const { excludeFile } = snapshot.nameNodes[0]!.memberConfig.settings;
   const { effect } = action.plan(snapshot, "h3:datanode").steps[0]!;
   if (effect.kind !== "run") throw new Error(`it does not write a file, but ${effect.kind}`);
   const folder = mkdtempSync(join(tmpdir(), "hdfs-"));
@@ -299,7 +299,7 @@ describe("failover controllers", () => {
           return { ...one, readings: { ...one.readings, liveness: aged } };
         }
         if (controller === undefined) return one;
-        const value = gone.includes(one.site.member) ? [] : ["198.18.1.71"];
+        const value = gone.includes(one.memberConfig.member) ? [] : ["198.18.1.71"];
         const readings = {
           ...one.readings,
           zooKeepers: { kind: "value", value, evidence: controller.evidence } as const,
@@ -327,7 +327,7 @@ describe("NameNodes without failover controllers", () => {
       recorded("healthy").map((one): Members[number] => {
         const { nameNode, fencing, readiness } = one.readings;
         if (nameNode?.kind !== "value" || fencing?.kind !== "value" || readiness?.kind !== "value") return one;
-        const state = states[one.site.node] ?? "standby";
+        const state = states[one.memberConfig.node] ?? "standby";
         const readings = {
           ...one.readings,
           nameNode: { ...nameNode, value: { ...nameNode.value, state } },
@@ -363,9 +363,9 @@ describe("a NameNode that is stopped and has no image of the file system", () =>
       recorded("leader-killed").map((one): Members[number] => {
         const { nameNode, liveness } = one.readings;
         if (nameNode === undefined || nameNode.kind === "value") return one;
-        const settings = { ...one.site.settings, tool: "/usr/bin/hdfs", nameDirectories: "/data/1/name,/data/2/name" };
+        const settings = { ...one.memberConfig.settings, tool: "/usr/bin/hdfs", nameDirectories: "/data/1/name,/data/2/name" };
         const image = { kind: "value", value: hasImage, evidence: liveness.evidence } as const;
-        return { ...one, site: { ...one.site, settings }, readings: { ...one.readings, image } };
+        return { ...one, memberConfig: { ...one.memberConfig, settings }, readings: { ...one.readings, image } };
       }),
     );
 

@@ -98,7 +98,7 @@ it("with Kerberos fails over by the command line, says whose ticket it takes, an
     hdfs.open((opened) => {
       const members = replay(opened, "healthy").map((one) => ({
         ...one,
-        site: { ...one.site, settings: { ...one.site.settings, kerberos: true, tool } },
+        memberConfig: { ...one.memberConfig, settings: { ...one.memberConfig.settings, kerberos: true, tool } },
       }));
       return opened.recoveries
         .find(({ action }) => action === "hdfs/failover")!
@@ -133,7 +133,7 @@ describe("without automatic failover no standby is made active", () => {
 
   it("beside a NameNode that is not watched", () => {
     const alone = hdfs.open((opened) => {
-      const members = replay(opened, "both-standby").filter(({ site }) => site.member !== "h1:namenode");
+      const members = replay(opened, "both-standby").filter(({ memberConfig }) => memberConfig.member !== "h1:namenode");
       return assessMembers(opened, "changed", members);
     });
     expect(objections(alone)).toEqual(["hdfs/not-all-seen"]);

@@ -42,7 +42,7 @@ class Cluster {
         const { layout, configs, directories } = one.readings;
         if (layout.kind !== "value" || configs.kind !== "value" || directories.kind !== "value") return one;
         const ofBroker = ({ resourceType, resourceName }: Throttle): boolean =>
-          resourceType === 4 && ["", String(one.site.settings.nodeId)].includes(resourceName);
+          resourceType === 4 && ["", String(one.memberConfig.settings.nodeId)].includes(resourceName);
         const readings = {
           ...one.readings,
           layout: told(layout, { ...layout.value, partitions: this.partitions }),
@@ -50,7 +50,7 @@ class Cluster {
             ...configs.value,
             throttles: this.throttles.filter(({ resourceType }) => resourceType === 2),
           }),
-          directories: told(directories, this.directories(directories.value, one.site.settings.nodeId)),
+          directories: told(directories, this.directories(directories.value, one.memberConfig.settings.nodeId)),
           rates: told(one.readings.rates, this.throttles.filter(ofBroker)),
         };
         return { ...one, readings, previous: readings };

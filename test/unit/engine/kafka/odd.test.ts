@@ -36,9 +36,9 @@ describe("without a controller that is seen to lead", () => {
   it("nobody is called without a leader while one that is not in the inventory may lead", () => {
     const all = recorded("healthy");
     const leader = buildKafkaSnapshot(all).quorum?.leader;
-    const withoutLeader = all.filter(({ site }) => site.settings.nodeId !== leader);
+    const withoutLeader = all.filter(({ memberConfig }) => memberConfig.settings.nodeId !== leader);
     expect(found(withoutLeader)).toEqual([["kafka/NoQuorum", "kafka/controllers-unread", String(leader)], untold]);
-    const onlyBrokers = withoutLeader.filter(({ site }) => site.settings.isBroker);
+    const onlyBrokers = withoutLeader.filter(({ memberConfig }) => memberConfig.settings.isBroker);
     expect(found(onlyBrokers)).toEqual([untold]);
   });
 
@@ -47,7 +47,7 @@ describe("without a controller that is seen to lead", () => {
       const { quorum } = one.readings;
       const reason = { code: "wire/connection-lost", facts: {} } as const;
       const failed: typeof quorum = { kind: "failed", reason, evidence: quorum.evidence };
-      return one.site.settings.isBroker ? one : { ...one, readings: { ...one.readings, quorum: failed } };
+      return one.memberConfig.settings.isBroker ? one : { ...one, readings: { ...one.readings, quorum: failed } };
     });
     expect(found(refused)[0]).toEqual(["kafka/NoQuorum", "kafka/controllers-unread", "q1, q2, q3"]);
   });
@@ -75,7 +75,7 @@ describe("brokers that are cut off from the controllers", () => {
         ...value,
         partitions: value.partitions.map((partition) => ({ ...partition, leader: -1 })),
       }));
-      return one.site.member === "k3" ? { ...one, readings: { ...one.readings, layout } } : one;
+      return one.memberConfig.member === "k3" ? { ...one, readings: { ...one.readings, layout } } : one;
     });
     expect(found(members).map(([code]) => code)).toContain("kafka/PartitionsOffline");
   });
@@ -139,7 +139,7 @@ describe("a partition whose last replica in sync was killed", () => {
   const killed = (change: (readings: Members[number]["readings"]) => Members[number]["readings"] = (same) => same) =>
     buildKafkaSnapshot(
       recorded("last-copy-killed").map((one) =>
-        one.site.member === "k1" ? { ...one, readings: change(one.readings) } : one,
+        one.memberConfig.member === "k1" ? { ...one, readings: change(one.readings) } : one,
       ),
     );
 

@@ -40,18 +40,18 @@ type OfEach = Readonly<Record<string, Told>>;
 
 /** What each broker tells, and told at the look before. */
 function seen(now: OfEach, before: OfEach = now): ReturnType<typeof buildKafkaSnapshot> {
-  const told = ({ site, readings }: Members[number], of: OfEach) => {
-    const own = of[site.member] ?? {};
+  const told = ({ memberConfig, readings }: Members[number], of: OfEach) => {
+    const own = of[memberConfig.member] ?? {};
     const answers = {
       openWrites: own.openWrites ?? '{"topics":[]}',
       transactions: own.transactions === undefined ? '{"transactionStates":[]}' : (own.transactions ?? "?"),
       idleProducers: own.idleProducers ?? '{"errorCode":0,"transactionStates":[]}',
     };
-    const probes = createKafkaProbes(site);
+    const probes = createKafkaProbes(memberConfig);
     const parsed = Object.entries(answers).map(([name, raw]) => [
       name,
       parseProbeResponse(probes[name] as Probe<unknown>, raw, (outcome) => ({
-        ...{ id: `${site.member} ${name}`, node: site.node, ask: name, outcome },
+        ...{ id: `${memberConfig.member} ${name}`, node: memberConfig.node, ask: name, outcome },
         ...{ takenAt: writtenAt + 600_000, tookMs: 1, rawBytes: raw.length },
       })),
     ]);
@@ -61,7 +61,7 @@ function seen(now: OfEach, before: OfEach = now): ReturnType<typeof buildKafkaSn
 }
 
 const standings = (snapshot: ReturnType<typeof seen>) =>
-  snapshot.transactions.map(({ partition, standing }) => [partition, standing.kind]);
+  snapshot.transactions.map(({ partition, memberState }) => [partition, memberState.kind]);
 const found = (snapshot: ReturnType<typeof seen>) =>
   consumerGroupRules.flatMap((rule) =>
     rule
@@ -101,7 +101,7 @@ describe("a transaction that has not ended in its partition", () => {
       ["kafka/needs-two-readings", seen(told, { ...told, k3: {} })],
     ];
     for (const [why, snapshot] of doubts) {
-      expect(snapshot.transactions[1]?.standing).toMatchObject({ kind: "unsettled", reason: { code: why } });
+      expect(snapshot.transactions[1]?.memberState).toMatchObject({ kind: "unsettled", reason: { code: why } });
       expect(found(snapshot)).toEqual([]);
       expect(abortTransaction.targets(snapshot)[1]?.objections).toHaveLength(1);
     }

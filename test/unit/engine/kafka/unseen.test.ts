@@ -17,14 +17,14 @@ type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 const engine = kafka.open((opened) => opened as unknown as Engine<typeof kafkaSettings, KafkaProbes, KafkaSnapshot>);
 const assessed = (members: Members): Assessment => assessMembers(engine, "kafka", members);
 const without = (name: string, ...gone: readonly string[]): Members =>
-  replay(engine, name).filter(({ site }) => !gone.includes(site.member));
+  replay(engine, name).filter(({ memberConfig }) => !gone.includes(memberConfig.member));
 const tableOf = ({ consistency }: Assessment, name: string) =>
   consistency.tables.find((one) => one.name === `kafka/table.${name}`);
 
 /** The healthy cluster with one server as another case has it, while all others tell what they told before. */
 function healthyWith(member: string, name: string): Members {
-  const other = replay(engine, name).find(({ site }) => site.member === member);
-  return replay(engine, "healthy").map((one) => (one.site.member === member ? (other ?? one) : one));
+  const other = replay(engine, name).find(({ memberConfig }) => memberConfig.member === member);
+  return replay(engine, "healthy").map((one) => (one.memberConfig.member === member ? (other ?? one) : one));
 }
 
 describe("a server that has just died, before Kafka has noticed", () => {
@@ -37,11 +37,11 @@ describe("a server that has just died, before Kafka has noticed", () => {
   });
 
   it("counts for no majority: no other controller may be stopped", () => {
-    const gone = replay(engine, "quorum-lost").find(({ site }) => site.member === "q1")?.readings;
+    const gone = replay(engine, "quorum-lost").find(({ memberConfig }) => memberConfig.member === "q1")?.readings;
     const leader = buildKafkaSnapshot(replay(engine, "healthy")).quorum?.leader;
     const dead = leader === 101 ? "q2" : "q1";
     const members = replay(engine, "healthy").map((one) =>
-      one.site.member === dead ? { ...one, readings: gone ?? one.readings } : one,
+      one.memberConfig.member === dead ? { ...one, readings: gone ?? one.readings } : one,
     );
     expect(offered(assessed(members)).filter((one) => one.includes("restart-server q"))).toEqual([
       `kafka/restart-server ${dead}`,
@@ -97,7 +97,7 @@ describe("where the leading controller cannot be read, brokers hand the question
     const brokers = without("leader-unread", "q1", "q2", "q3");
     expect(codesOf(assessed(brokers))).toEqual(["kafka/ServersUnwatched"]);
     expect(assessed(brokers).tolerances.map(({ tolerates }) => tolerates)).toEqual([1, 1, 1, 1]);
-    const dead = replay(engine, "quorum-lost").filter(({ site }) => site.member === "q1");
+    const dead = replay(engine, "quorum-lost").filter(({ memberConfig }) => memberConfig.member === "q1");
     expect(codesOf(assessed([...brokers, ...dead]))).not.toContain("kafka/NoQuorum");
   });
 });
@@ -173,7 +173,7 @@ describe("a transaction that stays open", () => {
 
   it("does not hang by the word of a broker that is out of service", () => {
     const { transactions, servers } = buildKafkaSnapshot(replay(engine, "transaction-hanging"));
-    const teller = transactions.find(({ standing }) => standing.kind === "hanging")?.leader;
+    const teller = transactions.find(({ memberState }) => memberState.kind === "hanging")?.leader;
     const id = servers.find(({ member }) => member === teller)?.nodeId;
     const fenced: Alter = (raw, probe) =>
       probe === "layout" ? raw.replace(new RegExp(`\\{"nodeId":${id},[^}]*\\},?`), "").replace(",]", "]") : raw;

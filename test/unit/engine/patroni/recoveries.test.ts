@@ -5,7 +5,7 @@ import { patroniHealthRules } from "../../../../main/engine/patroni/health";
 import { createPatroniProbes } from "../../../../main/engine/patroni/probes";
 import { failoverAction } from "../../../../main/engine/patroni/recovery/failover";
 import { fenceOldLeader } from "../../../../main/engine/patroni/recovery/fence";
-import { holds, patroniConditionChecks } from "../../../../main/engine/patroni/recovery/judges";
+import { conditions, patroniConditionChecks } from "../../../../main/engine/patroni/recovery/judges";
 import { restartPatroni } from "../../../../main/engine/patroni/recovery/restart-patroni";
 import { restartMember } from "../../../../main/engine/patroni/recovery/restart-server";
 import { switchoverAction } from "../../../../main/engine/patroni/recovery/switchover";
@@ -60,7 +60,7 @@ function synchronous(members: Members, names: readonly string[]): Members {
 }
 
 const replicasOf = (snapshot: PatroniSnapshot): readonly string[] =>
-  snapshot.members.filter(({ standing }) => standing.kind === "replica").map(({ member }) => member);
+  snapshot.members.filter(({ memberState }) => memberState.kind === "replica").map(({ member }) => member);
 const reasonsOf = (snapshot: PatroniSnapshot, member: string): readonly string[] =>
   failoverAction
     .targets(snapshot)
@@ -74,7 +74,7 @@ describe("a failover", () => {
 
   it("goes to the replica that has more, also when it was started anew and has received nothing since", () => {
     const restarted = saying(without, (status, index) =>
-      without[index]?.site.member === first
+      without[index]?.memberConfig.member === first
         ? { receivedBytes: 0, replayedBytes: (status.replayedBytes ?? 0) + 4096 }
         : {},
     );
@@ -101,8 +101,8 @@ describe("a failover", () => {
 
   it("is done only when every other member is seen to take no writes", () => {
     const goal = failoverAction.plan(buildPatroniSnapshot(without), first).goal;
-    const others = without.map(({ site }) => site.member).filter((member) => member !== first);
-    expect(goal).toEqual([holds.leads(first), ...others.map((member) => holds.takesNoWrites(member))]);
+    const others = without.map(({ memberConfig }) => memberConfig.member).filter((member) => member !== first);
+    expect(goal).toEqual([conditions.leads(first), ...others.map((member) => conditions.takesNoWrites(member))]);
   });
 });
 
@@ -169,7 +169,7 @@ describe("a restart of a server", () => {
 
 describe("a Patroni that does not answer", () => {
   const hung = recorded("leader-hung");
-  const silent = hung.find(({ readings }) => readings.status.kind !== "value")?.site.member ?? "";
+  const silent = hung.find(({ readings }) => readings.status.kind !== "value")?.memberConfig.member ?? "";
   /** Two looks between which its processes ran for so long. */
   const lookedAtTwice = (microseconds: number): PatroniSnapshot =>
     buildPatroniSnapshot(
@@ -181,13 +181,13 @@ describe("a Patroni that does not answer", () => {
             value: { pid: 101, ranMicroseconds, clientCount: 0 },
             evidence: { ...evidence, takenAt },
           }) as const;
-        if (one.site.member !== silent) return one;
+        if (one.memberConfig.member !== silent) return one;
         const readings = { ...one.readings, activity: ran(500 + microseconds, 2_000) };
         return { ...one, readings, previous: { ...one.readings, activity: ran(500, 1_000) } };
       }),
     );
   const standingIn = (snapshot: PatroniSnapshot): string | undefined =>
-    snapshot.members.find(({ member }) => member === silent)?.standing.kind;
+    snapshot.members.find(({ member }) => member === silent)?.memberState.kind;
 
   it("is hung only when nothing of it ran between two looks, and its server is then known to be unguarded", () => {
     expect([buildPatroniSnapshot(hung), lookedAtTwice(40), lookedAtTwice(0)].map(standingIn)).toEqual([
@@ -211,9 +211,9 @@ describe("a PostgreSQL that did not answer its own Patroni", () => {
     const healthy = recorded("healthy");
     const [replica = ""] = replicasOf(buildPatroniSnapshot(healthy));
     const now = buildPatroniSnapshot(
-      saying(healthy, (_, index) => (healthy[index]?.site.member === replica ? { state: "unknown" } : {})),
+      saying(healthy, (_, index) => (healthy[index]?.memberConfig.member === replica ? { state: "unknown" } : {})),
     );
-    expect(now.members.find(({ member }) => member === replica)?.standing.kind).toBe("silent");
+    expect(now.members.find(({ member }) => member === replica)?.memberState.kind).toBe("silent");
     expect(patroniHealthRules.filter(({ find }) => find(now).length > 0).map(({ code }) => code)).toEqual([
       "patroni/MemberNotRead",
     ]);
@@ -232,7 +232,7 @@ describe("a planned switchover", () => {
     const objections = switchoverAction.targets(cut).find(({ target }) => target === replica)?.objections ?? [];
     expect(codes(objections)).toEqual(["patroni/does-not-stream"]);
     const [step] = switchoverAction.plan(cut, replica).steps;
-    expect(step?.preconditions).toContainEqual(holds.streamsFromLeader(replica));
+    expect(step?.preconditions).toContainEqual(conditions.streamsFromLeader(replica));
     expect(patroniConditionChecks["patroni/holds.streams-from-leader"]?.(cut, { member: replica })?.code).toBe(
       "patroni/does-not-stream",
     );

@@ -23,7 +23,7 @@ const healthy = replay(
 function withStore(members: Members, host: (index: number) => string): Members {
   return members.map((one, index) => ({
     ...one,
-    site: { ...one.site, settings: { ...one.site.settings, storeHost: host(index) } },
+    memberConfig: { ...one.memberConfig, settings: { ...one.memberConfig.settings, storeHost: host(index) } },
     readings: {
       ...one.readings,
       store: {

@@ -30,7 +30,7 @@ function keptDown(member: string, locks: Liveness["locks"]): ServersSnapshot {
   return buildServersSnapshot(
     recorded.map((one): Member => {
       const { liveness } = one.readings;
-      if (one.site.member !== member || liveness.kind !== "value") return one;
+      if (one.memberConfig.member !== member || liveness.kind !== "value") return one;
       return {
         ...one,
         readings: { ...one.readings, liveness: { ...liveness, value: { ...liveness.value, locks } } },
@@ -47,7 +47,7 @@ describe("a server that somebody keeps from being started", () => {
     facts: { member, node: member, back },
   });
   const unmask = "systemctl unmask postgresql@15-main.service";
-  const { dataDirectory } = recorded.find(({ site }) => site.member === "p2")!.site.settings;
+  const { dataDirectory } = recorded.find(({ memberConfig }) => memberConfig.member === "p2")!.memberConfig.settings;
   const remove = `rm ${dataDirectory}/recovery.conf`;
 
   it("is not brought back before that is taken back, and the command that does is told", () => {
@@ -68,8 +68,8 @@ describe("a server that somebody keeps from being started", () => {
     "is not switched away from, for it could not take its role back: %s",
     (lock, back) => {
       const { servers } = keptDown("", []);
-      const primary = servers.find(({ standing }) => standing.kind === "primary")?.member ?? "";
-      const target = servers.find(({ standing }) => standing.kind === "standby")?.member ?? "";
+      const primary = servers.find(({ memberState }) => memberState.kind === "primary")?.member ?? "";
+      const target = servers.find(({ memberState }) => memberState.kind === "standby")?.member ?? "";
       const against = (locks: Liveness["locks"]): unknown =>
         switchoverAction.targets(keptDown(primary, locks)).find((one) => one.target === target)?.objections;
       expect(against([])).not.toContainEqual(kept(primary, back));
@@ -138,8 +138,8 @@ describe("what keeps a server down", () => {
 
   it("is the lock of a failover, which touches nothing where a server was started meanwhile", async () => {
     const old = buildServersSnapshot(recorded).servers.find(({ member }) => member === "p2")!;
-    const settings = { ...old.site.settings, dataDirectory: directory };
-    const { effect, undo } = lockFailedPrimary({ ...old, site: { ...old.site, settings } });
+    const settings = { ...old.memberConfig.settings, dataDirectory: directory };
+    const { effect, undo } = lockFailedPrimary({ ...old, memberConfig: { ...old.memberConfig, settings } });
     const run = (one: typeof effect): number | null => {
       const [program = "", ...words] = one.kind === "run" ? one.command.argv : [];
       return spawnSync(program, words, { stdio: "ignore" }).status;

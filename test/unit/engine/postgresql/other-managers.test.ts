@@ -24,7 +24,7 @@ const managedBy = (name: string, managers: readonly string[] | null): ServersSna
   return buildServersSnapshot(
     members.map((one): (typeof members)[number] => {
       const { evidence } = one.readings.liveness;
-      const value = one.site.member === "pg-3" ? managers : [];
+      const value = one.memberConfig.member === "pg-3" ? managers : [];
       const read: typeof one.readings.managers =
         value === null
           ? { kind: "not-there", reason: createMessage("probe/processes-hidden"), evidence }

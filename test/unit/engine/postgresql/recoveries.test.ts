@@ -31,7 +31,7 @@ const codes = (sentences: readonly { readonly code: string }[]): readonly string
 /** With one server not seen from here at all. */
 function without(members: Members, name: string): Members {
   return members.map((one): Members[number] => {
-    if (one.site.member !== name) return one;
+    if (one.memberConfig.member !== name) return one;
     const reason = createMessage("ssh/unreachable", { node: name });
     const { state, liveness } = one.readings;
     return {
@@ -48,10 +48,10 @@ function without(members: Members, name: string): Members {
 
 /** With what another recording has of a server, put in the place of one. */
 function withReadingsOf(members: Members, name: string, other: Members, otherName: string): Members {
-  const from = other.find(({ site }) => site.member === otherName);
+  const from = other.find(({ memberConfig }) => memberConfig.member === otherName);
   if (from === undefined) throw new Error(`no ${otherName} in the recording`);
   const { readings, previous } = from;
-  return members.map((one) => (one.site.member === name ? { ...one, readings, ...(previous && { previous }) } : one));
+  return members.map((one) => (one.memberConfig.member === name ? { ...one, readings, ...(previous && { previous }) } : one));
 }
 
 /** As a second look finds a server whose processes were given no processor since the first. */
@@ -73,7 +73,7 @@ function standingStill(members: Members): Members {
 function saying(members: Members, name: string, change: Partial<ServerState>): Members {
   return members.map((one): Members[number] => {
     const { state } = one.readings;
-    if (one.site.member !== name || state.kind !== "value") return one;
+    if (one.memberConfig.member !== name || state.kind !== "value") return one;
     return { ...one, readings: { ...one.readings, state: { ...state, value: { ...state.value, ...change } } } };
   });
 }
@@ -104,7 +104,7 @@ describe("a failover after the primary was killed", () => {
   });
 
   it("is refused while a standby receives from the one whose host shows no process", () => {
-    const { host, port } = killed.find(({ site }) => site.member === "pg-1")!.site.settings;
+    const { host, port } = killed.find(({ memberConfig }) => memberConfig.member === "pg-1")!.memberConfig.settings;
     const receiver = { status: "streaming", senderHost: host, senderPort: port };
     expect(failoverAction.objections(buildServersSnapshot(saying(killed, "pg-3", { receiver })))).toEqual([
       { code: "postgresql/standby-still-receives", facts: { member: "pg-3", primary: "pg-1" } },
@@ -112,7 +112,7 @@ describe("a failover after the primary was killed", () => {
   });
 
   it("finds the primary also where its virtual address moved to a standby's host as soon as it was gone", () => {
-    const { port } = killed.find(({ site }) => site.member === "pg-2")!.site.settings;
+    const { port } = killed.find(({ memberConfig }) => memberConfig.member === "pg-2")!.memberConfig.settings;
     const [virtual, elsewhere] = ["10.9.9.9", "10.9.9.8"].map((host) => `host=${host} port=${port} user=replicator`);
     const following = (primaryConnection = "", receiver: ServerState["receiver"] = null): ServersSnapshot =>
       buildServersSnapshot(
@@ -120,7 +120,7 @@ describe("a failover after the primary was killed", () => {
           .reduce((members, name) => saying(members, name, { primaryConnection, receiver }), killed)
           .map((one): Members[number] => {
             const { evidence } = one.readings.addresses;
-            const value = one.site.member === "pg-2" ? ["10.9.9.9"] : [];
+            const value = one.memberConfig.member === "pg-2" ? ["10.9.9.9"] : [];
             return { ...one, readings: { ...one.readings, addresses: { kind: "value", value, evidence } } };
           }),
       );
@@ -206,7 +206,7 @@ describe("a failover after the primary was killed", () => {
       ["refused", "refusing"],
     ] as const) {
       const running = buildServersSnapshot(withReadingsOf(killed, "pg-3", standingStill(recorded(recording)), "pg-3"));
-      expect(running.servers.map(({ standing }) => standing.kind)).toEqual(["stopped", "standby", kind]);
+      expect(running.servers.map(({ memberState }) => memberState.kind)).toEqual(["stopped", "standby", kind]);
       expect(attestedFailoverAction.objections(running)).toMatchObject([
         { code: "postgresql/may-be-primary", facts: { members: "pg-3" } },
         { code: "postgresql/stop-it-first", facts: { members: "pg-3" } },
@@ -240,7 +240,7 @@ describe("a failover after the primary was killed", () => {
   });
 
   it("is a person's to decide where the primary is only silent: it is stopped first, and what speaks against it is told", () => {
-    const once = recorded("server-hung").map(({ site, reachability, readings }) => ({ site, reachability, readings }));
+    const once = recorded("server-hung").map(({ memberConfig, reachability, readings }) => ({ memberConfig, reachability, readings }));
     const silent = buildServersSnapshot(withReadingsOf(killed, "pg-1", once, "pg-3"));
     expect(codes(failoverAction.objections(silent))).toEqual(["postgresql/primary-may-work", "postgresql/silent.once"]);
     expect(codes(attestedFailoverAction.objections(silent))).toEqual([]);
@@ -259,7 +259,7 @@ describe("a failover after the primary was killed", () => {
   });
 
   it("goes by what a standby replayed where it is said to have received less, as since its start", () => {
-    const state = killed.find(({ site }) => site.member === "pg-2")?.readings.state;
+    const state = killed.find(({ memberConfig }) => memberConfig.member === "pg-2")?.readings.state;
     const replayBytes = state?.kind === "value" ? (state.value.replayBytes ?? 0) : 0;
     const started = buildServersSnapshot(
       saying(saying(killed, "pg-2", { receiveBytes: 1 << 24, replayBytes }), "pg-3", {
@@ -306,7 +306,7 @@ describe("a planned switchover", () => {
     const replaying = (isPaused: boolean | null): Members =>
       healthy.map((one): Members[number] => {
         const { replay: seen } = one.readings;
-        if (one.site.member !== "pg-2" || seen.kind !== "value") return one;
+        if (one.memberConfig.member !== "pg-2" || seen.kind !== "value") return one;
         const reason = createMessage("ssh/deadline", { node: "pg-2", deadlineMs: 5_000 });
         const replayed: Members[number]["readings"]["replay"] =
           isPaused === null
@@ -333,7 +333,7 @@ describe("a planned switchover", () => {
 
   /** Another was promoted on pg-2, whose host is lost from here alone: pg-3 receives from it, or has nothing from it yet. */
   const elsewhere = (timeline: number): Members => {
-    const to = killed.find(({ site }) => site.member === "pg-2")?.site.settings;
+    const to = killed.find(({ memberConfig }) => memberConfig.member === "pg-2")?.memberConfig.settings;
     const receiver = { status: "streaming", senderHost: to?.host ?? "", senderPort: to?.port ?? 0 };
     return saying(without(killed, "pg-2"), "pg-3", { timeline, receiver });
   };
@@ -402,7 +402,7 @@ describe("a standby whose replay is paused", () => {
     buildServersSnapshot(
       saying(killed, "pg-2", { versionNumber }).map((one): Members[number] => {
         const { replay: read } = one.readings;
-        if (one.site.member !== "pg-2" || read.kind !== "value") return one;
+        if (one.memberConfig.member !== "pg-2" || read.kind !== "value") return one;
         return { ...one, readings: { ...one.readings, replay: { ...read, value: { ...read.value, isPaused: true } } } };
       }),
     );

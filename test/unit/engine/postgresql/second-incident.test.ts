@@ -24,7 +24,7 @@ const [healthy, killed] = [load("healthy"), load("primary-killed")] as const;
 /** Merges objects into the values of a member's readings, and replaces other values. */
 function change(members: Members, name: string, values: Record<string, unknown>): Members {
   return members.map((one) => {
-    if (one.site.member !== name) return one;
+    if (one.memberConfig.member !== name) return one;
     const changed = Object.entries(values).map(([probe, value]) => {
       const reading = one.readings[probe]!;
       const isMerged = typeof value === "object" && !Array.isArray(value) && reading.kind === "value";
@@ -35,7 +35,7 @@ function change(members: Members, name: string, values: Record<string, unknown>)
   });
 }
 
-const find = (members: Members, name: string) => members.find(({ site }) => site.member === name)!;
+const find = (members: Members, name: string) => members.find(({ memberConfig }) => memberConfig.member === name)!;
 function readState(members: Members, name: string) {
   const { state } = find(members, name).readings;
   if (state.kind !== "value") throw new Error(`${name} did not answer`);
@@ -59,7 +59,7 @@ const detect = (code: string, members: Members) =>
 
 describe("a failover after pg-3 missed the one from pg-1 to pg-2", () => {
   const bothDown = killed.map((one) =>
-    one.site.member === "pg-2" ? { ...one, readings: find(killed, "pg-1").readings } : one,
+    one.memberConfig.member === "pg-2" ? { ...one, readings: find(killed, "pg-1").readings } : one,
   );
   const timelines = { "pg-1": 1, "pg-2": 2, "pg-3": 1 };
   const members = Object.entries(timelines).reduce(
@@ -95,7 +95,7 @@ describe("a failover after pg-3 missed the one from pg-1 to pg-2", () => {
 it("takes an unreachable server that the standbys follow for the last primary, not a stopped one on their timeline", () => {
   const cutOff = load("primary-host-gone");
   const stopped = cutOff.map((one) =>
-    one.site.member === "p3" ? { ...one, readings: find(killed, "pg-1").readings } : one,
+    one.memberConfig.member === "p3" ? { ...one, readings: find(killed, "pg-1").readings } : one,
   );
   const members = ["p2", "p3"].reduce((all, name) => change(all, name, { walTimeline: 1 }), stopped);
   expect(findFailedPrimary(buildServersSnapshot(members))?.member).toBe("p1");
@@ -199,7 +199,7 @@ it("names the databases whose unlogged tables a switchover empties", () => {
 
 it("takes a receiver as proof of a running primary only while its last message is recent", () => {
   const cutOff = load("primary-host-gone");
-  const { host, port } = find(cutOff, "p1").site.settings;
+  const { host, port } = find(cutOff, "p1").memberConfig.settings;
   const { takenAt } = find(cutOff, "p2").readings.state.evidence;
   const listObjections = (receiverSilentMs: number, unreachableMs: number) => {
     const receiver = { status: "streaming", senderHost: host, senderPort: port };
@@ -209,7 +209,7 @@ it("takes a receiver as proof of a running primary only while its last message i
       since: takenAt - unreachableMs,
     } as const;
     const members = change(cutOff, "p2", { state: { receiver, receiverSilentMs } });
-    const snapshot = buildServersSnapshot(members.map((one) => (one.site.member === "p1" ? { ...one, reachability } : one)));
+    const snapshot = buildServersSnapshot(members.map((one) => (one.memberConfig.member === "p1" ? { ...one, reachability } : one)));
     return listCodes(attestedFailoverAction.objections(snapshot));
   };
   expect(listObjections(500, 5_000)).toEqual(["standby-still-receives"]);
@@ -219,7 +219,7 @@ it("takes a receiver as proof of a running primary only while its last message i
 
 describe("servers that answer while nothing moves", () => {
   const twoPolls = (before: Members, now: Members): Members =>
-    now.map((one) => ({ ...one, previous: find(before, one.site.member).readings }));
+    now.map((one) => ({ ...one, previous: find(before, one.memberConfig.member).readings }));
   const { writeBytes } = readState(healthy, "pg-1");
   const waiting = (flushBytes: number) => change(healthy, "pg-1", { state: { flushBytes, diskWaitCount: 2 } });
 
@@ -244,14 +244,14 @@ describe("servers that answer while nothing moves", () => {
 });
 
 it("fences the primary on the older timeline at R2, and the newer one only at R3", () => {
-  const split = load("two-primaries").filter(({ site }) => site.member !== "pg-3");
+  const split = load("two-primaries").filter(({ memberConfig }) => memberConfig.member !== "pg-3");
   expect(listTargets(fencePrimary, split)).toEqual(["pg-1", "pg-2"]);
   expect(listSteps(plan(fencePrimary, split, "pg-1"))).toEqual(["lock pg-1", "stop pg-1"]);
   expect(["pg-1", "pg-2"].map((target) => plan(fencePrimary, split, target).risk)).toEqual([undefined, "R3"]);
 });
 
 it("reports a standby that is not monitored, but no subscriber and no backup", () => {
-  const partial = healthy.filter(({ site }) => site.member !== "pg-3");
+  const partial = healthy.filter(({ memberConfig }) => memberConfig.member !== "pg-3");
   expect(detect("discover/MemberNotMonitored", partial)).toMatchObject([{ name: expect.stringMatching(/^pg-3@/) }]);
   const other = { applicationName: "other", clientAddress: "192.0.2.1", state: "streaming", syncState: "async" };
   const replication = [
@@ -288,7 +288,7 @@ it("refuses a rewind or a rebuild that is certain to fail", () => {
 });
 
 it("finds the lost primary in a primary_conninfo that lists every host", () => {
-  const settings = killed.map(({ site }) => site.settings).reverse();
+  const settings = killed.map(({ memberConfig }) => memberConfig.settings).reverse();
   const primaryConnection = `host=${settings.map(({ host }) => host).join()} port=${settings.map(({ port }) => port).join()} user=r`;
   const members = ["pg-2", "pg-3"].reduce((all, name) => change(all, name, { state: { primaryConnection } }), killed);
   expect(findFailedPrimary(buildServersSnapshot(members))?.member).toBe("pg-1");

@@ -25,7 +25,7 @@ const recorded = (name: string): Members =>
 
 /** With other readings of some servers. */
 const having = (members: Members, names: readonly string[], change: (readings: Read) => Read): Members =>
-  members.map((one): Member => (names.includes(one.site.member) ? { ...one, readings: change(one.readings) } : one));
+  members.map((one): Member => (names.includes(one.memberConfig.member) ? { ...one, readings: change(one.readings) } : one));
 const onTimeline = (members: Members, name: string, timeline: number): Members =>
   having(members, [name], (readings) => ({
     ...readings,
@@ -172,7 +172,7 @@ describe("starting a stopped primary again", () => {
       const parted = saying(killed, "pg-3", change);
       expect([offered(parted), refusals(parted)]).toEqual([["may-follow-another"], ["may-follow-another"]]);
     }
-    const { host, port } = killed.find(({ site }) => site.member === "pg-1")!.site.settings;
+    const { host, port } = killed.find(({ memberConfig }) => memberConfig.member === "pg-1")!.memberConfig.settings;
     const still = { receiver: { status: "streaming", senderHost: host, senderPort: port } };
     expect(offered(saying(killed, "pg-3", still))).toEqual(["standby-still-receives"]);
   });
@@ -190,9 +190,9 @@ describe("starting a stopped primary again", () => {
   });
 
   it("goes by the files where no standby runs: one server alone must be without a standby's mark", () => {
-    const stopped = recorded("standby-stopped").find(({ site }) => site.member === "pg-3")!;
+    const stopped = recorded("standby-stopped").find(({ memberConfig }) => memberConfig.member === "pg-3")!;
     const allStopped = killed.map((one): Member => {
-      if (one.site.member === "pg-1") return one;
+      if (one.memberConfig.member === "pg-1") return one;
       const { state, liveness } = stopped.readings;
       return { ...one, readings: { ...one.readings, state, liveness } };
     });
@@ -204,12 +204,12 @@ describe("starting a stopped primary again", () => {
   });
 
   it("starts a server that is alone", () => {
-    const alone = inCycle.filter(({ site }) => site.member === "pg-1");
+    const alone = inCycle.filter(({ memberConfig }) => memberConfig.member === "pg-1");
     expect([offered(alone), refusals(alone)]).toEqual([["pg-1"], []]);
   });
 
   it("is a person's risk where a slot tells of a standby that is not kept here", () => {
-    const { readings } = inCycle.find(({ site }) => site.member === "pg-1")!;
+    const { readings } = inCycle.find(({ memberConfig }) => memberConfig.member === "pg-1")!;
     const own = readings.liveness.kind === "value" && "keptSlots" in readings.liveness.value;
     const plan = startPrimary.plan(buildServersSnapshot(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] })), "pg-1");
     expect([own, plan.risk, plan.warnings[0]]).toEqual([

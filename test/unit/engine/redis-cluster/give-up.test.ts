@@ -16,14 +16,14 @@ const recorded = (name: string): Members =>
 
 /** The master r1 and its only replica r5 are killed; r2 and r3 serve the rest. */
 const gone = recorded("shard-gone");
-const idOf = (member: string): string => gone.find(({ site }) => site.member === member)?.site.settings.nodeId ?? "";
+const idOf = (member: string): string => gone.find(({ memberConfig }) => memberConfig.member === member)?.memberConfig.settings.nodeId ?? "";
 
 /** As recorded, with what a member tells of itself changed. */
 function telling(member: string, change: Partial<KnownNode>): ClusterSnapshot {
   return buildRedisClusterSnapshot(
     gone.map((one): Members[number] => {
       const { nodes } = one.readings;
-      if (one.site.member !== member || nodes.kind !== "value") return one;
+      if (one.memberConfig.member !== member || nodes.kind !== "value") return one;
       const value = nodes.value.map((known) => (known.isMyself ? { ...known, ...change } : known));
       return { ...one, readings: { ...one.readings, nodes: { ...nodes, value } } };
     }),

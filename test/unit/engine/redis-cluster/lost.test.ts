@@ -21,12 +21,12 @@ const victim = "r1";
 
 /** The names of masters that are lost where the viewers know the victim so. */
 function lost(change: (viewer: string) => Partial<KnownNode>, members: Members = killed): readonly string[] {
-  const id = killed.find(({ site }) => site.member === victim)?.site.settings.nodeId;
+  const id = killed.find(({ memberConfig }) => memberConfig.member === victim)?.memberConfig.settings.nodeId;
   const snapshot = buildRedisClusterSnapshot(
     members.map((one): Members[number] => {
       const { nodes } = one.readings;
       if (nodes.kind !== "value") return one;
-      const value = nodes.value.map((known) => (known.id === id ? { ...known, ...change(one.site.member) } : known));
+      const value = nodes.value.map((known) => (known.id === id ? { ...known, ...change(one.memberConfig.member) } : known));
       return { ...one, readings: { ...one.readings, nodes: { ...nodes, value } } };
     }),
   );
@@ -34,7 +34,7 @@ function lost(change: (viewer: string) => Partial<KnownNode>, members: Members =
 }
 
 describe("a master that its host says is stopped", () => {
-  const name = killed.find(({ site }) => site.member === victim)?.site.settings.nodeId.slice(0, 4);
+  const name = killed.find(({ memberConfig }) => memberConfig.member === victim)?.memberConfig.settings.nodeId.slice(0, 4);
 
   it("is lost as soon as nobody is linked to it, before anybody suspects it", () => {
     expect(lost(() => ({ failure: "none", isLinked: false }))).toEqual([name]);
@@ -46,7 +46,7 @@ describe("a master that its host says is stopped", () => {
 
   it("is lost by the others' word alone only when they agreed", () => {
     const unseen = killed.map((one): Members[number] =>
-      one.site.member !== victim || one.readings.info.kind !== "failed"
+      one.memberConfig.member !== victim || one.readings.info.kind !== "failed"
         ? one
         : {
             ...one,
@@ -65,7 +65,7 @@ describe("a master that its host says is stopped", () => {
 function lookedAt(members: Members, usesAppendOnlyFile: boolean): Members {
   return members.map((one): Members[number] => {
     const info = killed.find(({ readings }) => readings.info.kind === "value")?.readings.info;
-    if (one.site.member !== victim || info?.kind !== "value" || info.value.persistence === null) return one;
+    if (one.memberConfig.member !== victim || info?.kind !== "value" || info.value.persistence === null) return one;
     const value = { ...info.value, persistence: { ...info.value.persistence, usesAppendOnlyFile } };
     return { ...one, previous: { ...one.readings, info: { ...info, value } } };
   });
@@ -78,7 +78,7 @@ describe("restarting the only copy of a shard that is left", () => {
   };
   const hung = killed.map((one): Members[number] => {
     const { liveness } = one.readings;
-    if (one.site.member !== victim || liveness.kind !== "value") return one;
+    if (one.memberConfig.member !== victim || liveness.kind !== "value") return one;
     const value = { kind: "running", pid: 77, isStopped: true, ageMs: null } as const;
     return { ...one, readings: { ...one.readings, liveness: { ...liveness, value } } };
   });
@@ -97,7 +97,7 @@ describe("restarting the only copy of a shard that is left", () => {
   it("may lose what a replica holds in its memory alone once its master is gone", () => {
     const inMemory = killed.map((one): Members[number] => {
       const { info } = one.readings;
-      if (one.site.member !== "r5" || info.kind !== "value" || info.value.persistence === null) return one;
+      if (one.memberConfig.member !== "r5" || info.kind !== "value" || info.value.persistence === null) return one;
       const persistence = { ...info.value.persistence, usesAppendOnlyFile: false };
       return { ...one, readings: { ...one.readings, info: { ...info, value: { ...info.value, persistence } } } };
     });
@@ -120,8 +120,8 @@ describe("starting a master whose shard nobody took over", () => {
   it("may lose it as well where nobody tells who copies it", () => {
     const members = killed.map((one): Members[number] => {
       const { liveness } = one.readings;
-      if (one.site.member === victim) return one;
-      const reason = { code: "ssh/timeout", facts: { node: one.site.node } };
+      if (one.memberConfig.member === victim) return one;
+      const reason = { code: "ssh/timeout", facts: { node: one.memberConfig.node } };
       const failed = (reading: { readonly evidence: typeof liveness.evidence }) =>
         ({ kind: "failed", reason, evidence: reading.evidence }) as const;
       const readings = Object.fromEntries(
@@ -151,7 +151,7 @@ describe("a former master that was started again", () => {
     const ranges = buildRedisClusterSnapshot(healthy).nodes.find(({ member }) => member === victim)?.own?.ranges ?? [];
     const replaced = healthy.map((one): Members[number] => {
       const { nodes } = one.readings;
-      if (one.site.member !== "r5" || nodes.kind !== "value") return one;
+      if (one.memberConfig.member !== "r5" || nodes.kind !== "value") return one;
       const value = nodes.value.map((known) =>
         known.isMyself ? { ...known, role: "master" as const, masterId: null, ranges } : known,
       );

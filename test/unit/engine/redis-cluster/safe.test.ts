@@ -21,14 +21,14 @@ const instead = (snapshot: ClusterSnapshot, claims: readonly Condition[]): reado
 describe("forgetting a dead node", () => {
   const killed = recorded("replica-killed");
   const snapshot = buildRedisClusterSnapshot(killed);
-  const target = snapshot.nodes.find(({ standing }) => standing.kind === "stopped");
+  const target = snapshot.nodes.find(({ memberState }) => memberState.kind === "stopped");
   const { steps } = forgetNodeAction.plan(snapshot, target?.member ?? "");
 
   it("is not gone on with once one member hears it again", () => {
     const heard = buildRedisClusterSnapshot(
       killed.map((one): Members[number] => {
         const { nodes } = one.readings;
-        if (one.site.member !== "r6" || nodes.kind !== "value") return one;
+        if (one.memberConfig.member !== "r6" || nodes.kind !== "value") return one;
         const value = nodes.value.map((known) =>
           known.id === target?.id ? { ...known, failure: "none" as const } : known,
         );
@@ -46,7 +46,7 @@ describe("forgetting a dead node", () => {
     const back = buildRedisClusterSnapshot(
       killed.map((one): Members[number] => {
         const { liveness } = one.readings;
-        if (one.site.member !== target?.member || liveness.kind !== "value") return one;
+        if (one.memberConfig.member !== target?.member || liveness.kind !== "value") return one;
         const value = { kind: "running", pid: 77, isStopped: false, ageMs: null } as const;
         return { ...one, readings: { ...one.readings, liveness: { ...liveness, value } } };
       }),

@@ -18,7 +18,7 @@ const killed: readonly Member[] = replay(
   "master-killed",
 );
 
-const isSentinel = ({ site }: Member): boolean => site.settings.kind === "sentinel";
+const isSentinel = ({ memberConfig }: Member): boolean => memberConfig.settings.kind === "sentinel";
 const isGone = (one: Member): boolean => !isSentinel(one) && one.readings.info.kind !== "value";
 
 function unseen(one: Member): Member {
@@ -79,7 +79,7 @@ function eligible(members: readonly Member[]): readonly string[] {
   return snapshot.data.filter((one) => isPromotableReplica(snapshot, one)).map(({ member }) => member);
 }
 
-const replicas = killed.filter((one) => !isSentinel(one) && !isGone(one)).map(({ site }) => site.member);
+const replicas = killed.filter((one) => !isSentinel(one) && !isGone(one)).map(({ memberConfig }) => memberConfig.member);
 
 describe("a replica whose link is down", () => {
   it("may be promoted while its master is gone, and while it is not seen, as the sentinels do it", () => {

@@ -25,7 +25,7 @@ function told(members: Members, change: (master: SentinelMasterEntry, node: stri
   return members.map((one): Members[number] => {
     const { master } = one.readings;
     if (master?.kind !== "value") return one;
-    const value = { ...master.value, ...change(master.value, one.site.node) };
+    const value = { ...master.value, ...change(master.value, one.memberConfig.node) };
     return { ...one, readings: { ...one.readings, master: { ...master, value } } };
   });
 }
@@ -46,7 +46,7 @@ describe("a failover that is asked for", () => {
     expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(recorded("refused"))))).toEqual([
       "redis-sentinel/promotable-unseen",
     ]);
-    const unknown = recorded("healthy").filter(({ site }) => site.node !== "s3" || site.settings.kind !== "data");
+    const unknown = recorded("healthy").filter(({ memberConfig }) => memberConfig.node !== "s3" || memberConfig.settings.kind !== "data");
     expect(sentinelFailoverAction.objections(buildSentinelSnapshot(unknown))).toMatchObject([
       { code: "redis-sentinel/promotable-unseen", facts: { members: expect.stringMatching(/:6379$/) as string } },
     ]);
@@ -59,7 +59,7 @@ describe("a failover that is asked for", () => {
       buildSentinelSnapshot(
         healthy.map((one): Members[number] => {
           const { info } = one.readings;
-          if (one.site.member !== first || info.kind !== "value" || info.value.replication?.role !== "replica")
+          if (one.memberConfig.member !== first || info.kind !== "value" || info.value.replication?.role !== "replica")
             return one;
           const replication = { ...info.value.replication, priority, offsetBytes: -(1 << 21) };
           return { ...one, readings: { ...one.readings, info: { ...info, value: { ...info.value, replication } } } };
@@ -114,7 +114,7 @@ describe("a failover that is asked for", () => {
   it("is done only when every sentinel knows of a later one", () => {
     const after = recorded("after-master-killed");
     const snapshot = buildSentinelSnapshot(after);
-    const lost = snapshot.data.find(({ standing }) => standing.kind === "stopped")?.member ?? "";
+    const lost = snapshot.data.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
     const { configEpoch = 0 } = snapshot.told ?? {};
     const moved = redisSentinelEvaluators["redis-sentinel/holds.moved-on"]!;
     expect(moved(snapshot, { member: lost, configEpoch: configEpoch - 1 })).toBeNull();

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { forgetStaleEntriesAction } from "../../../../main/engine/redis-sentinel/recovery/forget";
-import { holds } from "../../../../main/engine/redis-sentinel/recovery/judges";
+import { conditions } from "../../../../main/engine/redis-sentinel/recovery/judges";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import { findSoleMaster, buildSentinelSnapshot, type SentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
 import { replay } from "../../../../tools/record/case";
@@ -23,15 +23,15 @@ describe("letting the sentinels forget the dead", () => {
   });
 
   it("is refused where no replica serves", () => {
-    const alone = members.filter(({ site }) => site.settings.kind !== "data" || site.member === master);
+    const alone = members.filter(({ memberConfig }) => memberConfig.settings.kind !== "data" || memberConfig.member === master);
     expect(codes(buildSentinelSnapshot(alone))).toContain("redis-sentinel/nobody-copies");
   });
 
   it("is refused where the one held for dead serves here", () => {
-    const gone = snapshot.data.find(({ standing }) => standing.kind === "stopped");
-    const serving = snapshot.data.find(({ member }) => member === master)?.standing;
+    const gone = snapshot.data.find(({ memberState }) => memberState.kind === "stopped");
+    const serving = snapshot.data.find(({ member }) => member === master)?.memberState;
     if (gone === undefined || serving === undefined) throw new Error("the recording has no dead member");
-    const data = snapshot.data.map((one) => (one === gone ? { ...one, standing: serving } : one));
+    const data = snapshot.data.map((one) => (one === gone ? { ...one, memberState: serving } : one));
     const back = { ...snapshot, data: data.filter(({ member }) => member !== master), members: data };
     expect(forgetStaleEntriesAction.objections(back)).toMatchObject(
       expect.arrayContaining([{ code: "redis-sentinel/dead-serves", facts: { members: gone.member } }]) as unknown[],
@@ -42,16 +42,16 @@ describe("letting the sentinels forget the dead", () => {
 describe("a former master that the sentinels forget", () => {
   it("is kept down first, for nobody would make it a replica again", () => {
     const snapshot = buildSentinelSnapshot(recorded("after-master-killed"));
-    const gone = snapshot.data.find(({ standing }) => standing.kind === "stopped")?.member ?? "";
+    const gone = snapshot.data.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
     const { steps, goal } = forgetStaleEntriesAction.plan(snapshot, "all that are dead");
     expect(steps[0]?.title).toMatchObject({ code: "redis-sentinel/step.keepDown", facts: { member: gone } });
-    expect(steps.at(-1)?.preconditions).toContainEqual(holds.stopped(gone));
-    expect(goal).toContainEqual(holds.stopped(gone));
+    expect(steps.at(-1)?.preconditions).toContainEqual(conditions.stopped(gone));
+    expect(goal).toContainEqual(conditions.stopped(gone));
   });
 
   it("is not forgotten while it hangs, for it may wake", () => {
     const hung = buildSentinelSnapshot(recorded("master-hung"));
-    const member = hung.data.find(({ standing }) => standing.kind === "hung")?.member;
+    const member = hung.data.find(({ memberState }) => memberState.kind === "hung")?.member;
     expect(forgetStaleEntriesAction.objections(hung)).toContainEqual({
       code: "redis-sentinel/not-proven-stopped",
       facts: { member },

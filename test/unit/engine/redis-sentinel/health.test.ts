@@ -30,9 +30,9 @@ function undetermined(members: Members): readonly TentativeDetection[] {
 describe("a server that says it is the master while the sentinels tell another", () => {
   const healthy = recorded("healthy");
   const { data, told } = buildSentinelSnapshot(healthy);
-  const master = data.find(({ site }) => site.settings.announced === told?.address)?.member;
+  const master = data.find(({ memberConfig }) => memberConfig.settings.announced === told?.address)?.member;
   const other = data.find(({ member }) => member !== master);
-  const elsewhere = other?.site.settings.announced ?? "";
+  const elsewhere = other?.memberConfig.settings.announced ?? "";
 
   it("is not found where they tell it, nor where the other is seen to serve", () => {
     expect(undetermined(healthy)).toEqual([]);
@@ -51,7 +51,7 @@ describe("a server that says it is the master while the sentinels tell another",
 
   it("is critical where the other is not seen from here", () => {
     const unseen = toldAt(healthy, elsewhere).map((one): Members[number] => {
-      if (one.site.member !== other?.member) return one;
+      if (one.memberConfig.member !== other?.member) return one;
       const { info, liveness } = one.readings;
       const reason = { code: "ssh/unreachable", facts: {} };
       return {
@@ -118,7 +118,7 @@ describe("a member that the sentinels report and that is not monitored", () => {
     ["s3:6379", /\.23:6379$/],
     ["s3", /\.23:26379$/],
   ])("is a finding when %s is left out", (member, address) => {
-    const members = recorded("healthy").filter(({ site }) => site.member !== member);
+    const members = recorded("healthy").filter(({ memberConfig }) => memberConfig.member !== member);
     expect(rule.find(buildSentinelSnapshot(members))).toMatchObject([
       { facts: { address: expect.stringMatching(address) } },
     ]);

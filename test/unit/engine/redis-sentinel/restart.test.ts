@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { restartMemberAction, startMemberAction } from "../../../../main/engine/redis-sentinel/recovery/restart";
-import { holds, redisSentinelEvaluators } from "../../../../main/engine/redis-sentinel/recovery/judges";
+import { conditions, redisSentinelEvaluators } from "../../../../main/engine/redis-sentinel/recovery/judges";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import {
   listMasters,
@@ -17,7 +17,7 @@ const recorded = (name: string): readonly MemberReadings<typeof redisSentinelSet
   replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 
 const stoppedIn = (snapshot: SentinelSnapshot): string =>
-  snapshot.data.find(({ standing }) => standing.kind === "stopped")?.member ?? "";
+  snapshot.data.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
 const warned = (snapshot: SentinelSnapshot): readonly string[] =>
   startMemberAction.plan(snapshot, stoppedIn(snapshot)).warnings.map(({ code }) => code);
 
@@ -57,8 +57,8 @@ describe("starting a data server of the sentinels", () => {
   it("warns of it as well where nobody tells who copies whom", () => {
     const silent = buildSentinelSnapshot(
       recorded("no-quorum-master-killed").map((one) => {
-        if (one.site.member === stoppedIn(killed)) return one;
-        const reason = { code: "ssh/timeout", facts: { node: one.site.node } };
+        if (one.memberConfig.member === stoppedIn(killed)) return one;
+        const reason = { code: "ssh/timeout", facts: { node: one.memberConfig.node } };
         const readings = Object.fromEntries(
           Object.entries(one.readings).map(([probe, { evidence }]) => [probe, { kind: "failed", reason, evidence }]),
         ) as unknown as typeof one.readings;
@@ -81,13 +81,13 @@ describe("a former master that comes back, stopped or hung", () => {
   const former = stoppedIn(after);
   const reason = { code: "wire/silent", facts: {} } as const;
   const hung = after.data.map((one) =>
-    one.member === former ? { ...one, standing: { kind: "hung", pid: 7, reason } as const } : one,
+    one.member === former ? { ...one, memberState: { kind: "hung", pid: 7, reason } as const } : one,
   );
   const master = listMasters(after).map(({ member }) => member)[0] ?? "";
 
   /** As the sentinels see it when it has just come back: two say that they are the master. */
   const back = after.data.map((one) =>
-    one.member === former ? { ...one, standing: listMasters(after)[0]?.standing ?? one.standing } : one,
+    one.member === former ? { ...one, memberState: listMasters(after)[0]?.memberState ?? one.memberState } : one,
   );
   const judged = ({ code, facts }: Condition): string | null =>
     redisSentinelEvaluators[code]?.({ ...after, data: back, members: [...back, ...after.sentinels] }, facts)?.code ?? null;
@@ -99,9 +99,9 @@ describe("a former master that comes back, stopped or hung", () => {
     ]) {
       expect(warnings.map(({ code }) => code)).toContain("redis-sentinel/warning.writes-dropped");
       expect(steps.at(-1)?.effect).toMatchObject({ command: ["REPLICAOF", expect.any(String), "6379"] });
-      expect(goal).toContainEqual(holds.copies({ member: former, master }));
+      expect(goal).toContainEqual(conditions.copies({ member: former, master }));
       expect((steps.at(-1)?.preconditions ?? []).map(judged)).toEqual([null, null]);
-      expect(judged(holds.copies({ member: former, master }))).toBe("redis-sentinel/is-not-replica");
+      expect(judged(conditions.copies({ member: former, master }))).toBe("redis-sentinel/is-not-replica");
     }
   });
 });

@@ -42,7 +42,7 @@ function told<N extends keyof Told>(
 ): Members {
   return members.map((one): Members[number] => {
     const reading = one.readings[name] as Reading<Told[N]> | undefined;
-    if (reading?.kind !== "value" || !whose(one.site.member)) return one;
+    if (reading?.kind !== "value" || !whose(one.memberConfig.member)) return one;
     const changed = { ...one.readings, [name]: { ...reading, value: change(reading.value) } } as Readings<YarnProbes>;
     return { ...one, readings: changed };
   });
@@ -51,7 +51,7 @@ function told<N extends keyof Told>(
 /** Its host shows no such process, and nothing answers. */
 function stopped(gone: string, members: Members = recorded()): Members {
   return members.map((one): Members[number] => {
-    if (one.site.member !== gone) return one;
+    if (one.memberConfig.member !== gone) return one;
     const reason = { code: "ssh/dial-refused", facts: {} } as const;
     const silent = Object.entries(one.readings).map(([name, { evidence }]) => [
       name,
@@ -117,7 +117,7 @@ describe("a NodeManager", () => {
 
 describe("a ResourceManager", () => {
   const standby = (): string =>
-    buildYarnSnapshot(recorded()).resourceManagers.find(({ standing }) => standing.kind === "standby")?.member ?? "";
+    buildYarnSnapshot(recorded()).resourceManagers.find(({ memberState }) => memberState.kind === "standby")?.member ?? "";
 
   it("that is stopped leaves nobody to take over, and can be started", () => {
     const snapshot = buildYarnSnapshot(stopped(standby()));
@@ -139,7 +139,7 @@ describe("a ResourceManager", () => {
   });
 
   it("is not called cut off, nor a NodeManager astray, by a table of connections that was not read to its end", () => {
-    const y3 = recorded().find(({ site }) => site.member === "y3:nodemanager")!.site;
+    const y3 = recorded().find(({ memberConfig }) => memberConfig.member === "y3:nodemanager")!.memberConfig;
     const { follows } = createYarnProbes(y3);
     const here = "to 0100007F\n";
     expect(follows?.parse("read 7999\n")).toEqual([]);
@@ -150,8 +150,8 @@ describe("a ResourceManager", () => {
   it("is given no plain lines in an exclude file that it takes for XML by its name", () => {
     const objections = (excludeFile: string): readonly string[] => {
       const members = recorded().map((one): Members[number] => {
-        const settings = { ...one.site.settings, excludeFile };
-        return { ...one, site: { ...one.site, settings } };
+        const settings = { ...one.memberConfig.settings, excludeFile };
+        return { ...one, memberConfig: { ...one.memberConfig, settings } };
       });
       return [decommissionNodeManager, recommissionNodeManager].flatMap((action) =>
         action.objections(buildYarnSnapshot(members)).map(({ code }) => code),

@@ -22,11 +22,11 @@ function behind(listVersion: number | null): EnsembleSnapshot {
     parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
     "leader-killed",
   );
-  const dead = buildEnsembleSnapshot(members).servers.find(({ standing }) => standing.kind === "stopped")?.member;
+  const dead = buildEnsembleSnapshot(members).servers.find(({ memberState }) => memberState.kind === "stopped")?.member;
   return buildEnsembleSnapshot(
     members.map((one) => {
       const { disk } = one.readings;
-      if (one.site.member !== dead || disk.kind !== "value") return one;
+      if (one.memberConfig.member !== dead || disk.kind !== "value") return one;
       const older: OnDiskState = { ...disk.value, servers: disk.value.servers.slice(1), listVersion };
       return { ...one, readings: { ...one.readings, disk: { ...disk, value: older } } };
     }),
@@ -34,7 +34,7 @@ function behind(listVersion: number | null): EnsembleSnapshot {
 }
 
 function restartOf(snapshot: EnsembleSnapshot): { readonly objections: unknown; readonly warnings: unknown } {
-  const dead = snapshot.servers.find(({ standing }) => standing.kind === "stopped")?.member ?? "";
+  const dead = snapshot.servers.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
   const target = restartServer.targets(snapshot).find((one) => one.target === dead);
   return {
     objections: codes(target?.objections ?? []),
@@ -56,7 +56,7 @@ describe("the start of a server that was down while the list of servers was chan
 
   it("is warned of too where its data are given anew", () => {
     const snapshot = behind(0);
-    const dead = snapshot.servers.find(({ standing }) => standing.kind === "stopped")?.member ?? "";
+    const dead = snapshot.servers.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
     expect(codes(resyncServer.targets(snapshot).find(({ target }) => target === dead)?.objections ?? [])).toEqual([]);
     expect(codes(resyncServer.plan(snapshot, dead).warnings)).toContain("zookeeper/warning.configuration-outdated");
   });
@@ -78,8 +78,8 @@ describe("the version of the list in a configuration, as a host with such files 
       `initLimit=10\n${dynamicName === null ? list : `dynamicConfigFile=${join(folder, dynamicName)}\n`}`,
     );
     const standards = Object.fromEntries(Object.entries(zookeeperSettings).map(([key, field]) => [key, field.default]));
-    const site = { member: "z1", node: "z1", settings: { ...standards, configFile, dataDirectory } } as ZookeeperMemberConfig;
-    const { ask, parse } = createZookeeperProbes(site).disk;
+    const memberConfig = { member: "z1", node: "z1", settings: { ...standards, configFile, dataDirectory } } as ZookeeperMemberConfig;
+    const { ask, parse } = createZookeeperProbes(memberConfig).disk;
     if (ask.kind !== "read") throw new Error("it is not asked by a script");
     return parse(execFileSync("/bin/sh", ["-c", ask.script], { encoding: "utf8" }));
   }

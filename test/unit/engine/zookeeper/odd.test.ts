@@ -31,7 +31,7 @@ it("names the one server that runs with another list than most, and offers to re
   });
   const snapshot = buildEnsembleSnapshot(
     healthy.map((one) =>
-      one.site.member === "z1"
+      one.memberConfig.member === "z1"
         ? { ...one, readings: { ...one.readings, conf: withValue(one.readings.conf, withoutThird) } }
         : one,
     ),
