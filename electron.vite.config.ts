@@ -3,7 +3,10 @@ import react from "@vitejs/plugin-react";
 import { defineConfig } from "electron-vite";
 import type { Plugin } from "vite";
 
-/** ssh2 tries a native helper and does without; a bundle can hold neither it nor the try. */
+/**
+ * Keeps ssh2's optional native modules out of the bundle. ssh2 works without them, and the bundler cannot include them
+ * or the code that loads them.
+ */
 const withoutNativeHelpers: Plugin = {
   name: "without-native-helpers",
   enforce: "pre",
@@ -11,7 +14,7 @@ const withoutNativeHelpers: Plugin = {
   load: (id) => (id === "\0absent" ? 'throw new Error("not part of this bundle"); export default null' : undefined),
 };
 
-/** The oldest runtime the bundles must run on. */
+/** The oldest runtime versions that the bundles must support. */
 const node = "node20";
 const chrome = "chrome130";
 
@@ -21,10 +24,10 @@ function bundle(inputs: Readonly<Record<string, string>>, directory: string): ob
     externalizeDeps: false,
     outDir: `out/${directory}`,
     rolldownOptions: {
-      // The one native module; it must find its binary beside itself.
+      // The only native module. It is not bundled, because it loads its binary from its own directory.
       external: ["@photostructure/sqlite"],
       input: inputs,
-      // An older Electron cannot import from inside its archive, only require.
+      // Older Electron versions can load files from the app archive with require() but not with import().
       output: {
         format: "cjs",
         dynamicImportInCjs: false,
@@ -54,12 +57,13 @@ export default defineConfig({
     build: {
       target: chrome,
       minify: "oxc",
-      // The 400 KB, gzip, that the first page may take.
+      // Corresponds to the size budget of the first page: 400 KB after gzip.
       chunkSizeWarningLimit: 1_300,
       outDir: "out/renderer",
       rolldownOptions: {
         input: resolve("renderer/index.html"),
-        // Each file is a round through the shell, which is busy at the start: what the first page needs is one.
+        // Each file costs a round trip to the Electron main process, which is busy at startup, so the first page is a
+        // single chunk.
         output: { codeSplitting: { groups: [{ name: "first-page", tags: ["$initial"] }] } },
       },
     },

@@ -14,7 +14,7 @@ const isListing = process.env.EVENKEEL_LIST_ONLY === "true";
 
 export default defineConfig({
   test: {
-    // Tests wait for real deadlines. These limits only end a hang.
+    // Tests wait for real deadlines, so these timeouts serve only to end a hung test.
     testTimeout: 120_000,
     hookTimeout: 300_000,
     // The summary quotes each failure, and "{ state: 'refused', …(2) }" does not explain one.

@@ -1,7 +1,10 @@
 import AxeBuilder from "@axe-core/playwright";
 import type { Page } from "@playwright/test";
 
-/** What axe finds on the page as it stands; contrast is measured when colours and dialogs have faded in. */
+/**
+ * Returns the accessibility violations that axe finds on the page. Waits for colour and dialog transitions first, so
+ * that contrast is measured correctly.
+ */
 export async function accessibilityProblems(page: Page, without: readonly string[] = []): Promise<readonly string[]> {
   await faded(page);
   const { violations } = await new AxeBuilder({ page })

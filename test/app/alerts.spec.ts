@@ -7,7 +7,7 @@ import { expect, test } from "@playwright/test";
 import { launchApp } from "./launch";
 import { looked } from "./look";
 
-test("an alert channel is added, tested and removed, and a secret is never written in the clear", async () => {
+test("an alert channel can be added, tested and removed, and its secret is never stored in plain text", async () => {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-alerts-app-"));
   let status = 403;
   const receiver = createServer((_request, response) => void response.writeHead(status).end("ok"));
@@ -24,7 +24,7 @@ test("an alert channel is added, tested and removed, and a secret is never writt
     await form.getByLabel("Service").selectOption("slack");
     await form.getByLabel("URL").fill(url);
     await form.getByRole("button", { name: "Save channel" }).click();
-    // The test desktop has no key storage.
+    // The test machine has no key storage.
     await expect(form).toContainText("no key storage is available");
     await looked(page, "alerts-form");
     await form.getByLabel("URL").fill(`file:${join(directory, "url")}`);

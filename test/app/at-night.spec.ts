@@ -8,12 +8,12 @@ import { addDemo, oneWorld } from "./world";
 const patient = { timeout: 90_000 };
 const world = oneWorld();
 
-/** So many words a person reads before a failover, at most. */
+/** The maximum number of words that an operator has to read before a failover. */
 const mostWords = 169;
 
-test("somebody who was woken is told what is wrong, since when and what helps without a click", async () => {
+test("an on-call operator sees the problem, its start time and the suggested action without a click", async () => {
   const { app, page, lab } = world();
-  // A virtual display has nobody who shows notifications: this fake keeps them.
+  // A virtual display has no notification service, so this fake records the notifications.
   const calls = await app.evaluateHandle(({ Notification }) => {
     const shown: string[] = [];
     Notification.isSupported = () => true;
@@ -33,7 +33,7 @@ test("somebody who was woken is told what is wrong, since when and what helps wi
   await picture(page, "30-woken");
 });
 
-test("fails over from the cluster's page with two presses, by the keyboard alone, without scrolling, and reads little before", async () => {
+test("a failover from the cluster page takes two button presses by keyboard, no scrolling and little reading", async () => {
   const { page, lab } = world();
   await tabTo(page, page.getByRole("region", { name: "demo" }).getByRole("button", { name: "Open" }));
   await page.keyboard.press("Enter");
@@ -48,13 +48,13 @@ test("fails over from the cluster's page with two presses, by the keyboard alone
   await tabTo(page, page.getByLabel("Confirmation"));
   await page.keyboard.type("demo");
   await tabTo(page, run);
-  // Enter, which a hand presses by itself, never runs a plan.
+  // Enter never runs a plan, because users press it out of habit.
   await page.keyboard.press("Space");
   await expect(page.getByRole("region", { name: "done and verified" })).toBeVisible(patient);
   expect((await lab.primary())?.name).toBe("keel-2");
 });
 
-test("sees at once that it is over and how long it lasted, and has the report with one press", async () => {
+test("the page shows that the outage is over and how long it lasted, and exports the report in one click", async () => {
   const { app, page, directory } = world();
   const receipt = page.getByRole("region", { name: "done and verified" });
   await expect(receipt).toContainText("keel-2 is the only primary");
@@ -72,7 +72,7 @@ test("sees at once that it is over and how long it lasted, and has the report wi
     expect(first).toContain(told);
 });
 
-test("is told why it failed over, with the line that the new primary wrote", async () => {
+test("the page explains the failover and quotes the new primary's log line", async () => {
   const { page } = world();
   await page.getByRole("tab", { name: "Health" }).click();
   await page.getByRole("button", { name: "Why?" }).click(patient);
@@ -89,10 +89,10 @@ test("is told why it failed over, with the line that the new primary wrote", asy
   await picture(page, "33-why");
 });
 
-test("looks back at the outage, and at an answer that showed it", async () => {
+test("the operator can view the cluster during the outage, including a response that showed the problem", async () => {
   const { page } = world();
   const happened = page.getByRole("list", { name: "What happened" });
-  // It may be among those that are folded away.
+  // The event may be in the collapsed part of the list.
   for (const more of await happened.locator("+ button").all()) await more.click();
   const outage = happened.locator("> li", { has: page.getByRole("button", { name: /No server accepts writes/ }) });
   await outage.last().getByRole("button").first().click();
@@ -105,7 +105,7 @@ test("looks back at the outage, and at an answer that showed it", async () => {
   await page.getByRole("button", { name: "Back to now" }).click();
 });
 
-test("finds the way by keys and by the menus", async () => {
+test("the app can be navigated with keyboard shortcuts and menus", async () => {
   const { app, page } = world();
   const choose = (wanted: string): Promise<void> =>
     app.evaluate(({ Menu, BrowserWindow }, label) => {
@@ -131,7 +131,7 @@ test("finds the way by keys and by the menus", async () => {
   await expect(shown).toHaveText("Health");
 });
 
-test("a cluster is muted with a reason, which everybody sees, and calls again", async () => {
+test("a cluster can be muted with a visible reason, and notifies again when unmuted", async () => {
   const { page } = world();
   await page.getByRole("button", { name: "Notifications" }).click();
   const hour = page.getByRole("button", { name: "Mute 1 h" });

@@ -9,13 +9,14 @@ import { launchApp, picture } from "./launch";
 import { prefer } from "./look";
 import { addDemo, openDemo } from "./world";
 
-// One thing is wrong with one node of a real cluster; the window says what, the rest stays readable, and nothing missing is green or zero.
+// Each test breaks one node of a real cluster. The window must name the problem, keep showing the other nodes, and
+// never show missing data as green or zero.
 let lab: EmbeddedCluster;
 let directory: string;
 let trouble: Trouble;
 
 test.beforeAll(async () => {
-  // A cluster starts, and then the app.
+  // Allows time to start a cluster and then the app.
   test.setTimeout(300_000);
   lab = await startEmbeddedCluster();
   directory = mkdtempSync(join(tmpdir(), "evenkeel-bad-app-"));
@@ -28,7 +29,7 @@ test.afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** The app, started anew: whatever is wrong with the way to a node was so before it was first asked. */
+/** Starts a new app instance, so that the connection fault exists before the node is first polled. */
 async function opened(use: (page: Page) => Promise<void>): Promise<void> {
   const { app, page } = await launchApp(join(directory, "data"), trouble.config);
   try {
@@ -42,7 +43,7 @@ interface Told {
   readonly name: string;
   readonly en: RegExp;
   readonly zh: RegExp;
-  /** Of the victim: what its badge says in the table of the members. */
+  /** The level on the faulty node's badge in the member table. */
   readonly level: "Unknown" | "Degraded";
   readonly isHostRead: boolean;
 }
@@ -72,12 +73,12 @@ async function expectOnPages(page: Page, { level, isHostRead }: Told): Promise<v
 const rowOf = (table: Locator, node: string): Locator =>
   table.getByRole("row").filter({ has: table.page().getByRole("rowheader", { name: node }) });
 
-/** A rate needs two readings; the rest is there at once. */
+/** Rates need two readings; all other values appear after the first. */
 async function expectRead(row: Locator, least: number): Promise<void> {
   await expect(row.getByRole("button", { name: /\d|primary|standby/ }).nth(least - 1)).toBeVisible();
 }
 
-/** Its sign tells the doubt, no figure is a zero, and nothing of it looks well. */
+/** Expects the row to show the problem in its level icon, with no zero values and nothing marked healthy. */
 async function expectNothingMadeUp(row: Locator, level: string): Promise<void> {
   await expect(row.getByRole("img", { name: level, exact: true })).toBeVisible();
   await expect(row.getByRole("img", { name: "Healthy", exact: true })).toHaveCount(0);
@@ -85,7 +86,7 @@ async function expectNothingMadeUp(row: Locator, level: string): Promise<void> {
   expect(cells.filter((text) => /^0(?:\D|$)/.test(text))).toEqual([]);
 }
 
-test("a host where nothing listens", async () => {
+test("reports a host that refuses the connection", async () => {
   trouble.configure("Port 1");
   await opened(async (page) => {
     await expectTold(page, {
@@ -104,7 +105,7 @@ test("a host where nothing listens", async () => {
   });
 });
 
-test("a key that the host does not take", async () => {
+test("reports an SSH key that the host rejects", async () => {
   trouble.useKey(trouble.strangerKey());
   await opened((page) =>
     expectTold(page, {
@@ -117,7 +118,7 @@ test("a key that the host does not take", async () => {
   );
 });
 
-test("a host whose key has changed: no button leads past it", async () => {
+test("reports a changed host key and offers no button to accept it", async () => {
   trouble.changeHostKey();
   await opened(async (page) => {
     await expectTold(page, {
@@ -132,7 +133,7 @@ test("a host whose key has changed: no button leads past it", async () => {
   });
 });
 
-test("a key whose passphrase is given wrongly", async () => {
+test("reports a wrong passphrase for an SSH key", async () => {
   trouble.useKey(trouble.lockedKey());
   await opened(async (page) => {
     const question = page.getByRole("dialog", { name: /^Passphrase of / });
@@ -158,19 +159,19 @@ test("a key whose passphrase is given wrongly", async () => {
   });
 });
 
-test("a login shell that prints before it answers: all is read as ever", async () => {
+test("reads a host normally when its login shell prints extra output", async () => {
   test.skip(process.getuid?.() !== 0, "the login shell of one's own account is left alone");
   trouble.useShell("/bin/bash");
   trouble.write(".bashrc", "echo noise of a start file\n");
   await opened(async (page) => {
     await openDemo(page);
     await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2);
-    // The list of what happened goes on telling of the trouble before.
+    // The event list still shows the fault from the previous test.
     await expect(page.getByRole("region").getByText(/could not be read|cannot be reached/)).toHaveCount(0);
   });
 });
 
-test("a login shell that its start file ends", async () => {
+test("reports a login shell that exits in its startup file", async () => {
   test.skip(process.getuid?.() !== 0, "the login shell of one's own account is left alone");
   trouble.useShell("/bin/bash");
   trouble.write(".bashrc", `[ "$(hostname)" = ${victim} ] && exit 0\n`);
@@ -185,7 +186,7 @@ test("a login shell that its start file ends", async () => {
   );
 });
 
-test("a PostgreSQL that refuses the login", async () => {
+test("reports a PostgreSQL server that rejects the login", async () => {
   trouble.useHostRules("local all all reject\nhost all all all reject\n");
   await opened((page) =>
     expectTold(page, {
@@ -198,7 +199,7 @@ test("a PostgreSQL that refuses the login", async () => {
   );
 });
 
-test("a server that is stopped in mid-air (SIGSTOP)", async () => {
+test("reports a server that is frozen by SIGSTOP", async () => {
   await opened(async (page) => {
     await openDemo(page);
     await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2);

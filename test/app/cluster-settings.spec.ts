@@ -11,7 +11,8 @@ test.describe.configure({ mode: "serial" });
 let directory: string;
 let launched: Launched;
 
-// What is corrected here is kept by the desktop alone, so no server is needed: nothing listens where these hosts are said to be.
+// These settings are stored only on this computer, so no server is needed. Nothing listens at the addresses of these
+// hosts.
 test.beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), "evenkeel-settings-"));
   const names = ["e1", "e2"];
@@ -32,7 +33,7 @@ test.afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** The dialog as it stands, with nothing in the way of anyone. */
+/** Takes a screenshot of the dialog and expects no accessibility violations. */
 async function seen(name: string): Promise<void> {
   await picture(launched.page, name);
   expect(await accessibilityProblems(launched.page)).toEqual([]);
@@ -41,7 +42,7 @@ async function seen(name: string): Promise<void> {
 const kept = (): readonly Cluster[] =>
   JSON.parse(readFileSync(join(directory, "inventory.json"), "utf8")) as readonly Cluster[];
 
-test("what was found of a member is corrected by hand, stands beside it, and is put back", async () => {
+test("a member's discovered setting can be overridden, is shown next to the override, and can be restored", async () => {
   const { page } = launched;
   await page
     .getByRole("navigation")
@@ -62,7 +63,7 @@ test("what was found of a member is corrected by hand, stands beside it, and is 
   await expect.poll(() => kept()[0]?.members.map(({ found }) => found)).toEqual([undefined, undefined]);
 });
 
-test("a service whose certificate cannot be looked at says why", async () => {
+test("shows why a service's certificate cannot be inspected", async () => {
   const { page } = launched;
   await page.getByRole("tab", { name: "Certificates" }).click();
   await expect(
@@ -74,7 +75,7 @@ test("a service whose certificate cannot be looked at says why", async () => {
   await seen("14-certificates");
 });
 
-test("a cluster is renamed, and removed by its typed name alone", async () => {
+test("a cluster can be renamed, and is removed only after its name is typed", async () => {
   const { page } = launched;
   await page.getByRole("tab", { name: "Name and removal" }).click();
   await page.getByLabel("Name", { exact: true }).fill("orders");

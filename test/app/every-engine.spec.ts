@@ -24,19 +24,19 @@ let launched: Launched;
 let directory: string;
 
 test.beforeAll(async () => {
-  // Five clusters start beside one another.
+  // Five clusters start in parallel.
   test.setTimeout(300_000);
   lab = await startLab(["redis-cluster", "redis-sentinel", "patroni", "etcd", "zookeeper"]);
   directory = mkdtempSync(join(tmpdir(), "evenkeel-app-"));
   launched = await launchApp(directory, lab.sshConfigPath);
   const { page } = launched;
-  // Patroni's servers ask for a password, each once and whenever it is first read.
+  // Each Patroni server prompts for a password once, when it is first polled.
   const question = page.getByLabel(/^Database password of postgres on t\d$/).and(page.getByRole("textbox"));
   const answer = async (): Promise<void> => {
     await question.fill("postgres");
     await page.getByRole("button", { name: "Answer" }).click();
   };
-  // The next host's question stands there as soon as one is answered.
+  // The prompt for the next host appears as soon as the previous one is answered.
   await page.addLocatorHandler(question, answer, { noWaitAfter: true });
 });
 
@@ -61,7 +61,8 @@ for (const { title, seed, members } of clusters)
       .getByRole("row", { name: new RegExp(`every ${title}`) })
       .getByRole("button")
       .click();
-    // Each member's role is read before the page is looked at; a busy machine is itself worth a finding.
+    // Waits until every member's role is known before checking the page. A busy test machine can cause a finding of its
+    // own.
     const rows = page.getByRole("table", { name: "Servers" }).getByRole("rowheader").locator("..");
     await expect(rows).toHaveCount(members);
     await expect(rows.locator(":scope > :nth-child(2)").getByText("not known")).toHaveCount(0);

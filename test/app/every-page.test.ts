@@ -19,7 +19,7 @@ interface Shown {
   readonly run?: GalleryOptions["run"];
 }
 
-/** The states that a person may find a page in. */
+/** The page states that a user can encounter. */
 const states: readonly Shown[] = [
   { name: "the fleet", place: { kind: "fleet" } },
   { name: "all hosts", place: { kind: "hosts" } },
@@ -44,7 +44,7 @@ const ofEngines = engines.flatMap(({ id }) =>
   })),
 );
 
-it("on every page nothing is in the way of anyone, in both colours, and no Chinese word is cut at 1280x800", async () => {
+it("every page is accessible in both colour schemes, and no Chinese text is clipped at 1280x800", async () => {
   await withGallery(async (page, address) => {
     await page.setViewportSize({ width: 1280, height: 800 });
     const open = async ({ place, run = null }: Shown, look: (typeof looks)[number]): Promise<void> => {
@@ -76,7 +76,9 @@ it("on every page nothing is in the way of anyone, in both colours, and no Chine
   });
 }, 600_000);
 
-/** Words that what they stand in cuts off, and that no title tells in full. What can be scrolled is not cut. */
+/**
+ * Returns text that its container clips and that no tooltip shows in full. Scrollable text does not count as clipped.
+ */
 function cutWords(page: Page): Promise<readonly string[]> {
   return page.evaluate(() => {
     const hasWords = (one: Element): boolean =>

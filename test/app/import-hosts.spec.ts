@@ -26,7 +26,7 @@ test.afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** The desktop's own dialog stands outside the window; what it would give is put in its place. */
+/** Replaces the native file dialog, which is outside the window, with a stub that returns this path. */
 async function chosen(path: string | null): Promise<void> {
   await launched.app.evaluate(({ dialog }, file) => {
     dialog.showOpenDialog = () => Promise.resolve({ canceled: file === null, filePaths: file === null ? [] : [file] });
@@ -37,7 +37,7 @@ function kept(): string {
   return readFileSync(join(directory, "hosts.json"), "utf8");
 }
 
-test("an import is shown first and changes nothing until it is accepted, by keyboard alone", async () => {
+test("an import is previewed and changes nothing until it is accepted, using only the keyboard", async () => {
   const { page } = launched;
   const path = join(directory, "hosts");
   writeFileSync(path, "[db]\ndb[01:03] ansible_user=ops\nold ansible_port=22\n");
@@ -62,7 +62,7 @@ test("an import is shown first and changes nothing until it is accepted, by keyb
   await looked(page, "12-import-done");
 });
 
-test("a second look shows what is new, changed, gone, not read and not taken over, with file and line", async () => {
+test("a second import lists new, changed, removed, unreadable and skipped entries with file and line", async () => {
   const { page } = launched;
   const path = join(directory, "hosts");
   writeFileSync(
@@ -83,7 +83,7 @@ local ansible_connection=local
   await looked(page, "12-import-changes");
 });
 
-test("a closed dialog leaves what was shown, and a file that waits says so", async () => {
+test("cancelling the file dialog preserves the preview, and the import dialog shows when it is waiting for a file", async () => {
   const { page } = launched;
   await chosen(null);
   await page.getByRole("button", { name: "Choose a file…" }).press("Enter");
@@ -95,7 +95,7 @@ test("a closed dialog leaves what was shown, and a file that waits says so", asy
   await expect(page.getByText("Waiting for a file, and reading it…")).toBeVisible();
   await expect(page.getByRole("button", { name: "Apply these changes" })).toBeDisabled();
   await looked(page, "12-import-reading");
-  // Whoever gives up waiting finds the dialog empty again, and the cursor where it was.
+  // After the user cancels the wait, the dialog is empty again and the focus returns to its previous position.
   await page.keyboard.press("Escape");
   await expect(page.getByRole("dialog")).toHaveCount(0);
   await expect(page.getByRole("button", { name: "Import hosts" })).toBeFocused();
@@ -104,7 +104,7 @@ test("a closed dialog leaves what was shown, and a file that waits says so", asy
   await expect(page.getByRole("region", { name: "Changed" })).toHaveCount(0);
 });
 
-test("a file without hosts says what is in the way, and one that changes nothing says that", async () => {
+test("explains why a file yields no hosts, and reports an import that would change nothing", async () => {
   const { page } = launched;
   const table = join(directory, "broken.csv");
   writeFileSync(table, "rack,owner\nr1,me\n");
@@ -123,7 +123,7 @@ test("a file without hosts says what is in the way, and one that changes nothing
   await page.keyboard.press("Escape");
 });
 
-test("the columns of a table are shown as they were understood, and can be changed", async () => {
+test("the detected column mapping of a table is shown and can be changed", async () => {
   const { page } = launched;
   const path = join(directory, "servers.txt");
   writeFileSync(
@@ -152,7 +152,7 @@ test("imported hosts can be picked for a cluster", async () => {
   await page.keyboard.press("Escape");
 });
 
-test("while a recovery is owed an answer nothing is imported, and the dialog says on which cluster", async () => {
+test("an import is refused while a recovery is in doubt, and the dialog names the cluster", async () => {
   await launched.app.close();
   await leaveRecovery(join(directory, "recovering"));
   launched = await launchApp(join(directory, "recovering"), join(directory, "config"));
@@ -170,7 +170,7 @@ test("while a recovery is owed an answer nothing is imported, and the dialog say
   await looked(page, "12-import-refused");
 });
 
-/** What a kill during a recovery leaves on disk: the step was sent, and nothing more is known. */
+/** Writes the journal that a crash during a recovery leaves behind: the step was sent and its result is unknown. */
 async function leaveRecovery(at: string): Promise<void> {
   const here = world([{ name: "a", undo: "by" }]);
   await here.run();

@@ -2,7 +2,7 @@ import { expect, type Locator, type Page } from "@playwright/test";
 
 const patient = { timeout: 90_000 };
 
-/** As a person without a mouse gets there; what no Tab reaches fails. */
+/** Presses Tab until the element has the focus. Fails if the element cannot be reached by keyboard. */
 export async function tabTo(page: Page, wanted: Locator): Promise<void> {
   await expect(wanted).toBeEnabled(patient);
   for (let tabs = 0; tabs < 100; tabs += 1) {

@@ -9,7 +9,7 @@ export interface Launched {
   readonly page: Page;
 }
 
-/** Starts the built app on a user directory and an ssh_config of the test's own. */
+/** Starts the built app with the test's own user data directory and ssh_config. */
 export async function launchApp(userDataDirectory: string, sshConfigPath: string): Promise<Launched> {
   const app = await _electron.launch({
     executablePath: electronProgram(),
@@ -24,10 +24,10 @@ export async function launchApp(userDataDirectory: string, sshConfigPath: string
   return { app, page };
 }
 
-/** An app that was started as a desktop starts it, held from outside. */
+/** An app that was started as a normal process and is controlled through its debugging port. */
 export interface Attached {
   readonly page: Page;
-  /** What it printed so far. */
+  /** Returns the app's output so far. */
   said(): string;
   stop(): Promise<void>;
 }
@@ -60,11 +60,11 @@ export async function attachTo(child: ChildProcess): Promise<Attached> {
   };
 }
 
-/** Keeps a picture of the window beside the test's other artifacts. */
+/** Saves a screenshot of the window with the other test artifacts. */
 export async function picture(page: Page, name: string): Promise<void> {
   const directory = resolve("artifacts/screens");
   mkdirSync(directory, { recursive: true });
-  // The pointer stands in the middle otherwise and opens whatever it is over.
+  // Moves the pointer away from the centre of the window, where it could open a tooltip.
   await page.mouse.move(2, 2);
   await page.screenshot({ path: `${directory}/${name}.png` });
 }

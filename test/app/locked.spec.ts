@@ -11,10 +11,13 @@ import { launchApp, picture, type Launched } from "./launch";
 
 test.describe.configure({ mode: "serial" });
 
-/** As a host might call itself: markup, terminal control, a right-to-left override, an invisible letter. */
+/**
+ * A hostile host name that contains markup, a terminal escape sequence, a right-to-left override and an invisible
+ * character.
+ */
 const hostile = `<img src=x onerror="document.title='ran'">\u001b[31m\u202Egnp\u200B]8;;x`;
 
-/** What of it must reach no eye and no file as it is. */
+/** The characters of that name that must never be displayed or written to a file unescaped. */
 const raw = ["\u001b", "\u202e", "\u200b"];
 
 let launched: Launched;
@@ -42,7 +45,7 @@ test.afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test("every page has exactly the preferences that lock it", async () => {
+test("every page has exactly the expected security preferences", async () => {
   const found = await launched.app.evaluate(({ webContents }) =>
     webContents.getAllWebContents().map((one) => {
       const all = (one as unknown as { getLastWebPreferences(): Record<string, unknown> }).getLastWebPreferences();
@@ -66,7 +69,7 @@ test("every page has exactly the preferences that lock it", async () => {
   ]);
 });
 
-test("injected content does nothing: scripts, eval, remote pictures, forms, frames, requests", async () => {
+test("injected content has no effect: scripts, eval, remote images, forms, frames and requests", async () => {
   const { page } = launched;
   const found = await page.evaluate(async () => {
     const refused = new Set<string>();
@@ -83,7 +86,7 @@ test("injected content does nothing: scripts, eval, remote pictures, forms, fram
     put(`<iframe src="https://example.org"></iframe><object data="https://example.org"></object>`);
     put(`<form action="https://example.org"><button></button></form><base href="https://example.org/">`);
     document.querySelector("form button")?.dispatchEvent(new MouseEvent("click", { bubbles: true }));
-    // The debugger lifts the ban on eval for what it runs itself, but not for what runs later.
+    // The debugger allows eval in code that it runs directly, but not in code that runs later.
     const evaluated = await new Promise<string>((resolve) =>
       setTimeout(() => {
         try {
@@ -97,7 +100,7 @@ test("injected content does nothing: scripts, eval, remote pictures, forms, fram
       () => "fetched",
       () => "refused",
     );
-    // A form is sent, and refused, when the page comes to it.
+    // The form is submitted and blocked asynchronously, so poll for the result.
     for (let looks = 0; looks < 100 && !refused.has("form-action"); looks += 1)
       await new Promise((resolve) => setTimeout(resolve, 100));
     const bridgeInFrame = [...document.querySelectorAll("iframe")].map((frame) => {
@@ -116,7 +119,7 @@ test("injected content does nothing: scripts, eval, remote pictures, forms, fram
     expect(found.refused).toContain(directive);
 });
 
-test("nothing leads away from the app or out of it", async () => {
+test("the window cannot navigate away from the app or open anything externally", async () => {
   const { app, page } = launched;
   await app.evaluate(({ shell }) => {
     const counted = globalThis as unknown as { openedOutside: number };
@@ -164,7 +167,7 @@ test("nothing leads away from the app or out of it", async () => {
   }
   await page.waitForTimeout(300);
   expect(page.url()).toBe("app://evenkeel/index.html");
-  // The one address that the engine opens without asking is left again.
+  // Chromium opens about:blank without a navigation check, so the app must navigate back from it.
   await page.evaluate(() => setTimeout(() => window.open("about:blank", "_self"), 0));
   await page.waitForURL("about:blank");
   await page.waitForURL("app://evenkeel/index.html");
@@ -177,7 +180,7 @@ test("nothing leads away from the app or out of it", async () => {
   expect(after).toEqual({ windows: 1, opened: 0 });
 });
 
-test("every permission is denied, but to copy text", async () => {
+test("every permission is denied except copying text", async () => {
   const { page } = launched;
   const states = await page.evaluate(async () => {
     const names = [
@@ -208,7 +211,7 @@ test("every permission is denied, but to copy text", async () => {
   expect(new Set(states.tried)).toEqual(new Set(["refused"]));
 });
 
-test("a page that cannot be drawn fails alone, and comes back", async () => {
+test("a rendering error affects only its own page, and the page recovers", async () => {
   const { app, page } = launched;
   const tell = (name: EventName, payload: unknown): Promise<void> =>
     app.evaluate(
@@ -229,7 +232,7 @@ test("a page that cannot be drawn fails alone, and comes back", async () => {
     .first()
     .click();
   await expect(page.getByRole("heading", { level: 1 })).toBeVisible();
-  // No core sends this: a fault of the view, put there on demand.
+  // The core never sends this payload. It is used to trigger a rendering error.
   await page.getByRole("tab", { name: "Recoveries" }).click();
   await tell("run:changed", {
     runId: "x",
@@ -249,7 +252,7 @@ test("a page that cannot be drawn fails alone, and comes back", async () => {
   await expect(page.getByRole("button", { name: "Add a cluster" })).toBeVisible();
 });
 
-test("the app's own addresses lead to its own files only", async () => {
+test("app:// URLs serve only the app's own files", async () => {
   const paths = [
     "../main/index.cjs",
     "..%2fmain%2findex.cjs",
@@ -286,7 +289,7 @@ test("the app's own addresses lead to its own files only", async () => {
   );
 });
 
-test("another window with the same bridge is refused", async () => {
+test("requests from another window with the same preload bridge are refused", async () => {
   const answer = await launched.app.evaluate(async ({ BrowserWindow }, preload) => {
     const other = new BrowserWindow({ show: false, webPreferences: { preload, sandbox: true } });
     await other.loadURL("app://evenkeel/index.html");
@@ -300,10 +303,10 @@ test("another window with the same bridge is refused", async () => {
   expect(answer).toMatchObject({ ok: false, kind: "argument-refused" });
 });
 
-test("the window itself is refused while it is at another address", async () => {
+test("requests from the main window are refused while it shows another URL", async () => {
   const answers = await launched.app.evaluate(async ({ BrowserWindow }) => {
     const contents = BrowserWindow.getAllWindows()[0]!.webContents;
-    // What leads the window back at once would be faster than the question.
+    // Removes the listeners that navigate back immediately, because they would run before the request is sent.
     const leadsBack = contents.listeners("did-navigate");
     contents.removeAllListeners("did-navigate");
     const told: unknown[] = [];
@@ -322,7 +325,7 @@ test("ten thousand malformed requests change nothing", async () => {
   const { page } = launched;
   const before = await standing();
   const answers = await page.evaluate(async (names) => {
-    // A fixed sequence, so that a failure comes again.
+    // A fixed seed makes failures reproducible.
     let seed = 20_261_124;
     const next = (below: number): number => {
       seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0;
@@ -358,7 +361,7 @@ test("ten thousand malformed requests change nothing", async () => {
           const name = names[next(names.length)] ?? "";
           return ask[name]!(made(0)).then(
             ({ ok }) => (ok ? `accepted ${name}` : "refused"),
-            // What cannot be cloned does not even leave the page.
+            // A value that cannot be cloned is rejected before it leaves the page.
             () => "refused",
           );
         }),
@@ -371,7 +374,7 @@ test("ten thousand malformed requests change nothing", async () => {
   expect(await standing()).toEqual(before);
 });
 
-/** All that a request could have changed. */
+/** Returns all state that a request could have changed. */
 async function standing(): Promise<unknown> {
   const seen = await launched.page.evaluate(async () => ({
     fleet: await window.evenkeel.request["fleet:read"](undefined).then((reply) => reply.ok && reply.value.length),
@@ -387,7 +390,7 @@ async function corePid(): Promise<number> {
   );
 }
 
-test("a host's hostile words are shown as words, in the window and in the report", async () => {
+test("hostile text from a host is shown as plain text in the window and in the report", async () => {
   const { app, page } = launched;
   await page
     .getByRole("row", { name: /cluster/ })
@@ -419,7 +422,7 @@ test("a host's hostile words are shown as words, in the window and in the report
   expect(raw.filter((one) => report.includes(one))).toEqual([]);
 });
 
-test("a second start brings the first to the front, runs nothing of what it was given, and ends", async () => {
+test("a second instance focuses the first, runs none of its arguments, and exits", async () => {
   const before = await corePid();
   const marker = join(directory, "ran");
   const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
@@ -441,7 +444,7 @@ test("a second start brings the first to the front, runs nothing of what it was 
   expect(await launched.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().length)).toBe(1);
 });
 
-test("a killed view is drawn anew while the core goes on", async () => {
+test("a killed renderer is reloaded while the core process continues to run", async () => {
   const { app } = launched;
   const before = await corePid();
   const view = await app.evaluate(({ BrowserWindow }) =>

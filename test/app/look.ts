@@ -3,7 +3,7 @@ import type { Preferences } from "../../contract/model/preferences";
 import { accessibilityProblems, faded } from "./accessibility";
 import { picture } from "./launch";
 
-/** The same state in both languages and both colours: a picture of each, and nothing in the way of anyone. */
+/** Takes a screenshot and checks accessibility in both languages and both colour schemes. */
 export async function looked(page: Page, name: string): Promise<void> {
   for (const language of ["zh-CN", "en"] as const) {
     for (const colours of ["dark", "light"] as const) {
@@ -14,7 +14,7 @@ export async function looked(page: Page, name: string): Promise<void> {
   }
 }
 
-/** Sets the language and the colours as the settings do, from wherever the window stands. */
+/** Sets the language and colour scheme as the settings page does, without leaving the current page. */
 export async function prefer(page: Page, wanted: Pick<Preferences, "language" | "colours">): Promise<void> {
   const standard = await page.evaluate(() => window.evenkeel.request["preferences:read"](undefined));
   if (!standard.ok) throw new Error(standard.sentence.code);

@@ -11,7 +11,7 @@ import { oneWorld } from "./world";
 
 const world = oneWorld();
 
-test("the window is locked: no node, no other origin, no new window, no permission", async () => {
+test("the window is locked down: no Node.js access, other origins, new windows or permissions", async () => {
   const { app, page } = world();
   expect(page.url()).toBe("app://evenkeel/index.html");
   const found = await page.evaluate(async () => ({
@@ -37,13 +37,13 @@ test("a cluster is added from one host", async () => {
   await picture(page, "2-found");
   await page.getByRole("button", { name: "Keep", exact: true }).click();
   await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
-  // Not by an empty list of findings: a busy test machine is itself worth one.
+  // Does not wait for an empty list of findings, because a busy test machine can cause a finding.
   await expect(page.getByRole("button", { name: "primary", exact: true })).toBeVisible();
   await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2);
   await picture(page, "3-healthy");
 });
 
-test("balance and consistency show every member's word", async () => {
+test("the balance and consistency tabs show the values that each member reports", async () => {
   const { page } = world();
   await page.getByRole("tab", { name: "Balance" }).click();
   await expect(page.getByRole("button", { name: "Connections", pressed: true })).toBeVisible();
@@ -78,7 +78,7 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
   expect(await accessibilityProblems(page)).toEqual([]);
   await runRecoveryInUi(page, "Fail over to keel-2", () => picture(page, "7-plan"));
   await expect.poll(async () => (await lab.primary())?.name).toBe("keel-2");
-  // The receipt's next step acknowledges the failover, so nothing refuses it.
+  // The next step offered in the run summary acknowledges the failover, so the step is not blocked.
   await page.getByRole("button", { name: "Bring keel-1 back as a standby…" }).click();
   await expect(page.getByText("Checked before it starts")).toBeVisible();
   await page.getByLabel("Confirmation").pressSequentially("demo");
@@ -105,7 +105,7 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
   await page.getByRole("tab", { name: "Servers" }).click();
 });
 
-test("before a host is stopped it says what would follow, and what hands its role over", async () => {
+test("shows the impact of stopping a host and the action that hands over its role", async () => {
   const { page } = world();
   await page.getByRole("button", { name: "What would follow if keel-2 stops" }).click();
   await expect(page.getByRole("heading", { name: "If keel-2 stops now" })).toBeVisible();
@@ -117,7 +117,7 @@ test("before a host is stopped it says what would follow, and what hands its rol
   await expect(page.getByRole("tab", { name: "Health" })).toBeVisible();
 });
 
-test("a past moment shows what was known then, and nothing to act on", async () => {
+test("a historical view shows the state at that time and offers no actions", async () => {
   const { page } = world();
   await page.getByRole("tab", { name: "Health" }).click();
   await allEvents(page);
@@ -138,7 +138,7 @@ test("a past moment shows what was known then, and nothing to act on", async () 
   await expect(page.getByRole("tab", { name: "Health" })).toBeVisible();
 });
 
-test("an event of the timeline leads to its lines in the logs", async () => {
+test("a timeline event links to its log lines", async () => {
   const { page } = world();
   await allEvents(page);
   await page.getByRole("button", { name: "Log at this time: No server accepts writes. Gone: keel-1." }).click();
@@ -147,14 +147,14 @@ test("an event of the timeline leads to its lines in the logs", async () => {
   await page.getByRole("button", { name: "Back to now" }).click();
 });
 
-/** Only the newest are shown at first, and a busy machine has many. */
+/** Expands the event list. Only the newest events are shown at first, and a busy machine produces many. */
 async function allEvents(page: Page): Promise<void> {
   await expect(page.getByRole("list", { name: "What happened" })).toBeVisible();
   const more = page.getByRole("button", { name: /^\d+ more$/ });
   if (await more.isVisible()) await more.click();
 }
 
-test("the report tells the story, on a page and on paper", async () => {
+test("the report includes the timeline, in HTML and in PDF", async () => {
   const { app, page, directory } = world();
   const written = async (format: "html" | "pdf"): Promise<string> => {
     const path = join(directory, `demo.${format}`);
@@ -179,7 +179,7 @@ test("the report tells the story, on a page and on paper", async () => {
   expect(await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().length)).toBe(1);
 });
 
-test("the app's own program writes the report from a command, without a display", async () => {
+test("the app executable writes a report from the command line without a display", async () => {
   const { directory, lab } = world();
   const path = join(directory, "cron.pdf");
   const command = ["report", "demo", "--since", "7d", "--format", "pdf", "--out", path, "--data", directory];
@@ -193,13 +193,13 @@ test("the app's own program writes the report from a command, without a display"
   expect([2, 3, 4]).toContain(pagesOf(readFileSync(path, "latin1")));
 });
 
-/** As the file itself counts them. */
+/** Returns the page count recorded in the PDF. */
 function pagesOf(pdf: string): number {
   expect(pdf).toMatch(/^%PDF-/);
   return [...pdf.matchAll(/\/Type \/Page\b/g)].length;
 }
 
-test("settings change the language and the colours at once", async () => {
+test("language and colour scheme settings apply immediately", async () => {
   const { page } = world();
   await page.getByRole("navigation").getByRole("button", { name: "Settings" }).click();
   await page.getByText("Dark", { exact: true }).click();
@@ -211,7 +211,7 @@ test("settings change the language and the colours at once", async () => {
   expect(await accessibilityProblems(page)).toEqual([]);
 });
 
-test("a core that is killed takes nothing of the window with it and comes back", async () => {
+test("a killed core process restarts without affecting the window", async () => {
   const { app, page } = world();
   const pid = await app.evaluate(
     ({ app: shell }) => shell.getAppMetrics().find(({ name }) => name === "Evenkeel core")?.pid ?? -1,

@@ -3,7 +3,7 @@ import { addDemo, oneWorld } from "./world";
 
 const world = oneWorld();
 
-test("a core that dies in the middle of a switchover leaves no cluster without a primary: the next one starts the old one again", async () => {
+test("if the core dies during a switchover, the restarted core starts the old primary again", async () => {
   const { app, page, lab } = world();
   await addDemo(page);
   await page.getByRole("tab", { name: "Recoveries" }).click();
@@ -17,7 +17,7 @@ test("a core that dies in the middle of a switchover leaves no cluster without a
   );
   await expect.poll(() => lab.isRunning("keel-1"), { intervals: [20], timeout: 60_000 }).toBe(false);
   process.kill(pid, "SIGKILL");
-  // A server that is on its way up or down refuses the question.
+  // A server that is starting or stopping rejects the query, so retry.
   await expect(async () => expect((await lab.primary())?.name).toBe("keel-1")).toPass({ timeout: 90_000 });
   await expect(
     page.getByText("so the steps that led up to it were taken back", { exact: false }).first(),

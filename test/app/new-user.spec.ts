@@ -1,4 +1,4 @@
-// A first-time user's whole job in the real window, on PostgreSQL installed the usual ways.
+// Runs a first-time user's complete workflow in the real window, against the common ways of installing PostgreSQL.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -8,7 +8,7 @@ import { currentFormatVersion } from "../../main/files/format-version";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 
 for (const command of [[], ["list"]])
-  test(`the app's program, started with [${command.join()}], names newer data and leaves it byte-identical`, async () => {
+  test(`the app, started with [${command.join()}], reports data from a newer version and leaves it byte-identical`, async () => {
     const data = mkdtempSync(join(tmpdir(), "evenkeel-newer-"));
     const inventory = JSON.stringify({ format: currentFormatVersion + 1, clusters: [] });
     writeFileSync(join(data, "inventory.json"), inventory);

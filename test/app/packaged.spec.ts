@@ -21,7 +21,7 @@ import { readBuilderConfig, readElectronFuses, packageForTest } from "../../tool
 
 test.describe.configure({ mode: "serial" });
 
-/** An account that owns nothing; the installed app must run as it, with Chromium's sandbox. */
+/** An unprivileged account. The installed app must run under this account with Chromium's sandbox enabled. */
 const nobody = { uid: 65_534, gid: 65_534 };
 const opt = "/opt/Evenkeel";
 const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { version: string };
@@ -45,7 +45,10 @@ test.afterAll(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** Installing a package takes root and Debian, and must not replace one that a person installed. */
+/**
+ * Returns the reason to skip these tests, or null. Installing requires root and Debian, and must not replace a user's
+ * own installation.
+ */
 function whyNot(): string | null {
   if (process.getuid?.() !== 0) return "only root may install a package";
   if (!existsSync("/usr/bin/apt-get")) return "this is no Debian";
@@ -62,7 +65,7 @@ test("the .deb is built and installed", async () => {
   );
 });
 
-test("what is installed is what the project says: files, launcher, menu entry, fuses", async () => {
+test("the installation has the expected files, launcher, menu entry and Electron fuses", async () => {
   const files = listPackage(`${opt}/resources/app.asar`, { isPack: false });
   const top = new Set(
     files.map((name) =>
@@ -87,7 +90,7 @@ test("what is installed is what the project says: files, launcher, menu entry, f
   expect(files).toContain("/out/main/core-process.cjs");
   expect(existsSync(`${opt}/resources/default_app.asar`)).toBe(false);
   expect(existsSync(`${opt}/resources/evenkeel-watch.service`)).toBe(true);
-  // No feed to update from, so nothing can be made to come from one.
+  // There is no update feed, so no code can be delivered through one.
   expect(existsSync(`${opt}/resources/app-update.yml`)).toBe(false);
 
   expect(execFileSync("readlink", ["-f", "/usr/bin/evenkeel"], { encoding: "utf8" }).trim()).toBe(`${opt}/evenkeel`);
@@ -123,7 +126,7 @@ test("the installed app opens on its fleet page, sandboxed and as an ordinary ac
   }
 });
 
-test("its native module loads from beside the archive and keeps the history", async () => {
+test("the native module loads from outside the archive and stores the history", async () => {
   const installed = await startInstalled([], {}, keepSilentCluster);
   try {
     const row = installed.page.getByRole("row", { name: /silent/ });
@@ -145,7 +148,7 @@ test("its native module loads from beside the archive and keeps the history", as
   }
 });
 
-test("a command is carried out without a display, and writes a PDF", () => {
+test("a CLI command runs without a display and writes a PDF", () => {
   const home = mkdtempSync(join(directory, "home-"));
   chownSync(home, nobody.uid, nobody.gid);
   keepSilentCluster(home);
@@ -172,7 +175,7 @@ test("hostile arguments and environment start nothing but the app", async () => 
     await expect(installed.page.getByRole("button", { name: "Add a cluster" })).toBeVisible();
     expect(existsSync(marker)).toBe(false);
     expect(installed.said()).not.toContain("Debugger listening");
-    // The tests' own directory is not for an installed app.
+    // The installed app must ignore the data directory override that tests use.
     expect(existsSync(join(directory, "preferences.json"))).toBe(false);
     expect(existsSync(join(directory, "journal.log"))).toBe(false);
   } finally {
@@ -180,14 +183,14 @@ test("hostile arguments and environment start nothing but the app", async () => 
   }
 });
 
-test("it is removed without a trace", () => {
+test("purging the package leaves no files behind", () => {
   execFileSync("apt-get", ["purge", ...apt, "evenkeel"], options);
   installedHere = false;
   for (const path of [opt, "/usr/bin/evenkeel", "/usr/share/applications/evenkeel.desktop"])
     expect(existsSync(path)).toBe(false);
 });
 
-/** A cluster whose one host refuses. */
+/** Saves a cluster whose only host refuses connections. */
 function keepSilentCluster(home: string): void {
   const inventory = join(home, ".config/Evenkeel/inventory.json");
   mkdirSync(dirname(inventory), { recursive: true });
@@ -210,7 +213,10 @@ function keepSilentCluster(home: string): void {
   execFileSync("chown", ["-R", `${nobody.uid}:${nobody.gid}`, join(home, ".config")]);
 }
 
-/** Starts /usr/bin/evenkeel as nobody on a home of its own and connects to its window from outside, as the fuses leave no other way. */
+/**
+ * Starts /usr/bin/evenkeel as the user `nobody` with its own home directory. Attaches through the debugging port,
+ * because the Electron fuses allow no other way.
+ */
 function startInstalled(
   args: readonly string[],
   environment: NodeJS.ProcessEnv = {},
@@ -234,19 +240,19 @@ function startInstalled(
   return attachTo(child);
 }
 
-/** Whether every window's process runs under a seccomp filter, by the kernel's word. */
+/** Returns whether the kernel reports a seccomp filter for every renderer process. */
 function isWindowSandboxed(): boolean {
   const windows = appProcesses().filter((pid) => textOf(pid, "cmdline").includes("--type=renderer"));
   return windows.length > 0 && windows.every((pid) => /^Seccomp:\t2$/m.test(textOf(pid, "status")));
 }
 
-/** Every process of the installed program, whichever thread of it started them. */
+/** Lists all processes of the installed app, regardless of which thread started them. */
 function appProcesses(): readonly string[] {
   return readdirSync("/proc").filter((name) => {
     try {
       return /^\d+$/.test(name) && readlinkSync(`/proc/${name}/exe`) === `${opt}/evenkeel`;
     } catch {
-      // A process that ended meanwhile, or one of the kernel's own.
+      // The process has exited in the meantime or is a kernel process.
       return false;
     }
   });

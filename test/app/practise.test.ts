@@ -11,7 +11,7 @@ const patient = { timeout: 120_000 };
 
 beforeAll(ensureDisplay);
 
-test("a failover is practised on a cluster whose primary was killed for it", () =>
+test("a failover can be practised on a cluster whose primary was killed for the exercise", () =>
   withPractice({ action: "postgresql/failover", hostCount: 4 }, async (page) => {
     await page.getByLabel("Confirmation").pressSequentially("practice");
     await page.getByRole("button", { name: /^Fail over to p\d$/ }).click();

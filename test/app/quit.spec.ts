@@ -12,7 +12,7 @@ test.beforeEach(() => {
 });
 test.afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-test("an app that is quit leaves no lock behind, and the next one has the journal", async () => {
+test("quitting the app removes the journal lock, so the next instance can use the journal", async () => {
   const lock = join(directory, "journal.lock");
   for (let start = 0; start < 2; start += 1) {
     const { app, page } = await launchApp(directory, join(directory, "ssh_config"));
@@ -23,7 +23,7 @@ test("an app that is quit leaves no lock behind, and the next one has the journa
   }
 });
 
-test("settings that were damaged are told of until a person has seen it, and are read only until they say otherwise", async () => {
+test("corrupt settings are reported until acknowledged, and the app stays read-only until the user changes that", async () => {
   writeFileSync(join(directory, "preferences.json"), "{");
   const first = await launchApp(directory, join(directory, "ssh_config"));
   await expect(first.page.getByText("Evenkeel only reads until you say otherwise")).toBeVisible();
@@ -39,8 +39,8 @@ test("settings that were damaged are told of until a person has seen it, and are
   await second.app.close();
 });
 
-test("a core that cannot start says why, and starts once it can", async () => {
-  // A folder where a file should be.
+test("a core that cannot start reports the reason, and starts once the cause is fixed", async () => {
+  // Creates a directory where the inventory file should be.
   const inTheWay = join(directory, "inventory.json", "x");
   mkdirSync(inTheWay, { recursive: true });
   const { app, page } = await launchApp(directory, join(directory, "ssh_config"));

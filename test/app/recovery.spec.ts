@@ -10,7 +10,7 @@ import { addDemo, oneWorld } from "./world";
 const patient = { timeout: 90_000 };
 const world = oneWorld();
 
-test("a plan says what is sent where, and neither Enter nor paste confirms it", async () => {
+test("a plan shows each command and its host, and neither Enter nor pasting confirms it", async () => {
   const { page } = world();
   await addDemo(page);
   await page.getByRole("tab", { name: "Recoveries" }).click();
@@ -43,11 +43,12 @@ test("a plan says what is sent where, and neither Enter nor paste confirms it", 
   expect(await accessibilityProblems(page)).toEqual([]);
 });
 
-test("a run is stopped after the step under way, and says where it stands", async () => {
+test("a run stops after the current step and reports its state", async () => {
   const { page, lab } = world();
   const letGo = await holdStop(lab);
   await page.getByRole("button", { name: "Switch over to keel-2" }).click();
-  // Before the second step was sent there is nothing to undo: the first writes a checkpoint.
+  // Waits until the second step is sent. The first step only writes a checkpoint, so there is nothing to undo before
+  // then.
   await expect(page.locator(".run-step").nth(1).getByText("sent", { exact: true })).toBeVisible(patient);
   await page.getByRole("button", { name: "Stop", exact: true }).click();
   letGo();
@@ -57,7 +58,7 @@ test("a run is stopped after the step under way, and says where it stands", asyn
   expect(await accessibilityProblems(page)).toEqual([]);
 });
 
-test("the undo is planned, read and run by the keyboard alone", async () => {
+test("an undo can be planned, reviewed and run using only the keyboard", async () => {
   const { page } = world();
   await tabTo(page, page.getByRole("button", { name: "Plan the undo…" }));
   await page.keyboard.press("Enter");
@@ -65,13 +66,13 @@ test("the undo is planned, read and run by the keyboard alone", async () => {
   await page.keyboard.type("demo");
   await picture(page, "22-undo-plan");
   await tabTo(page, page.getByRole("button", { name: "Undo it" }));
-  // Enter, which a hand presses by itself, never runs a plan.
+  // Enter never runs a plan, because users press it out of habit.
   await page.keyboard.press("Space");
   await expect(page.getByText("undone", { exact: true }).first()).toBeVisible(patient);
   await expect.poll(async () => (await world().lab.primary())?.name).toBe("keel-1");
 });
 
-test("the runs can be read in the dark", async () => {
+test("the list of runs is readable in the dark colour scheme", async () => {
   const { page } = world();
   await page.getByRole("navigation").getByRole("button", { name: "Settings" }).click();
   await page.getByText("Dark", { exact: true }).click();
@@ -81,10 +82,10 @@ test("the runs can be read in the dark", async () => {
   expect(await accessibilityProblems(page)).toEqual([]);
 });
 
-/** A backend that stands still: its server, told to stop, waits for it. Gives what lets it go on. */
+/** Freezes a backend process so that stopping its server blocks. Returns a function that resumes the backend. */
 async function holdStop(lab: EmbeddedCluster): Promise<() => void> {
   const node = lab.nodes.find(({ name }) => name === "keel-1");
-  // The stop ends it.
+  // Stopping the server terminates this query.
   void lab.psql("keel-1", "SELECT pg_sleep(600)").catch(() => undefined);
   let own = 0;
   await expect(async () => {

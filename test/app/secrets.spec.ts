@@ -73,7 +73,7 @@ async function openSettings(page: Page): Promise<void> {
   await expect(page.getByRole("heading", { name: "Kept passwords" })).toBeVisible();
 }
 
-// A question above another dialog: each brings a header of its own.
+// These axe rules fail when a prompt opens above another dialog, because each dialog has its own header.
 const stacked = ["landmark-no-duplicate-banner", "landmark-unique"];
 
 async function inTheDark(page: Page, name: string): Promise<void> {
@@ -83,7 +83,7 @@ async function inTheDark(page: Page, name: string): Promise<void> {
   await page.emulateMedia({ colorScheme: null });
 }
 
-/** Everything below a directory, and what a program said, in one text. */
+/** Returns the contents of all files under a directory as one string. */
 function textBelow(path: string): string {
   return readdirSync(path, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -98,9 +98,9 @@ function expectNoSecretIn(text: string): void {
     expect(text.includes(form)).toBe(false);
 }
 
-test("where the desktop's key storage protects nothing, nothing is kept and the reason is said", async () => {
+test("no secret is saved if the system's key storage is insecure, and the reason is shown", async () => {
   const userData = join(directory, "without");
-  // Playwright starts Electron with the storage whose key is public.
+  // Playwright starts Electron with the basic key storage, whose key is public.
   const { app, page } = await launchApp(userData, sshConfig);
   try {
     await askFor(page);
@@ -117,7 +117,7 @@ test("where the desktop's key storage protects nothing, nothing is kept and the 
     await openSettings(page);
     await expect(page.getByText("Nothing is kept.")).toBeVisible();
     await expect(page.getByText("Nothing can be kept here")).toBeVisible();
-    // Whatever a view sends, the core keeps nothing.
+    // The core must not save a secret, regardless of what the renderer requests.
     const refused = await page.evaluate(() =>
       (
         window as never as { evenkeel: { request: Record<string, (taken: unknown) => Promise<unknown>> } }
@@ -131,7 +131,7 @@ test("where the desktop's key storage protects nothing, nothing is kept and the 
   }
 });
 
-/** Starts the app as a desktop would, on a keyring: what Playwright starts itself is told to use none. */
+/** Starts the app directly with a keyring, because Playwright disables the keyring in apps that it launches. */
 async function startOn(keyring: Keyring, userData: string): Promise<Attached> {
   const asRoot = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
   const child = spawn(electronProgram(), ["--remote-debugging-port=0", ...asRoot, "."], {
@@ -143,7 +143,7 @@ async function startOn(keyring: Keyring, userData: string): Promise<Attached> {
   return attached;
 }
 
-test.describe("on a desktop with a keyring", () => {
+test.describe("on a computer with a keyring", () => {
   const why = checkKeyringRequirements();
   test.skip(why !== null && process.env["CI"] !== "true", why ?? "");
   let keyring: Keyring;
@@ -161,7 +161,7 @@ test.describe("on a desktop with a keyring", () => {
   });
   test.afterAll(() => keyring.stop());
 
-  test("a passphrase the person chose to keep is not kept when it is wrong", async () => {
+  test("a wrong passphrase is not saved, even if the user chose to save it", async () => {
     started = await startOn(keyring, userData);
     const { page } = started;
     await askFor(page);
@@ -178,7 +178,7 @@ test.describe("on a desktop with a keyring", () => {
     await expect(page.getByText("Nothing is kept.")).toBeVisible();
   });
 
-  test("a passphrase the person chose to keep is kept, sealed, and named under Settings", async () => {
+  test("a passphrase that the user chose to save is stored encrypted and listed under Settings", async () => {
     started = await startOn(keyring, userData);
     const { page } = started;
     await askFor(page);
@@ -200,7 +200,7 @@ test.describe("on a desktop with a keyring", () => {
     await inTheDark(page, "secrets-settings-dark");
   });
 
-  test("the next start asks nothing", async () => {
+  test("the next start does not prompt for the passphrase", async () => {
     started = await startOn(keyring, userData);
     const before = logins();
     await askFor(started.page);
@@ -208,7 +208,7 @@ test.describe("on a desktop with a keyring", () => {
     await expect(question(started.page)).toHaveCount(0);
   });
 
-  test("on another desktop it is told that it cannot be opened, asked for, and nothing is lost", async () => {
+  test("with another keyring, the app reports that it cannot decrypt the passphrase, prompts for it and loses nothing", async () => {
     const other = await startKeyring(join(directory, "other desktop"));
     const file = readFileSync(join(userData, "secrets.json"), "utf8");
     try {
@@ -230,7 +230,7 @@ test.describe("on a desktop with a keyring", () => {
     }
   });
 
-  test("one that turns out wrong is asked for and forgotten", async () => {
+  test("a saved passphrase that is no longer valid is deleted and prompted for", async () => {
     execFileSync("ssh-keygen", ["-q", "-p", "-f", key, "-P", passphrase, "-N", `${passphrase} anew`]);
     started = await startOn(keyring, userData);
     const { page } = started;
@@ -244,7 +244,7 @@ test.describe("on a desktop with a keyring", () => {
     await expect(page.getByText("Nothing is kept.")).toBeVisible();
   });
 
-  test("what is kept is forgotten under Settings, and asked for at the next start", async () => {
+  test("a saved passphrase can be deleted under Settings and is prompted for at the next start", async () => {
     started = await startOn(keyring, userData);
     const { page } = started;
     await askFor(page);

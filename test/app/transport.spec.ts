@@ -12,7 +12,7 @@ const kept = (): Cluster | undefined =>
   (JSON.parse(readFileSync(join(world().directory, "inventory.json"), "utf8")) as Cluster[])[0];
 const transportsKept = (): readonly unknown[] | undefined => kept()?.nodes.map(({ login }) => login.transport);
 
-test("a cluster is added over the transport chosen by hand, which is kept with each of its hosts", async () => {
+test("a cluster is added over a manually chosen transport, which is saved for each of its hosts", async () => {
   const { page } = world();
   await page.getByRole("button", { name: "Add a cluster" }).click();
   await expect(page.getByLabel("Reached by")).toHaveValue("auto");
@@ -29,7 +29,7 @@ test("a cluster is added over the transport chosen by hand, which is kept with e
   expect(transportsKept()).toEqual(["system", "system", "system"]);
 });
 
-test("the hosts of a cluster say which client reaches them and why", async () => {
+test("each host shows which SSH client connects to it and why", async () => {
   const { page } = world();
   await openDemo(page);
   await page.getByRole("tab", { name: "Servers" }).click();
@@ -38,7 +38,7 @@ test("the hosts of a cluster say which client reaches them and why", async () =>
   await looked(page, "13-transport-hosts");
 });
 
-test("how a kept host is reached is changed beside it, by the keyboard alone", async () => {
+test("a saved host's login settings can be changed in place using only the keyboard", async () => {
   const { page } = world();
   await page.getByRole("button", { name: "Change login of keel-2" }).focus();
   await page.keyboard.press("Enter");
@@ -57,12 +57,12 @@ test("how a kept host is reached is changed beside it, by the keyboard alone", a
   await expect(page.getByRole("dialog")).toHaveCount(0);
   await expect(page.getByText("Reached by the built-in client, chosen by hand")).toHaveCount(1);
   await expect(page.getByText("Reached by the system's ssh, chosen by hand")).toHaveCount(2);
-  // Where it was opened from, so that the next host is one step away.
+  // The focus returns to the button that opened the dialog, so the next host is one step away.
   await expect(page.getByRole("button", { name: "Change login of keel-2" })).toBeFocused();
   expect(transportsKept()).toEqual(["system", "built-in", "system"]);
 });
 
-test("what is changed for every host of a cluster leaves the rest of each as it is", async () => {
+test("changing one login setting for all hosts preserves each host's other settings", async () => {
   const { page } = world();
   await page.getByRole("button", { name: "Change login of keel-1" }).click();
   await page.getByLabel("User (optional)").fill("nobody-here");
@@ -75,7 +75,7 @@ test("what is changed for every host of a cluster leaves the rest of each as it 
   await page.getByRole("button", { name: "Save and reconnect" }).click();
   await expect(page.getByRole("dialog")).toHaveCount(0);
   await expect(page.getByText("Reached by the built-in client", { exact: true })).toHaveCount(2);
-  // Nobody of that name may log in, so how it is reached is what is configured, and said to be.
+  // This user cannot log in, so the page shows the configured transport and labels it as configured.
   const asConfigured = "No connection is open; as configured, when last tried: Reached by the built-in client";
   await expect(page.getByText(asConfigured, { exact: true })).toHaveCount(1);
   expect(transportsKept()).toEqual([undefined, undefined, undefined]);

@@ -20,7 +20,7 @@ test.beforeEach(() => {
 });
 test.afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Starts the app, moves its window when told where, and gives where it stood before. */
+/** Starts the app, moves its window if `moveTo` is given, and returns the window's initial bounds. */
 async function placeOf(moveTo?: Bounds): Promise<Bounds> {
   const { app, page } = await launchApp(directory, join(directory, "ssh_config"));
   await expect(page.getByRole("button", { name: "Add a cluster" })).toBeVisible();
@@ -48,7 +48,7 @@ for (const [what, damage] of [
   ["beyond every screen", () => writeFileSync(kept, '{"place": {"x":90000,"y":0,"width":1440,"height":900}}')],
   ["a directory", () => mkdirSync(kept)],
 ] as const)
-  test(`a kept place that is ${what} stops nothing`, async () => {
+  test(`the app still starts if the saved window position is ${what}`, async () => {
     const standard = await placeOf();
     rmSync(kept);
     damage();

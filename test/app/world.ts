@@ -5,14 +5,17 @@ import { expect, test, type Page } from "@playwright/test";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../../tools/lab/embedded/embedded-cluster";
 import { launchApp, type Launched } from "./launch";
 
-/** A real cluster, and the app that is started on it with an empty directory of its own. */
+/** A real cluster, and an app instance that was started with its own empty data directory. */
 export interface World extends Launched {
   readonly lab: EmbeddedCluster;
-  /** The app's. */
+  /** The app's data directory. */
   readonly directory: string;
 }
 
-/** One world for all tests of a file, which tell one story in their order; read it inside a test. */
+/**
+ * Sets up one fixture that all tests of a file share, and runs those tests in order. Call the returned getter inside a
+ * test.
+ */
 export function oneWorld(): () => World {
   test.describe.configure({ mode: "serial" });
   let world: World | null = null;
@@ -33,7 +36,7 @@ export function oneWorld(): () => World {
   };
 }
 
-/** From an empty fleet to the page of the cluster behind keel-1, kept as "demo". */
+/** Starting from an empty fleet, discovers the cluster from keel-1, saves it as "demo" and opens its page. */
 export async function addDemo(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Add a cluster" }).click();
   await page.getByLabel("One host of the cluster").fill("keel-1");

@@ -5,17 +5,17 @@ import type { Console } from "../../tools/lab/console";
 interface SharedCluster {
   /** Starts the lab and opens the console on it. */
   readonly start: () => Promise<{ readonly lab: Lab; readonly console: Console }>;
-  /** Takes back what a scenario did and waits until the cluster is well; rejects where it is not. */
+  /** Reverts a scenario's changes and waits until the cluster is healthy. Rejects if it does not recover. */
   readonly heal: () => Promise<unknown>;
 }
 
-/** The first time, a layer is fetched and laid out. */
+/** The first start has to download and unpack an image layer. */
 const startWithinMs = 900_000;
 const mostNewClusters = 2;
 
 /**
- * Has the scenarios of a suite share one cluster. One that leaves it ill fails, and the next gets a new cluster: else each after it would wait
- * to its deadline, twice, for what cannot come.
+ * Makes the scenarios of a suite share one cluster. A scenario that leaves the cluster unhealthy fails, and the next
+ * one gets a new cluster. Otherwise every later scenario would time out twice.
  */
 export function shareCluster({ start, heal }: SharedCluster): void {
   let now: Awaited<ReturnType<SharedCluster["start"]>> | null = null;

@@ -8,14 +8,14 @@ import { ownCluster } from "./own-cluster";
 
 const why = checkLabRequirements("kafka", "cassandra");
 
-/** Servers of which it was only waited for that they run. */
+/** Returns the servers whose steps waited only for the process to be running. */
 const notWaitedFor = ({ steps }: RunRecord): readonly string[] =>
   steps
     .filter(({ step }) => step.postconditions.some(({ code }) => code.endsWith("holds.runs")))
     .map(({ step }) => step.node);
 
-describe.skipIf(why !== null)(`Rack by rack on the lab ${why ?? ""}`, { timeout: 600_000 }, () => {
-  it("live: kafka / rolling-restart-by-rack: is refused while a partition needs one of two brokers of a rack; else they come back side by side", async () => {
+describe.skipIf(why !== null)(`Rack-by-rack restarts on the lab ${why ?? ""}`, { timeout: 600_000 }, () => {
+  it("live: kafka / rolling-restart-by-rack: is refused while a partition needs one of a rack's two brokers; otherwise both start in parallel", async () => {
     const { lab, console, untilOffered } = await ownCluster("kafka");
     const action = "kafka/rolling-restart-by-rack";
     await lab.run("k3", "sed -i s/rack-3/rack-2/ /opt/kafka/config/server.properties; systemctl restart kafka");
@@ -30,7 +30,7 @@ describe.skipIf(why !== null)(`Rack by rack on the lab ${why ?? ""}`, { timeout:
     expect([outcome(run), notWaitedFor(run)]).toEqual(["done", ["k2"]]);
   });
 
-  it("live: cassandra / rolling-restart-by-rack: two of three nodes in one rack start side by side for ONE, and not for QUORUM", async () => {
+  it("live: cassandra / rolling-restart-by-rack: two of three nodes in one rack start in parallel for ONE, but not for QUORUM", async () => {
     const { lab, console, untilOffered } = await ownCluster("cassandra", { password: "cassandra" });
     const action = "cassandra/rolling-restart-by-rack";
     await queryCassandra(

@@ -8,7 +8,7 @@ import { recordCaseOf } from "./record-case";
 
 const why = checkLabRequirements("cassandra-4");
 
-// In short; cassandra.test.ts says how all of its scenarios are done to this version.
+// A short subset of the scenarios. cassandra.test.ts explains how to run all of them against this version.
 describe.skipIf(why !== null)(`Cassandra 4.1 on the lab ${why ?? ""}`, () => {
   let lab: Lab;
   let console: Console;
@@ -26,7 +26,7 @@ describe.skipIf(why !== null)(`Cassandra 4.1 on the lab ${why ?? ""}`, () => {
 
   const recordCase = recordCaseOf(cassandra, "4.1.10", () => ({ lab, console }));
 
-  it("live: cassandra / A: finds all nodes of 4.1 from one host", async () => {
+  it("live: cassandra / A: discovers all 4.1 nodes from one host", async () => {
     await ring.change(
       "CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}",
       "CREATE TABLE shop.orders (id int PRIMARY KEY, what text)",
@@ -39,14 +39,14 @@ describe.skipIf(why !== null)(`Cassandra 4.1 on the lab ${why ?? ""}`, () => {
     await console.keep(cluster!, "cassandra-4");
   });
 
-  it("live: cassandra / B: a healthy ring of 4.1 has nothing to say", async () => {
+  it("live: cassandra / B: a healthy 4.1 ring has no findings", async () => {
     const seen = await ring.untilWell();
     expect([own(seen), seen.unknowns]).toEqual([[], 0]);
     await console.until((now) => figureIn(now, "cf1", "heap") !== null);
     await recordCase("healthy-4", "Nothing; looked at twice.");
   });
 
-  it("live: cassandra / clean-up: after copies became fewer each node frees what is no longer its own", async () => {
+  it("live: cassandra / clean-up: after the replication factor is reduced, each node deletes the data that it no longer owns", async () => {
     await ring.setCopies(2, "shop");
     await ring.untilWell();
     expect(outcome(await console.recover("cassandra/clean-up", "all"))).toBe("done");
@@ -54,8 +54,8 @@ describe.skipIf(why !== null)(`Cassandra 4.1 on the lab ${why ?? ""}`, () => {
     expect(log).toMatch(/(?:Finished Cleanup|No sstables to CLEANUP) for shop\.orders/);
   }, 600_000);
 
-  // The last one: nothing has to be started again.
-  it("live: cassandra / node-killed: a dead node of 4.1 is named, as by nodetool status", async () => {
+  // This scenario runs last, so the node does not have to be restarted.
+  it("live: cassandra / node-killed: a dead 4.1 node is reported, matching nodetool status", async () => {
     await ring.under();
     await ring.setCopies(3, "shop");
     await ring.kill("cf3");

@@ -8,10 +8,15 @@ import type { Lab } from "../../tools/lab/start-lab";
 import { mendAll, verdict, type Console } from "../../tools/lab/console";
 
 export const configuration = "/opt/cassandra/conf/cassandra.yaml";
-/** A node reads its logs and joins before it serves, and a JVM on a busy machine takes its time. */
+/**
+ * A node replays its commit log and joins the ring before it serves clients, and a JVM starts slowly on a busy machine.
+ */
 export const backWithinMs = 300_000;
 
-/** What is said of Cassandra: a busy machine is itself worth a finding, and makes messages late and pauses long. */
+/**
+ * Lists the Cassandra findings. Ignores host findings, dropped messages and long pauses, which a busy test machine can
+ * cause.
+ */
 export const own = (seen: Assessment): readonly string[] =>
   verdict(seen).filter((one) => one.includes(" cassandra/") && !/\/(?:MessagesDropped|PausesLong)$/.test(one));
 export const isWell = (seen: Assessment): boolean => own(seen).length === 0;
@@ -27,7 +32,7 @@ export function figureIn({ members }: Assessment, member: string, name: string):
   return found === undefined ? null : getMetricNumber(found.figure);
 }
 
-/** Each row with its subject first; null for what is not known. */
+/** Returns the rows of a consistency table, each starting with its subject. Unknown cells are null. */
 export function rowsIn({ consistency }: Assessment, table: string): readonly (readonly unknown[])[] {
   const rows = consistency.tables.find(({ name }) => name === `cassandra/table.${table}`)?.rows ?? [];
   return rows.map(({ subject, cells }) => [subject, ...cells.map((one) => (one.state === "known" ? one.value : null))]);
@@ -35,10 +40,13 @@ export function rowsIn({ consistency }: Assessment, table: string): readonly (re
 
 type Fault = () => Promise<unknown>;
 
-/** A ring of the lab. The start of a node is what costs most, so scenarios that follow each other share their faults. */
+/**
+ * A Cassandra ring in the lab. Starting a node is the slowest operation, so consecutive scenarios share their injected
+ * faults.
+ */
 export class LiveRing {
   readonly mend: (() => Promise<unknown>)[] = [];
-  /** Null where nobody knows what the ring is like. */
+  /** The currently injected faults, or null if the ring's state is unknown. */
   private faults: readonly Fault[] | null = null;
 
   constructor(
@@ -47,7 +55,10 @@ export class LiveRing {
     private readonly first: string,
   ) {}
 
-  /** Has the ring under these faults and no others. It goes on from what the scenario before has left, or mends the ring first. */
+  /**
+   * Ensures that exactly these faults are injected. Continues from the previous scenario's state if possible, and
+   * otherwise restores the ring first.
+   */
   async under(...wanted: readonly Fault[]): Promise<void> {
     const left = this.faults?.every((fault, at) => fault === wanted[at]) === true ? this.faults : null;
     this.faults = null;
@@ -58,24 +69,24 @@ export class LiveRing {
     for (const fault of wanted.slice(left?.length ?? 0)) await fault();
   }
 
-  /** The last word of a scenario that the next one may go on from. */
+  /** Declares the faults that remain at the end of a scenario, so that the next scenario can reuse them. */
   leaves(...faults: readonly Fault[]): void {
     this.faults = faults;
   }
 
-  /** Well, and every node is seen to hear every other. */
+  /** Waits until the ring is healthy and every node sees every other node as up. */
   untilWell(): Promise<Assessment> {
     const agree = ({ consistency }: Assessment): boolean =>
       consistency.witnesses.every((one) => one.verdict === "holds");
     return this.console.until((seen) => isWell(seen) && agree(seen), backWithinMs);
   }
 
-  /** Where a busy machine lets a node's first answer wait, it is looked at again. */
+  /** Polls until exactly these findings are reported, because a node's first response can be late on a busy machine. */
   untilSaid(...said: readonly string[]): Promise<Assessment> {
     return this.console.until((seen) => own(seen).join() === said.join(), 120_000);
   }
 
-  /** Nothing that was read before is kept. */
+  /** Discards all previous readings. */
   readAnew(): Promise<void> {
     return this.console.change(this.first, {});
   }
@@ -84,7 +95,7 @@ export class LiveRing {
     await queryCassandra(this.lab.host(this.first).address, ...statements);
   }
 
-  /** Waits until all nodes have it. */
+  /** Runs the statements and waits until all nodes agree on the schema. */
   async changeSchema(...statements: readonly string[]): Promise<void> {
     await this.change(...statements);
     await this.console.until(({ consistency }) => consistency.witnesses[0]?.verdict === "holds", backWithinMs);
@@ -101,7 +112,10 @@ export class LiveRing {
     await this.lab.faults.kill(host, "cassandra");
   }
 
-  /** The last heartbeat of a dead node goes on from one node to the next, and whoever gets it seems to hear that node. */
+  /**
+   * Waits until all nodes see the dead node as down. Its last heartbeat spreads by gossip and makes it appear alive to
+   * each node that receives it.
+   */
   async untilUnheard(dead: string): Promise<void> {
     const statement = `SELECT JSON heartbeat FROM system_views.gossip_info WHERE address = '${this.lab.host(dead).address}'`;
     const others = this.lab.hosts.filter(({ name }) => name !== dead);
@@ -114,13 +128,14 @@ export class LiveRing {
         ?.at(-1);
       return new Set(told.flat()).size === 1 && missedBy === others.map(({ name }) => name).join(", ");
     });
-    // The next look is held against this one.
+    // This poll is the baseline for the next one.
     await this.console.read();
   }
 
   /**
-   * A replacement gives up where no gossip has reached it within its ring delay, and the lab's one second is too short for that on a busy machine.
-   * One that did give up starts no more, so it gets back what it had.
+   * Prepares a host for replacement. A replacement node gives up if no gossip arrives within its ring delay, and the
+   * lab's one second is too short on a busy machine. A node that gave up cannot start again, so cleanup restores its
+   * previous state.
    */
   async prepareReplacement(host: string): Promise<void> {
     const before = `${configuration}.before`;
@@ -139,18 +154,18 @@ sed -i 's/ring_delay_ms=[0-9]*/ring_delay_ms=10000/' /etc/systemd/system/cassand
     );
   }
 
-  /** A node that left the ring comes back as a new one, with the tokens of its configuration. */
+  /** Rejoins a node that left the ring as a new node, with the tokens from its configuration. */
   async joinAnew(host: string): Promise<void> {
     await this.lab.run(
       host,
       `systemctl stop cassandra; rm -rf /var/lib/cassandra/*/*; sed -i '/^removed_from_the_ring/d' ${configuration}`,
     );
     await this.lab.faults.revive(host, "cassandra");
-    // A schema that is changed while it joins may never reach it.
+    // A schema change made while the node is joining may never reach it.
     await this.untilWell();
   }
 
-  /** By host, as `nodetool status` tells them: `UN` is up and normal. */
+  /** Returns each host's state from `nodetool status`, where `UN` means up and normal. */
   async statusToldBy(host: string): Promise<Readonly<Record<string, string>>> {
     const told = await this.lab.run(host, "nodetool status");
     const nameOf = (address: string): string => this.lab.hosts.find((one) => one.address === address)?.name ?? address;
@@ -159,13 +174,16 @@ sed -i 's/ring_delay_ms=[0-9]*/ring_delay_ms=10000/' /etc/systemd/system/cassand
     );
   }
 
-  /** The hosts whose nodes take no client now. */
+  /** Returns the hosts whose nodes currently refuse client connections. */
   async closedToClients(): Promise<readonly string[]> {
     const tried = await Promise.allSettled(this.lab.hosts.map(({ address }) => queryCassandra(address)));
     return this.lab.hosts.filter((_, at) => tried[at]?.status === "rejected").map(({ name }) => name);
   }
 
-  /** From its next start on the node wants a login, and beside what is said in the clear takes TLS from the client whose files are given back. */
+  /**
+   * Configures the node to require a login from its next start, and to accept TLS with a client certificate as well as
+   * plain connections. Returns the client's certificate files.
+   */
   async secure(host: string): Promise<CertificateFiles> {
     const issue = createCertificateAuthority(join(this.console.directory, "authority"));
     const server = issue(host);

@@ -10,7 +10,7 @@ import { backWithinMs, configuration, figureIn, has, isWell, LiveRing, own, rows
 import { openConsole, outcome, type Console } from "../../tools/lab/console";
 import { recordCaseOf } from "./record-case";
 
-/** `EVENKEEL_CASSANDRA=4.1` has all of it done to that version. */
+/** `EVENKEEL_CASSANDRA=4.1` runs all scenarios against that version. */
 const [recipe, version, prefix] =
   process.env.EVENKEEL_CASSANDRA === "4.1" ? ["cassandra-4", "4.1.10", "cf"] : ["cassandra", "5.0.9", "cs"];
 const why = checkLabRequirements(recipe);
@@ -39,7 +39,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
   const firstSecured = async (): Promise<unknown> => (client = await ring.secure(first));
   async function secondHung(): Promise<void> {
     ring.mend.push(() => lab.faults.revive(second, "cassandra"));
-    // It may have been ended already.
+    // The process may already have been killed.
     ring.mend.push(() => lab.attempt(second, "systemctl kill -s CONT cassandra"));
     await lab.faults.hang(second, "cassandra");
     await ring.untilSaid("degraded cassandra/NodeHung");
@@ -47,7 +47,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
   async function thirdCutOff(): Promise<void> {
     ring.mend.push(() => lab.faults.healPartitions());
     await lab.faults.partition([third], [first, second]);
-    // Each node notices in its own time; until all have, the sides are those of the moment.
+    // Each node detects the partition at a different time, so wait until all of them have.
     await console.until(
       (seen) => toldOf(seen, "down").join(" | ") === `${third} | ${third} | ${first}, ${second}`,
       backWithinMs,
@@ -65,11 +65,11 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     (consistency.witnesses.find(({ claim }) => claim === `cassandra/claim.${what}`)?.witnesses ?? []).map(({ says }) =>
       says.state === "known" ? String(says.value) : says.state,
     );
-  /** For what nodetool tells, which takes a node for dead in its own time. */
+  /** A long timeout for nodetool checks, because nodetool takes a while to mark a node as down. */
   const patiently = { timeout: 120_000, interval: 2_000 };
   const thirdDown = { [first]: "UN", [second]: "UN", [third]: "DN" };
 
-  it("live: cassandra / A: finds all nodes, their unit and nodetool from one host", async () => {
+  it("live: cassandra / A: discovers all nodes, their systemd unit and nodetool from one host", async () => {
     await ring.change(
       "CREATE KEYSPACE IF NOT EXISTS shop WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}",
       "CREATE TABLE IF NOT EXISTS shop.orders (id int PRIMARY KEY, what text)",
@@ -88,13 +88,13 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await console.keep(cluster!, "cassandra");
   });
 
-  it("live: cassandra / B: a healthy ring has nothing to say", async () => {
+  it("live: cassandra / B: a healthy ring has no findings", async () => {
     const seen = await ring.untilWell();
     expect([own(seen), seen.unknowns]).toEqual([[], 0]);
     await recordCase("healthy", "Nothing; looked at twice.");
   });
 
-  it("live: cassandra / C: tells what each node has to keep as nodetool does", async () => {
+  it("live: cassandra / C: reports the same ownership per node as nodetool", async () => {
     const { balances } = await ring.untilWell();
     const ownership = balances.find(({ measure }) => measure === "cassandra/balance.ownership");
     const told = await lab.run(first, "nodetool status shop");
@@ -105,13 +105,13 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     );
   });
 
-  it("live: cassandra / D: every node tells the same schema, ring and nobody down", async () => {
+  it("live: cassandra / D: all nodes report the same schema and ring, with no node down", async () => {
     const { consistency } = await ring.untilWell();
     expect(consistency.witnesses.map(({ verdict: said }) => said)).toEqual(["holds", "holds", "holds"]);
     expect(consistency.maps[0]?.owners.map(({ owner }) => owner).sort()).toEqual(all);
   });
 
-  it("live: cassandra / E: of three copies one host or rack may fail at QUORUM, two at ONE, none at ALL", async () => {
+  it("live: cassandra / E: with three replicas, one host or rack may fail at QUORUM, two at ONE and none at ALL", async () => {
     const { tolerances } = await ring.untilWell();
     expect(tolerances.map(({ object, has: copies, tolerates }) => [object.facts["level"], copies, tolerates])).toEqual([
       ["ONE", 3, 2],
@@ -130,13 +130,13 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(figureIn(seen, first, "heap")).toBeLessThan(1);
   });
 
-  it("live: cassandra / compactions: one that runs, and how many are pending, are told as by nodetool compactionstats", async () => {
+  it("live: cassandra / compactions: running and pending compactions match nodetool compactionstats", async () => {
     await ring.under();
     ring.mend.push(() => ring.changeSchema("DROP TABLE IF EXISTS shop.scans"));
     await ring.changeSchema(
       "CREATE TABLE shop.scans (id int PRIMARY KEY, what text) WITH compression = {'enabled': false} AND compaction = {'class': 'SizeTieredCompactionStrategy', 'enabled': false}",
     );
-    // Three minutes of work at the lab's throughput; it ends with the table.
+    // This compaction takes three minutes at the lab's throughput, and stops when the table is dropped.
     const what = "x".repeat(1 << 16);
     await ring.change(
       ...Array.from({ length: 180 }, (_, id) => `INSERT INTO shop.scans (id, what) VALUES (${id}, '${what}')`),
@@ -154,7 +154,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(figureIn(seen, first, "compactionsPending")).toBe(Number(/pending tasks:?\s+(\d+)/.exec(told)?.[1]));
   });
 
-  it("live: cassandra / copies: a keyspace with one copy, and one with more copies than nodes, are named", async () => {
+  it("live: cassandra / copies: reports a keyspace with one replica, and a keyspace with more replicas than nodes", async () => {
     await ring.under();
     await ring.changeSchema(
       "CREATE KEYSPACE thin WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",
@@ -165,11 +165,11 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await recordCase("copies", "One keyspace has one copy, another wants five on three nodes.", () => pause(2_000));
   });
 
-  it("live: cassandra / repair-interrupted: a repair that was stopped goes on with the subranges that are left", async () => {
+  it("live: cassandra / repair-interrupted: a stopped repair resumes with the remaining subranges", async () => {
     await ring.under(repairOverdue);
     const runId = await console.begin("cassandra/repair-keyspace", "stock");
     await expect.poll(async () => (await console.run(runId)).steps[0]?.state, { timeout: 60_000 }).toBe("sent");
-    // The step under way is brought to its end.
+    // The current step runs to completion.
     await console.ask("recovery:stop", { runId });
     const stopped = await console.ended(runId);
     expect(outcome(stopped)).toMatchObject({
@@ -185,7 +185,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     ring.leaves(repairOverdue);
   });
 
-  it("live: cassandra / repair-keyspace: a table that was not repaired in time is named, and repaired by the button, subrange by subrange", async () => {
+  it("live: cassandra / repair-keyspace: a table with an overdue repair is reported and then repaired one subrange at a time", async () => {
     await ring.under(repairOverdue);
     await ring.readAnew();
     const seen = await ring.untilSaid("degraded cassandra/RepairOverdue");
@@ -201,7 +201,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     );
   });
 
-  it("live: cassandra / gossip-stopped: a node that takes clients and has left the gossip is no live copy, as nodetool status tells", async () => {
+  it("live: cassandra / gossip-stopped: a node that accepts clients but has stopped gossip is not a live replica, matching nodetool status", async () => {
     await ring.under();
     ring.mend.push(() => lab.run(third, "nodetool enablegossip"));
     await lab.run(third, "nodetool disablegossip");
@@ -212,7 +212,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await recordCase("gossip-stopped", "nodetool disablegossip was run on one node.", () => pause(2_000));
   });
 
-  it("live: cassandra / restart-storm: a node that ends again and again is named", async () => {
+  it("live: cassandra / restart-storm: a node that crashes repeatedly is reported", async () => {
     await ring.under(thirdDead);
     await lab.faults.revive(third, "cassandra");
     await console.until(async (seen) => {
@@ -225,20 +225,20 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     ring.leaves(thirdDead);
   });
 
-  it("live: cassandra / node-killed: a dead node is named though gossip goes on calling it normal", async () => {
+  it("live: cassandra / node-killed: a dead node is reported although gossip still lists it as normal", async () => {
     await ring.under(thirdDead);
     const seen = await ring.untilSaid("degraded cassandra/NodeStopped");
     const quorum = seen.tolerances.find(({ object }) => object.facts["level"] === "QUORUM");
     expect(quorum).toMatchObject({ has: 2, tolerates: 0 });
     await recordCase("node-killed", "One of three nodes was killed and kept dead.", () => pause(2_000));
-    // One more away would leave one copy of three.
+    // Stopping another node would leave only one of three replicas.
     expect(await console.plan("cassandra/restart-node", first)).toMatchObject({ state: "refused" });
     expect(await console.plan("cassandra/repair-keyspace", "shop")).toMatchObject({ state: "refused" });
     expect(await console.plan("cassandra/rolling-restart", "ONE")).toMatchObject({ state: "refused" });
     ring.leaves(thirdDead);
   });
 
-  it("live: cassandra / hints: what a dead node missed is kept for it, and handed over when its button has started it", async () => {
+  it("live: cassandra / hints: hints are stored for a dead node and delivered after the recovery starts it", async () => {
     await ring.under(thirdDead);
     await ring.change(
       ...Array.from({ length: 20 }, (_, id) => `INSERT INTO shop.orders (id, what) VALUES (${id}, 'tea')`),
@@ -250,16 +250,16 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(await lab.run(first, "cat /var/log/cassandra/system.log")).toMatch(/Finished hinted handoff of file/);
   });
 
-  it("live: cassandra / H: shows how much of the time between two readings went to GC pauses", async () => {
+  it("live: cassandra / H: shows the share of time spent in GC pauses between two readings", async () => {
     const seen = await console.until((now) => figureIn(now, first, "paused") !== null);
     expect(figureIn(seen, first, "paused")).toBeLessThan(1);
   });
 
-  it("live: cassandra / G: the logs of all nodes explain who was taken for dead", async () => {
+  it("live: cassandra / G: the logs of all nodes explain which node was marked as down", async () => {
     expect(await console.explained()).toContain("cassandra/log.node-down");
   });
 
-  it("live: cassandra / node-hung: a node that answers nobody is hung, and is neither removed nor replaced", async () => {
+  it("live: cassandra / node-hung: an unresponsive node is reported as hung, and is neither removed nor replaced", async () => {
     await ring.under(secondHung);
     const seen = await ring.untilSaid("degraded cassandra/NodeHung");
     expect(offered(seen)).toEqual([`cassandra/restart-node ${second}`, `cassandra/end-hung-node ${second}`]);
@@ -269,7 +269,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     ring.leaves(secondHung);
   });
 
-  it("live: cassandra / end-hung-node: a hung node is ended, and stays down though its unit would start it again", async () => {
+  it("live: cassandra / end-hung-node: a hung node is killed and stays down although its unit would restart it", async () => {
     await ring.under(secondHung);
     const folder = "/run/systemd/system/cassandra.service.d";
     ring.mend.push(() => lab.run(second, `rm ${folder}/always.conf; systemctl daemon-reload`));
@@ -283,7 +283,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     ring.leaves(secondDead);
   });
 
-  it("live: cassandra / rows-refused: with two of three nodes dead the refused rows are told, and only starting them is offered", async () => {
+  it("live: cassandra / rows-refused: with two of three nodes dead, unavailable rows are reported and only starting the nodes is offered", async () => {
     await ring.under(secondDead, thirdDead);
     const seen = await ring.untilSaid("critical cassandra/RowsRefused");
     expect(seen.findings.find(({ code }) => code === "cassandra/RowsRefused")?.facts).toMatchObject({
@@ -295,7 +295,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(offered(seen)).toEqual([second, third].map((one) => `cassandra/restart-node ${one}`));
   });
 
-  it("live: cassandra / restart-node: a node that runs is drained, stopped and started while the others serve; then read with a login, over TLS, with a client certificate", async () => {
+  it("live: cassandra / restart-node: a node is drained and restarted while the others serve, then read with a login and mutual TLS", async () => {
     await ring.under(firstSecured);
     const run = await console.recover("cassandra/restart-node", first);
     expect(outcome(run)).toBe("done");
@@ -306,12 +306,12 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     const { members } = await ring.untilSaid("unknown cassandra/NodeNotRead");
     expect(members[0]?.role).toMatchObject({ reason: { code: "wire/client-certificate-missing" } });
     await console.change(first, { certFile: client.cert, keyFile: client.key });
-    // The copies of the logins matter now, and a new cluster has one.
+    // With logins required, the replication factor of system_auth matters, and it is 1 in a new cluster.
     await ring.untilSaid("watch cassandra/OneCopy");
     ring.leaves(firstSecured);
   });
 
-  it("live: cassandra / rolling-restart: every node is restarted while two of three answer, as QUORUM needs", async () => {
+  it("live: cassandra / rolling-restart: every node is restarted while two of three stay available, as QUORUM requires", async () => {
     await ring.under(firstSecured);
     await lab.run(first, `mv ${configuration}.kept ${configuration}`);
     await console.change(first, { tls: false });
@@ -324,7 +324,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect([...away].filter((names) => names !== "")).toEqual(all);
   });
 
-  it("live: cassandra / minority-partition: a node that is cut off serves on a side of its own, and is not called down", async () => {
+  it("live: cassandra / minority-partition: a partitioned node is reported as serving on its own side, not as down", async () => {
     await ring.under(thirdCutOff);
     const seen = await ring.untilSaid("degraded cassandra/Split");
     expect(seen.findings.find(({ code }) => code === "cassandra/Split")?.facts).toEqual({
@@ -337,7 +337,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     ring.leaves(thirdCutOff);
   });
 
-  it("live: cassandra / split-view: each side takes the other for down, as its nodetool status does", async () => {
+  it("live: cassandra / split-view: each side reports the other as down, matching its nodetool status", async () => {
     await ring.under(thirdCutOff);
     await console.until(({ consistency }) => consistency.witnesses[2]?.verdict === "broken");
     await expect.poll(() => ring.statusToldBy(first), patiently).toEqual(thirdDown);
@@ -347,14 +347,14 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     ring.leaves(thirdCutOff);
   });
 
-  it("live: cassandra / schemas-differ: a change that one node missed is named, with the versions of nodetool describecluster", async () => {
+  it("live: cassandra / schemas-differ: a schema change that one node missed is reported with the versions from nodetool describecluster", async () => {
     await ring.under(thirdCutOff);
     await ring.change(`ALTER TABLE shop.orders WITH comment = '${Date.now()}'`);
     const seen = await console.until(
       (now) => has("cassandra/SchemasDiffer")(now) && /^(\S{36}) \1 \S{36}$/.test(toldOf(now, "schema").join(" ")),
     );
     for (const host of [first, third]) {
-      // It ends with an error where not all nodes tell one version.
+      // The command exits with an error if the nodes report different schema versions.
       const { stdout } = await lab.attempt(host, "nodetool describecluster");
       expect(stdout).toMatch(
         new RegExp(`${toldOf(seen, "schema")[all.indexOf(host)]}: \\[.*${lab.host(host).address}`),
@@ -363,7 +363,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     ring.leaves(thirdCutOff);
   });
 
-  it("live: cassandra / majority-partition: from the small side of a cut no row is called refused, and nothing is offered", async () => {
+  it("live: cassandra / majority-partition: from the minority side, no rows are reported as unavailable and no action is offered", async () => {
     await ring.under(thirdCutOff);
     await lab.faults.partition(["desktop"], [first, second]);
     const seen = await console.until(has("cassandra/RowsRefused"));
@@ -373,12 +373,12 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(offered(seen)).toEqual([]);
   });
 
-  it("live: cassandra / host-gone: a host without power cannot be seen, and its node is told by the others", async () => {
+  it("live: cassandra / host-gone: a powered-off host is unreachable, and its node's state comes from the other nodes", async () => {
     await ring.under();
     await lab.faults.switchOff(third);
     ring.mend.push(() => lab.faults.switchOn(third));
     const seen = await console.until(has("cassandra/NodeNotHeard"), 120_000);
-    // That it is not read follows from its host, which answers nobody.
+    // The unreadable node is explained by its unreachable host.
     expect(seen.findings.find(({ code }) => code === "cassandra/NodeNotRead")?.explainedBy).toBe(
       "linux/NodeUnreachable",
     );
@@ -386,7 +386,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await recordCase("one-node-silent", "One host was switched off.", () => pause(2_000));
   });
 
-  it("live: cassandra / wrong-port: a port where nobody listens is not read, and never stopped", async () => {
+  it("live: cassandra / wrong-port: a node with a wrong port is reported as unreadable, never as stopped", async () => {
     await ring.under();
     await console.change(third, { port: 9999 });
     ring.mend.push(() => console.change(third, { port: 9042 }));
@@ -395,7 +395,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await recordCase("refused", "The port of one node is wrong.");
   });
 
-  it("live: cassandra / garbled: another service on the port is not taken for Cassandra", async () => {
+  it("live: cassandra / garbled: another service on the port is not mistaken for Cassandra", async () => {
     await ring.under();
     await console.change(third, { port: 22 });
     ring.mend.push(() => console.change(third, { port: 9042 }));
@@ -403,7 +403,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await recordCase("garbled", "The port of one node is that of its SSH service.");
   });
 
-  it("live: cassandra / clock-skew: a host whose clock is off is named, the ring is not", async () => {
+  it("live: cassandra / clock-skew: clock skew is reported for the host, not for the ring", async () => {
     await ring.under();
     await lab.faults.skewClock(first, 120);
     ring.mend.push(() => ring.readAnew());
@@ -412,7 +412,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await console.until((seen) => has("linux/ClockOff")(seen) && isWell(seen));
   });
 
-  it("live: cassandra / disk-full: the full disk is named, and the other copies go on answering", async () => {
+  it("live: cassandra / disk-full: the full disk is reported, and the other replicas continue to serve", async () => {
     await ring.under();
     await lab.faults.fillDisk(second);
     ring.mend.push(() => console.change(second, {}));
@@ -426,7 +426,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await ring.change("INSERT INTO shop.orders (id, what) VALUES (100, 'coffee')");
   });
 
-  it("live: cassandra / replace-node: a killed node starts empty, takes its tokens and gets its rows back", async () => {
+  it("live: cassandra / replace-node: a killed node starts empty, takes over its tokens and streams its data back", async () => {
     await ring.under();
     const { address } = lab.host(third);
     await ring.change(...[1, 2, 3, 4, 5].map((id) => `INSERT INTO shop.orders (id, what) VALUES (${id}, 'tea')`));
@@ -439,15 +439,15 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(outcome(await console.recover("cassandra/replace-node", third))).toBe("done");
     expect(await ring.statusToldBy(first)).toMatchObject({ [third]: "UN" });
     expect(await lab.run(first, ownTokens)).toBe(tokens);
-    // Its own files have the rows, whoever is asked.
+    // Checks the node's own files, because another replica could serve a query.
     await lab.run(third, "nodetool flush shop");
     expect(await lab.run(third, "ls /var/lib/cassandra/data/shop/orders-*")).toMatch(/-Data\.db$/m);
-    // What it had is kept, and it is its own seed again.
+    // The node's old data is preserved, and the node is in its own seed list again.
     expect(await lab.run(third, "ls /var/lib/cassandra")).toMatch(/^data\.kept-\d+$/m);
     expect(await lab.run(third, `grep seeds: ${configuration}`)).toContain(address);
   });
 
-  it("live: cassandra / remove-node: a dead node leaves the ring, and is not started again", async () => {
+  it("live: cassandra / remove-node: a dead node is removed from the ring and is not restarted", async () => {
     await ring.under();
     ring.mend.push(() => ring.setCopies(3, "shop"));
     await ring.setCopies(2, "shop");
@@ -455,20 +455,20 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     ring.mend.push(() => ring.joinAnew(third));
     await lab.faults.kill(third, "cassandra");
     await ring.untilUnheard(third);
-    // With two copies a majority is both of them, so that rows are refused meanwhile.
+    // With two replicas a quorum needs both, so rows are unavailable in the meantime.
     await console.until(has("cassandra/RowsRefused"));
     expect(outcome(await console.recover("cassandra/remove-node", third))).toBe("done");
     expect(await ring.statusToldBy(first)).toEqual({ [first]: "UN", [second]: "UN" });
     expect(own(await console.until(has("cassandra/NodeRemoved")))).toEqual(["watch cassandra/NodeRemoved"]);
     expect(await console.plan("cassandra/restart-node", third)).toMatchObject({ state: "refused" });
-    // Nor does it come back when a colleague starts it, or its host boots.
+    // The node must also stay down if another operator starts it or its host reboots.
     await lab.run(third, "systemctl start cassandra; while systemctl -q is-active cassandra; do sleep 0.2; done");
     expect(await lab.run(third, "journalctl --unit cassandra --lines 50")).toMatch(
       /Please remove properties \[removed_from_the_ring/,
     );
   });
 
-  it("live: cassandra / clean-up: after copies became fewer each node frees what is no longer its own", async () => {
+  it("live: cassandra / clean-up: after the replication factor is reduced, each node deletes the data that it no longer owns", async () => {
     await ring.under();
     ring.mend.push(() => ring.setCopies(3, "shop"));
     await ring.setCopies(2, "shop");
@@ -476,9 +476,9 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(outcome(await console.recover("cassandra/clean-up", "all"))).toBe("done");
   });
 
-  it("live: cassandra / decommission-node: a living node hands its rows over, leaves the ring and is stopped", async () => {
+  it("live: cassandra / decommission-node: a running node streams its data to the others, leaves the ring and is stopped", async () => {
     await ring.under();
-    // Three nodes are needed for three copies.
+    // Three replicas require three nodes.
     expect(await console.plan("cassandra/decommission-node", second)).toMatchObject({ state: "refused" });
     ring.mend.push(() => ring.setCopies(3, "shop", "system_distributed"));
     await ring.setCopies(2, "shop", "system_distributed");

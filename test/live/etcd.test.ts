@@ -24,7 +24,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     },
     heal: async () => {
       await mendAll(mend);
-      // What one scenario did to the leader is not held against the next.
+      // Discards earlier readings, so that one scenario's leader changes do not affect the next.
       if (console.hasCluster()) await console.change("e1", {}).then(() => console.until(isWell, 90_000));
     },
   });
@@ -41,7 +41,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     (code: string) =>
     (seen: Assessment): boolean =>
       verdict(seen).some((one) => one.endsWith(` ${code}`));
-  /** Where nothing else is said than this. */
+  /** Returns a predicate that matches if exactly these findings are reported. */
   const only =
     (...said: readonly string[]) =>
     (seen: Assessment): boolean =>
@@ -49,10 +49,10 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
   const wellLeader = async (): Promise<string> =>
     leader(await console.until((seen) => isWell(seen) && leader(seen) !== ""));
   const ctl = (host: string, words: string): Promise<string> => lab.run(host, `ETCDCTL_API=3 etcdctl ${words}`);
-  /** Refused by etcd itself while a link is younger than five seconds. */
+  /** Retries the command, because etcd refuses it while a peer connection is less than five seconds old. */
   const patient = (host: string, words: string): Promise<string> =>
     lab.run(host, `for i in $(seq 60); do ETCDCTL_API=3 etcdctl ${words} && exit; sleep 0.5; done; exit 1`);
-  /** Adds settings to a member's unit and starts it anew with them; an empty text takes them back. */
+  /** Adds settings to a member's unit and restarts the member. An empty string removes the settings. */
   async function configure(host: string, lines: string): Promise<void> {
     const file = "/run/systemd/system/etcd.service.d/50-live.conf";
     const write = lines === "" ? `rm -f ${file}` : `mkdir -p ${file.replace(/[^/]*$/, "")}; printf '${lines}' >${file}`;
@@ -61,7 +61,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
 
   const recordCase = recordCaseOf(etcd, "3.4.23", () => ({ lab, console }));
 
-  it("live: etcd / A: finds all members and their unit from one host", async () => {
+  it("live: etcd / A: discovers all members and their systemd unit from one host", async () => {
     const found = await console.discover("e2");
     expect(found.problems).toEqual([]);
     const [cluster] = found.clusters;
@@ -77,14 +77,14 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await console.keep(cluster!, "etcd");
   });
 
-  it("live: etcd / B: a healthy cluster has nothing to say", async () => {
+  it("live: etcd / B: a healthy cluster has no findings", async () => {
     const seen = await console.until(isWell);
     expect([seen.level, seen.unknowns]).toEqual(["ok", 0]);
     expect(leader(seen)).not.toBe("");
     await recordCase("healthy", "Nothing; looked at twice.");
   });
 
-  it("live: etcd / C: shares watchers, requests and traffic out over the members", async () => {
+  it("live: etcd / C: shows the distribution of watchers, requests and traffic across members", async () => {
     const { balances } = await console.until((seen) =>
       seen.balances.every(({ shares }) => shares.every(({ amount }) => amount.state === "known")),
     );
@@ -96,7 +96,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(balances.every(({ shares }) => shares.every(({ amount }) => amount.state === "known"))).toBe(true);
   });
 
-  it("live: etcd / D: every member tells the same leader, term, members, alarms and keys", async () => {
+  it("live: etcd / D: every member reports the same leader, term, members, alarms and keys", async () => {
     const { consistency } = await console.until(({ consistency: seen }) =>
       seen.witnesses.every(({ verdict: said }) => said === "holds"),
     );
@@ -114,7 +114,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     ]);
   });
 
-  it("live: etcd / H: shows requests, waiting proposals, watchers and open files", async () => {
+  it("live: etcd / H: shows requests, pending proposals, watchers and open files", async () => {
     const wanted = ["requests", "pending", "watchers", "readTransactions", "filesUsed", "quotaUsed"];
     const known = ({ members }: Assessment): readonly string[] =>
       members[0]?.figures.filter(({ figure }) => figure.state === "known").map(({ name }) => name) ?? [];
@@ -122,14 +122,14 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(known(seen)).toEqual(expect.arrayContaining(wanted.map((name) => `etcd/figure.${name}`)));
   });
 
-  it("live: etcd / move-leader: hands the leadership to a named follower", async () => {
+  it("live: etcd / move-leader: transfers leadership to a named follower", async () => {
     const old = await wellLeader();
     const [heir = ""] = others(old);
     expect(outcome(await console.recover("etcd/move-leader", heir))).toBe("done");
     expect(leader(await console.until(isWell))).toBe(heir);
   });
 
-  it("live: etcd / leader-changing: changes of leader that no two looks in a row see twice are counted over minutes", async () => {
+  it("live: etcd / leader-changing: leader changes are counted over several minutes, not only between consecutive polls", async () => {
     const moveFourTimes = async (): Promise<void> => {
       for (let change = 0; change < 4; change += 1) {
         const old = leader(await console.until((now) => leader(now) !== ""));
@@ -145,22 +145,22 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("leader-changing", "The leadership was moved four times between the two looks.", moveFourTimes);
   });
 
-  it("live: etcd / restart-member: a leader hands over, is restarted and follows", async () => {
+  it("live: etcd / restart-member: a leader transfers leadership, restarts and rejoins as a follower", async () => {
     const old = await wellLeader();
     expect(outcome(await console.recover("etcd/restart-member", old))).toBe("done");
     expect([old, ""]).not.toContain(leader(await console.until(isWell)));
   });
 
-  it("live: etcd / rolling-restart: every member is restarted, the leader hands over and goes last", async () => {
+  it("live: etcd / rolling-restart: every member is restarted, and the leader transfers leadership and restarts last", async () => {
     const old = await wellLeader();
     const run = await console.recover("etcd/rolling-restart", "all");
     expect(outcome(run)).toBe("done");
     expect(run.steps.map(({ step }) => step.node).slice(-3)).toEqual([old, old, old]);
-    // It was restarted a moment before as well.
+    // The member was also restarted shortly before.
     await console.until(isWell);
   });
 
-  it("live: etcd / leader-killed: the others elect one, the dead one is named, and nothing that breaks the majority is offered", async () => {
+  it("live: etcd / leader-killed: a new leader is elected, the dead member is reported, and no offered action breaks quorum", async () => {
     const old = await wellLeader();
     const expectTold = await watchTakeover(lab, console, mend);
     await lab.faults.kill(old, "etcd");
@@ -174,7 +174,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("etcd/restart-member", old))).toBe("done");
   });
 
-  it("live: etcd / leader-hung: a process that answers nobody is hung, not down, and can be ended and started", async () => {
+  it("live: etcd / leader-hung: an unresponsive process is reported as hung, not down, and can be killed and restarted", async () => {
     const old = await wellLeader();
     await lab.faults.hang(old, "etcd");
     mend.push(() => lab.faults.resume(old, "etcd"));
@@ -185,13 +185,13 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("etcd/restart-member", old))).toBe("done");
   });
 
-  it("live: etcd / leader-silent: a leader that is slow, or that only this desktop cannot reach, is not called down, and nothing is offered against it", async () => {
+  it("live: etcd / leader-silent: a leader that is slow or unreachable only from this computer is not reported down or acted on", async () => {
     const old = await wellLeader();
     mend.push(() => lab.attempt(old, "systemctl kill -s CONT etcd"));
     const accused = ({ findings }: Assessment): readonly string[] =>
       findings.map(({ code }) => code).filter((code) => /Stopped|Hung/.test(code));
     const over = new AbortController();
-    // It works for half a second between two pauses that are longer than anybody waits for its answer.
+    // The leader runs for half a second between pauses that are longer than any response timeout.
     const slow = lab
       .run(
         old,
@@ -209,13 +209,13 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(await console.plan("etcd/restart-member", cut)).toMatchObject({ state: "refused" });
   });
 
-  it("live: etcd / G: the logs of all members explain how the leader was lost and another elected", async () => {
+  it("live: etcd / G: the logs of all members explain the loss of the leader and the new election", async () => {
     await expect
       .poll(() => console.explained(), { timeout: 30_000 })
       .toEqual(expect.arrayContaining(["etcd/log.leader-elected", "etcd/log.leader-lost"]));
   });
 
-  it("live: etcd / minority-partition: the cut member is cut off, the cluster is not lost", async () => {
+  it("live: etcd / minority-partition: the partitioned member is reported as cut off, and the cluster as available", async () => {
     const [cut = ""] = others(await wellLeader());
     await lab.faults.partition([cut], others(cut));
     mend.push(() => lab.faults.healPartitions());
@@ -225,11 +225,12 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("minority-partition", "One follower was cut off from the two others.");
   });
 
-  it("live: etcd / majority-partition: from the minority's side it says that it cannot see, never that it is down", async () => {
+  it("live: etcd / majority-partition: from the minority side, the cluster's state is reported as unknown, never as down", async () => {
     const [near = ""] = others(await wellLeader());
     await lab.faults.partition([near, "desktop"], others(near));
     mend.push(() => lab.faults.healPartitions());
-    // Until it gives its links up the near one may still name a leader, and the far ones may still be waited for.
+    // Until its connections time out, the reachable member may still report a leader, and probes of the other members
+    // may still be pending.
     const said = (now: Assessment): string =>
       verdict(now)
         .filter((one) => one.includes(" etcd/") && !one.includes("Partly"))
@@ -240,7 +241,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("majority-partition", "The desktop and one member were cut off from the two others.");
   });
 
-  it("live: etcd / split-view: two that say they lead are named within one look", async () => {
+  it("live: etcd / split-view: two members that both claim to lead are reported within one poll", async () => {
     const slow = "[Service]\\nEnvironment=ETCD_ELECTION_TIMEOUT=45000\\n";
     await configure("e1", slow);
     mend.push(() => configure("e1", ""));
@@ -256,7 +257,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     );
   });
 
-  it("live: etcd / quorum-lost: no majority is said, and only starting the others is offered", async () => {
+  it("live: etcd / quorum-lost: the lost quorum is reported, and only starting the other members is offered", async () => {
     const last = await wellLeader();
     for (const one of others(last)) {
       await lab.faults.kill(one, "etcd");
@@ -271,13 +272,13 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("etcd/restart-member", others(last)[0] ?? ""))).toBe("done");
   });
 
-  it("live: etcd / clear-no-space: compacts, defragments one after another, the leader last, and disarms", async () => {
+  it("live: etcd / clear-no-space: compacts, defragments each member with the leader last, and disarms the alarm", async () => {
     for (const one of all) await configure(one, "[Service]\\nEnvironment=ETCD_QUOTA_BACKEND_BYTES=16777216\\n");
     mend.push(async () => {
       for (const one of all) await configure(one, "");
     });
     await console.until(isWell);
-    // Any other refusal, such as of a leader that has just changed, is no full database.
+    // Other errors, such as one after a leader change, do not mean that the database is full.
     await lab.run(
       "e1",
       `export ETCDCTL_API=3; for i in $(seq 80); do head -c 900000 /dev/zero | tr '\\0' x | etcdctl put big 2>&1 | grep -q 'database space exceeded' && exit 0; done; exit 1`,
@@ -290,7 +291,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(await ctl("e1", "put big small")).toContain("OK");
   });
 
-  it("live: etcd / alarm-left: an alarm that stays after the space was freed is named, and disarming alone is planned", async () => {
+  it("live: etcd / alarm-left: an alarm that remains after space was freed is reported, and the plan only disarms it", async () => {
     const list = JSON.parse(
       await lab.run("e1", "curl -s -X POST http://127.0.0.1:2379/v3/cluster/member/list -d '{}'"),
     ) as { members: { ID: string }[] };
@@ -312,13 +313,13 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     return new RegExp(`^([0-9a-f]+), started, ${member},`, "m").exec(list)?.[1] ?? "";
   }
 
-  /** The hosts' disks are too small for two copies with the room that etcd sets aside in each. */
+  /** The hosts' disks are too small for two copies of the data, including the space that etcd preallocates in each. */
   async function roomForTwo(host: string): Promise<void> {
     await lab.run(host, "rm -f /var/lib/etcd/default/member/wal/*.tmp");
     mend.push(() => lab.run(host, "rm -rf /var/lib/etcd/*.kept-*"));
   }
 
-  it("live: etcd / replace-member: right after a follower came back a dead member is replaced by an empty one", async () => {
+  it("live: etcd / replace-member: a dead member is replaced by an empty one right after another follower has restarted", async () => {
     const first = await wellLeader();
     const [dead = "", back = ""] = others(first);
     await lab.run(back, "systemctl restart etcd");
@@ -326,7 +327,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     mend.push(() => lab.faults.revive(dead, "etcd"));
     await roomForTwo(dead);
     const id = await memberId(first, dead);
-    // What an earlier replacement would have left.
+    // Simulates a directory left by an earlier replacement.
     await lab.run(dead, `mkdir /var/lib/etcd/default.kept-${id}`);
     await console.until((now) => offers(now, "etcd/replace-member").includes(dead));
     const run = await console.recover("etcd/replace-member", dead);
@@ -338,14 +339,14 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(await lab.run(dead, `ls /var/lib/etcd/default.kept-${id}`)).toBe("");
   });
 
-  it("live: etcd / replace-member: where the data cannot be kept aside it ends there and adds nobody, and a second one goes on from it", async () => {
+  it("live: etcd / replace-member: stops without adding a member if the data cannot be moved aside, and a second run resumes", async () => {
     const first = await wellLeader();
     const [dead = ""] = others(first);
     await lab.faults.kill(dead, "etcd");
     mend.push(() => lab.faults.revive(dead, "etcd"));
     await roomForTwo(dead);
     await console.until((now) => offers(now, "etcd/replace-member").includes(dead));
-    // Its account may then rename nothing in there, which is seen beforehand.
+    // The etcd account can then rename nothing in that directory, which is detected during planning.
     await lab.run(dead, "chown root /var/lib/etcd; chmod 755 /var/lib/etcd");
     mend.push(() => lab.run(dead, "chown etcd /var/lib/etcd"));
     expect(JSON.stringify(await console.plan("etcd/replace-member", dead))).toContain("etcd/may-not-rename");
@@ -354,7 +355,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
       "The leader runs, a follower is dead, and its account may not write beside its data.",
     );
     await lab.run(dead, "chown etcd /var/lib/etcd");
-    // No mode of a folder shows this.
+    // The immutable attribute is not visible in the directory's permissions.
     await lab.run(dead, "chattr +i /var/lib/etcd/default");
     mend.push(() => lab.run(dead, "chattr -i /var/lib/etcd/default*"));
     const run = await console.recover("etcd/replace-member", dead);
@@ -372,7 +373,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(await lab.run(dead, "ls /var/lib/etcd")).toContain("default.kept-removed");
   });
 
-  it("live: etcd / wal-directory: a member whose log lies outside its data directory is found so, and not replaced by moving the one alone", async () => {
+  it("live: etcd / wal-directory: a member with its WAL outside the data directory is detected, and its replacement is refused", async () => {
     const [dead = ""] = others(await wellLeader());
     const wal = "/var/lib/etcd/log";
     mend.push(async () => {
@@ -405,7 +406,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("etcd/restart-member", dead))).toBe("done");
   });
 
-  it("live: etcd / replace-member: one that was added and never started stops it before anybody is out; a learner is among those the new one is told of", async () => {
+  it("live: etcd / replace-member: a member that never started blocks the replacement, and the new member's peer list includes learners", async () => {
     const first = await wellLeader();
     const [dead = "", host = ""] = others(first);
     const peer = `http://${lab.host(host).address}:3380`;
@@ -441,7 +442,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect((await ctl(first, "member list")).trim().split("\n")).toHaveLength(4);
   });
 
-  it("live: etcd / member-removed: one that was taken out by hand is named and put in again", async () => {
+  it("live: etcd / member-removed: a manually removed member is reported and added again", async () => {
     const first = await wellLeader();
     const [gone = ""] = others(first);
     const id = await memberId(first, gone);
@@ -453,7 +454,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("etcd/replace-member", gone))).toBe("done");
   });
 
-  it("live: etcd / lone-member: one that lost its data and founded a cluster of its own is the odd one, and is taken in again", async () => {
+  it("live: etcd / lone-member: a member that lost its data and started its own cluster is reported and rejoined", async () => {
     const [lone = ""] = others(await wellLeader());
     const settings = "/etc/default/etcd";
     mend.push(() => lab.run(lone, `mv ${settings}.kept ${settings}`));
@@ -468,14 +469,14 @@ systemctl start etcd`,
     expect(seen.tolerances[0]).toMatchObject({ has: 2, tolerates: 0 });
     expect(await console.plan("etcd/restart-member", lone)).toMatchObject({ state: "refused" });
     await recordCase("lone-member", "One member lost its data and founded a cluster of its own.");
-    // It may be serving clients, so a person ends it.
+    // The member may be serving clients, so an operator has to stop it.
     await lab.run(lone, "systemctl stop etcd");
     await roomForTwo(lone);
     await console.until((now) => offers(now, "etcd/replace-member").includes(lone));
     expect(outcome(await console.recover("etcd/replace-member", lone))).toBe("done");
   });
 
-  it("live: etcd / promote-learner: a learner that has caught up is given its vote, and not before", async () => {
+  it("live: etcd / promote-learner: a learner is promoted only after it has caught up", async () => {
     const first = await wellLeader();
     const [late = ""] = others(first);
     const id = await memberId(first, late);
@@ -494,7 +495,7 @@ systemctl start etcd`,
     expect(roleOf(await console.until(isWell), late)).toBe("etcd/role.follower");
   });
 
-  it("live: etcd / corrupt-alarm: a CORRUPT alarm is critical and not cleared by a button", async () => {
+  it("live: etcd / corrupt-alarm: a CORRUPT alarm is critical, and no action clears it", async () => {
     const status = JSON.parse(
       await lab.run("e1", "curl -s -X POST http://127.0.0.1:2379/v3/maintenance/status -d '{}'"),
     ) as { header: { member_id: string } };
@@ -510,7 +511,7 @@ systemctl start etcd`,
     expect(seen.recoveries.find(({ action }) => action === "etcd/clear-no-space")?.objections).not.toEqual([]);
   });
 
-  it("live: etcd / defragment: gives the free space inside a member's file back", async () => {
+  it("live: etcd / defragment: reclaims the free space in a member's database file", async () => {
     await lab.run(
       "e1",
       `set -e; export ETCDCTL_API=3
@@ -526,7 +527,7 @@ for i in 1 2 3; do etcdctl put x $i; sleep 0.2; done`,
     expect(outcome(await console.recover("etcd/defragment", target))).toBe("done");
   });
 
-  it("live: etcd / disk-full: the full disk is named with the member that it ended", async () => {
+  it("live: etcd / disk-full: the full disk is reported together with the member that it crashed", async () => {
     await lab.faults.fillDisk("e1");
     await console.change("e1", {});
     mend.push(() => console.change("e1", {}));
@@ -540,7 +541,7 @@ for i in 1 2 3; do etcdctl put x $i; sleep 0.2; done`,
     expect(seen.findings.map(({ code }) => code)).not.toContain("etcd/QuorumLost");
   });
 
-  it("live: etcd / restart-storm: a member that ends again and again is named", async () => {
+  it("live: etcd / restart-storm: a member that crashes repeatedly is reported", async () => {
     const [one = ""] = others(await wellLeader());
     await configure(one, "[Unit]\\nStartLimitIntervalSec=0\\n[Service]\\nRestart=always\\nRestartSec=100ms\\n");
     mend.push(() => configure(one, ""));
@@ -551,13 +552,13 @@ for i in 1 2 3; do etcdctl put x $i; sleep 0.2; done`,
         await pause(500);
       }
     })();
-    // The last one must not meet the start of the unit as it was before.
+    // Waits for the last kill, so that it cannot hit the member after its unit is restored.
     mend.push(() => kills);
     const seen = await console.until(has("etcd/KeepsRestarting")).finally(() => over.abort());
     expect(verdict(seen)).toContain("degraded etcd/KeepsRestarting");
   });
 
-  it("live: etcd / clock-skew: a host whose clock is off is named, the cluster is not", async () => {
+  it("live: etcd / clock-skew: clock skew is reported for the host, not for the cluster", async () => {
     await lab.faults.skewClock("e1", 120);
     mend.push(() => console.change("e1", {}));
     mend.push(() => lab.faults.restoreClock("e1"));
@@ -565,27 +566,27 @@ for i in 1 2 3; do etcdctl put x $i; sleep 0.2; done`,
     await console.until(only("degraded linux/ClockOff"), 90_000);
   });
 
-  /** Nothing else is said, and in no look before was anybody called stopped or hung. */
+  /** Expects no other finding, and that no earlier poll reported a member as stopped or hung. */
   const onlyNotRead = (now: Assessment): boolean => {
     expect(verdict(now).filter((one) => /Stopped|Hung/.test(one))).toEqual([]);
     return only("unknown etcd/MemberNotRead")(now);
   };
 
-  it("live: etcd / wrong-port: a port where nobody listens is not read, and never stopped", async () => {
+  it("live: etcd / wrong-port: a member with a wrong port is reported as unreadable, never as stopped", async () => {
     await console.change("e3", { port: 2999 });
     mend.push(() => console.change("e3", { port: 2379 }));
     await console.until(onlyNotRead);
     await recordCase("refused", "The port of one member is wrong.");
   });
 
-  it("live: etcd / garbled: another service on the port is not taken for etcd", async () => {
+  it("live: etcd / garbled: another service on the port is not mistaken for etcd", async () => {
     await console.change("e3", { port: 22 });
     mend.push(() => console.change("e3", { port: 2379 }));
     await console.until(onlyNotRead);
     await recordCase("garbled", "The port of one member is that of its SSH service.");
   });
 
-  it("live: etcd / host-gone: a host without power cannot be seen, and is not called stopped", async () => {
+  it("live: etcd / host-gone: a powered-off host is reported as unreachable, not as stopped", async () => {
     const [one = ""] = others(await wellLeader());
     await lab.faults.switchOff(one);
     mend.push(() => lab.faults.switchOn(one));
@@ -604,7 +605,7 @@ function targetOf(seen: Assessment, action: string): string {
   return seen.recoveries.find((one) => one.action === action)?.targets[0]?.target ?? "";
 }
 
-/** Whom an action is offered for now. */
+/** Returns the targets that an action is currently offered for. */
 function offers(seen: Assessment, action: string): readonly string[] {
   const offer = seen.recoveries.find((one) => one.action === action);
   if (offer === undefined || offer.objections.length > 0) return [];

@@ -21,7 +21,7 @@ describe.skipIf(why !== null)(`single servers with a sudo login ${why ?? ""}`, {
     await lab.stop();
   });
 
-  it("live: hdfs / by-hand: daemons without a unit and without HA are found, and one is restarted by Hadoop's script", async () => {
+  it("live: hdfs / by-hand: daemons without a systemd unit or HA are discovered, and one is restarted by Hadoop's script", async () => {
     await console.findAndKeep("hs1", "hdfs");
     expect(console.cluster().members.map(({ member }) => member)).toEqual([
       "hs1:datanode",

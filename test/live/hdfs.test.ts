@@ -35,7 +35,9 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     (said: string) =>
     (seen: Assessment): boolean =>
       verdict(seen).includes(said);
-  /** Where nothing else is said: what a busy machine lets wait is looked at again. */
+  /**
+   * Matches an assessment with exactly these findings, so a transient finding on a busy machine causes another poll.
+   */
   const only =
     (...said: readonly string[]) =>
     (seen: Assessment): boolean =>
@@ -44,9 +46,9 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     seen.members.flatMap(({ member, role }) =>
       role.state === "known" && role.value === `hdfs/role.${wanted}` ? [member] : [],
     );
-  /** The host of the active NameNode; empty where there is none. */
+  /** Returns the host of the active NameNode, or an empty string if there is none. */
   const active = (seen: Assessment): string => inRole(seen, "active").join().replace(":namenode", "");
-  /** Of a DataNode, as the active NameNode tells it. */
+  /** Returns a DataNode's state as the active NameNode reports it. */
   const stateOf = ({ consistency }: Assessment, member: string): unknown => {
     const rows = consistency.tables.find(({ name }) => name === "hdfs/table.dataNodes")?.rows;
     const cell = rows?.find(({ subject }) => subject === member)?.cells[0];
@@ -55,7 +57,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
   const wellActive = async (): Promise<string> => active(await console.until(isWell));
   const otherThan = (host: string): string => (host === "h1" ? "h2" : "h1");
   const recordCase = recordCaseOf(hdfs, "3.4.3", () => ({ lab, console }));
-  /** What `hdfs` itself says, asked as the superuser on a host without a NameNode. */
+  /** Runs the `hdfs` command as the superuser on a host without a NameNode and returns its output. */
   const tool = (words: string): Promise<string> => lab.run("h3", `runuser -u hdfs -- hdfs ${words}`);
   async function kill(host: string, daemon: string): Promise<void> {
     await lab.faults.kill(host, `hadoop-hdfs-${daemon}`);
@@ -65,10 +67,10 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     findings.find(({ code }) => code === `hdfs/${name}`)?.facts;
   const balanceOf = ({ balances }: Assessment, name: string) =>
     balances.find(({ measure }) => measure === `hdfs/balance.${name}`);
-  /** Files are written, read and deleted over WebHDFS, which spares a JVM each. */
+  /** Files are written, read and deleted over WebHDFS, which avoids starting a JVM for each operation. */
   const atDataNode = (path: string, operation: string): string =>
     `'http://h3:9864/webhdfs/v1${path}?op=${operation}&user.name=hdfs&namenoderpcaddress=lab'`;
-  /** Writes what a command prints, with one replica, which h3 has. */
+  /** Writes a command's output to a file whose only replica is on h3. */
   const writeOnce = (path: string, command: string): Promise<string> =>
     lab.run("h3", `${command} | curl -sSf -T - ${atDataNode(path, "CREATE&replication=1&overwrite=true")}`);
   const remove = (path: string): Promise<string> =>
@@ -104,7 +106,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     await console.keep(cluster!, "hdfs");
   });
 
-  it("live: hdfs / B: a healthy cluster has nothing to say, and its NameNodes are what `hdfs haadmin` tells", async () => {
+  it("live: hdfs / B: a healthy cluster has no findings, and the NameNode roles match `hdfs haadmin`", async () => {
     const seen = await console.until(isWell);
     expect([seen.level, seen.unknowns]).toEqual(["ok", 0]);
     const told = await tool("haadmin -getAllServiceState");
@@ -127,7 +129,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
       });
   });
 
-  it("live: hdfs / D: all tell the same active NameNode, lock in ZooKeeper, epoch and cluster, and every DataNode has its blocks", async () => {
+  it("live: hdfs / D: all daemons agree on the active NameNode, ZooKeeper lock, epoch and cluster ID; every DataNode has its blocks", async () => {
     const { consistency } = await console.until(({ consistency: { witnesses } }) =>
       witnesses.every(({ verdict: said }) => said === "holds"),
     );
@@ -150,7 +152,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     ]);
   });
 
-  it("live: hdfs / H: shows calls that wait, how long they take, connections and heap", async () => {
+  it("live: hdfs / H: shows queued calls, call latency, connections and heap usage", async () => {
     const { members } = await console.until(isWell);
     const figures = members.find(({ member }) => member === "h1:namenode")?.figures ?? [];
     const names = figures.filter(({ figure }) => figure.state === "known").map(({ name }) => name);
@@ -158,7 +160,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
       expect(names).toContain(`hdfs/figure.${name}`);
   });
 
-  it("live: hdfs / roll-edits: the active NameNode begins a new segment of its log", async () => {
+  it("live: hdfs / roll-edits: the active NameNode starts a new edit log segment", async () => {
     const host = active(await console.until((now) => offered(now).includes(`roll-edits ${active(now)}:namenode`)));
     const open = "ls /var/lib/hadoop/name/current | grep inprogress || true";
     const before = await lab.run(host, open);
@@ -166,7 +168,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(await lab.run(host, open)).not.toBe(before);
   });
 
-  it("live: hdfs / fencing-key-not-listed: a key of sshfence that the other host does not list is named, and ssh is refused with it", async () => {
+  it("live: hdfs / fencing-key-not-listed: reports an sshfence key that the other host does not authorize, and ssh with that key fails", async () => {
     const keys = "/home/hdfs/.ssh/authorized_keys";
     await lab.run("h1", `sed -i 's/^/#/' ${keys}`);
     mend.push(() => console.change("h1:namenode", {}));
@@ -179,14 +181,14 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("fencing-key-not-listed", "The key of sshfence was taken out of authorized_keys on one host.");
   });
 
-  /** Changes the only replica of a file on its disk, and has a reader stumble over it. */
+  /** Corrupts a file's only replica on disk, then reads the file so that HDFS detects the corruption. */
   async function damage(): Promise<Assessment> {
     await writeOnce("/damaged", "echo to-be-damaged");
     mend.push(() => remove("/damaged"));
     await lab.run("h3", "find /data/?/hdfs -name 'blk_*' -size 14c -exec sed -i s/to-be/it-is/ {} +");
-    // It would try again for half a minute.
+    // Without the time limit, the read would retry for 30 seconds.
     await lab.attempt("h3", `curl -s -m 1 ${atDataNode("/damaged", "OPEN")}`);
-    // The count of corrupt blocks is up to ten seconds older than the rest.
+    // The corrupt block count lags the other values by up to ten seconds.
     return console.until(
       (now) =>
         has("critical hdfs/BlocksMissing")(now) &&
@@ -195,34 +197,34 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     );
   }
 
-  it("live: hdfs / corrupt-block: a block whose only replica is damaged is named with its file", async () => {
+  it("live: hdfs / corrupt-block: reports a block whose only replica is corrupt, and names its file", async () => {
     const seen = await damage();
     expect(factsOf(seen, "BlocksMissing")).toEqual({ count: 1, files: "/damaged", fileCount: 1 });
     expect(factsOf(seen, "BlocksCorrupt")).toEqual({ count: 1 });
     await recordCase("corrupt-block", "The only replica of a block was changed on its disk, and then read.");
   });
 
-  it("live: hdfs / check-files: fsck names the same file, and counts the blocks that are mis-placed", async () => {
+  it("live: hdfs / check-files: fsck lists the corrupt file and counts the mis-replicated blocks", async () => {
     await damage();
     const run = await console.recover("hdfs/check-files", "/");
     expect(outcome(run)).toBe("done");
     expect(run.steps[0]?.output).toMatch(/^\/damaged: CORRUPT[^]*Mis-replicated blocks:\s+0/m);
   });
 
-  it("live: hdfs / volume-failed: a DataNode that lost a disk is named, and takes it again when its button restarts it", async () => {
+  it("live: hdfs / volume-failed: reports a DataNode with a failed volume, and a restart brings the volume back", async () => {
     await lab.run("h3", "chmod 000 /data/2/hdfs");
     mend.push(async () => {
       if (has("degraded hdfs/VolumeFailed")(await console.read()))
         await lab.run("h3", "chmod 700 /data/2/hdfs; systemctl restart hadoop-hdfs-datanode");
     });
-    // It looks at a disk when a write to it fails, and writes to each in turn.
+    // The DataNode checks a disk when a write to that disk fails, and it writes to its disks round-robin.
     await lab.attempt(
       "h3",
       `head -c 2M /dev/zero | curl -s -T - ${atDataNode("/lopsided", "CREATE&replication=1&overwrite=true")}`,
     );
     await remove("/lopsided");
     await console.until(has("degraded hdfs/VolumeFailed"));
-    // What both balancers have to even out afterwards.
+    // Creates the imbalance that the balancer and disk balancer tests need.
     await writeOnce("/lopsided", "head -c 80M /dev/zero");
     const seen = await console.until(only("degraded hdfs/VolumeFailed"));
     expect(factsOf(seen, "VolumeFailed")).toEqual({ name: "h3:datanode", count: 1 });
@@ -232,7 +234,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("hdfs/restart-daemon", "h3:datanode"))).toBe("done");
   });
 
-  it("live: hdfs / start-disk-balancer: shows what would move to the disk that was away, and how much has", async () => {
+  it("live: hdfs / start-disk-balancer: shows the planned moves to the restored disk, and their progress", async () => {
     const seen = await console.until((now) => offered(now).includes("start-disk-balancer h3:datanode"));
     expect(balanceOf(seen, "volumes")?.plan?.moves).toMatchObject([
       { from: "h3:datanode /data/1/hdfs", to: "h3:datanode /data/2/hdfs" },
@@ -243,25 +245,25 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("disk-balancing", "The disk balancer of one DataNode is at work.");
   });
 
-  it("live: hdfs / stop-disk-balancer: ends it midway, as the DataNode then tells", async () => {
+  it("live: hdfs / stop-disk-balancer: stops the disk balancer midway, and the DataNode confirms the stop", async () => {
     expect(outcome(await console.recover("hdfs/stop-disk-balancer", "h3:datanode"))).toBe("done");
     expect(await lab.run("h3", "curl -s 'h3:9864/jmx?qry=Hadoop:service=DataNode,name=DataNodeInfo'")).toContain(
       "PLAN_CANCELLED",
     );
   });
 
-  it("live: hdfs / start-balancer: shows what would move, runs with the chosen bandwidth, and tells what is left", async () => {
+  it("live: hdfs / start-balancer: shows the planned moves, runs with the chosen bandwidth and reports the remaining bytes", async () => {
     const seen = await console.until((now) => offered(now).includes("start-balancer 10 MiB/s"));
     const moves = balanceOf(seen, "used")?.plan?.moves ?? [];
     expect(new Set(moves.map(({ from }) => from))).toEqual(new Set(["h3:datanode"]));
     const bytes = moves.reduce((sum, move) => sum + Number(move.bytes.state === "known" && move.bytes.value), 0);
     expect(outcome(await console.recover("hdfs/start-balancer", "10 MiB/s"))).toBe("done");
-    // More than one round moves.
+    // Waits until the balancer has moved more data than a single round can move.
     await console.until((now) => Number(factsOf(now, "BalancerRunning")?.["leftBytes"]) < bytes - (3 << 20), 180_000);
     await recordCase("balancing", "The balancer is at work.");
   });
 
-  it("live: hdfs / stop-balancer: ends it midway, and nothing starts it again", async () => {
+  it("live: hdfs / stop-balancer: stops the balancer midway, and the balancer does not restart", async () => {
     for (const path of ["/lopsided", "/system"]) mend.push(() => remove(path));
     const host = active(await console.until(has("watch hdfs/BalancerRunning")));
     const shell = (await lab.run(host, "pgrep -o -u hdfs -f 'hdfs-balancer rounds /var'")).trim();
@@ -272,13 +274,13 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(balanceOf(await console.read(), "used")?.verdict).toBe("skewed");
   });
 
-  it("live: hdfs / failover: hands the active role over, as `hdfs haadmin` then tells", async () => {
+  it("live: hdfs / failover: moves the active role to the standby, as `hdfs haadmin` confirms", async () => {
     const old = await wellActive();
     expect(outcome(await console.recover("hdfs/failover", `${otherThan(old)}:namenode`))).toBe("done");
     expect(await tool("haadmin -getAllServiceState")).toMatch(new RegExp(`^${otherThan(old)}:8020\\s+active`, "m"));
   });
 
-  it("live: hdfs / leader-killed: the other NameNode takes over, the dead one is named, and its button starts it as the standby", async () => {
+  it("live: hdfs / leader-killed: the standby takes over, and the dead NameNode is reported and can be started as a standby", async () => {
     const old = await wellActive();
     await kill(old, "namenode");
     const seen = await console.until(
@@ -290,11 +292,11 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(inRole(await console.until(isWell), "standby")).toEqual([`${old}:namenode`]);
   });
 
-  it("live: hdfs / G: the logs explain who was fenced and who became active", async () => {
+  it("live: hdfs / G: the logs explain which NameNode was fenced and which became active", async () => {
     expect(await console.explained()).toEqual(expect.arrayContaining(["hdfs/log.became-active", "hdfs/log.fenced"]));
   });
 
-  it("live: hdfs / leader-hung: the other NameNode has the hung one ended and takes over, and the button starts it", async () => {
+  it("live: hdfs / leader-hung: the standby fences the hung NameNode and takes over, and a recovery starts the fenced NameNode", async () => {
     const old = await wellActive();
     await lab.faults.hang(old, "hadoop-hdfs-namenode");
     mend.push(() => lab.faults.revive(old, "hadoop-hdfs-namenode"));
@@ -302,7 +304,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("hdfs/restart-daemon", `${old}:namenode`))).toBe("done");
   });
 
-  it("live: hdfs / standby-hung: a standby that answers nobody is hung, not down, and can be ended and started", async () => {
+  it("live: hdfs / standby-hung: an unresponsive standby is reported as hung, not down, and can be killed and started", async () => {
     const standby = otherThan(await wellActive());
     await lab.faults.hang(standby, "hadoop-hdfs-namenode");
     mend.push(() => lab.faults.revive(standby, "hadoop-hdfs-namenode"));
@@ -311,24 +313,24 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("hdfs/restart-daemon", `${standby}:namenode`))).toBe("done");
   });
 
-  it("live: hdfs / controller-killed: the NameNode whose failover controller died gives its role up, and the button starts the controller", async () => {
+  it("live: hdfs / controller-killed: a NameNode whose failover controller died loses the active role, and a recovery starts the controller", async () => {
     const old = await wellActive();
     await kill(old, "zkfc");
     const seen = await console.until(
       (now) => active(now) === otherThan(old) && only("degraded hdfs/FailoverControllerStopped")(now),
     );
-    // Nobody would take over from the new one.
+    // No NameNode could take over from the new active NameNode.
     expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
     expect(await console.plan("hdfs/failover", `${old}:namenode`)).toMatchObject({ state: "refused" });
     await recordCase("controller-killed", "The failover controller of the active NameNode was killed and kept dead.");
     expect(outcome(await console.recover("hdfs/restart-daemon", `${old}:zkfc`))).toBe("done");
   });
 
-  /** One that was long without ZooKeeper may have ended itself. */
+  /** A failover controller may have exited after a long ZooKeeper outage. */
   const startControllers = () =>
     Promise.all(["h1", "h2"].map((host) => lab.run(host, "systemctl start hadoop-hdfs-zkfc")));
 
-  it("live: hdfs / force-active: of two standbys whose failover controllers are gone one is made active by force, and its controller is started first", async () => {
+  it("live: hdfs / force-active: with two standbys and no failover controllers, starts one controller and forces its NameNode to become active", async () => {
     const first = await wellActive();
     mend.push(startControllers);
     for (const host of [otherThan(first), first]) await lab.run(host, "systemctl stop hadoop-hdfs-zkfc");
@@ -346,7 +348,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
       objections: [{ code: "hdfs/controller-first" }],
     });
     expect(outcome(await console.recover("hdfs/restart-daemon", `${first}:zkfc`))).toBe("done");
-    // The next scenario needs both in the election, which one joins a moment after it answers.
+    // The next test needs both controllers in the election, and a controller joins shortly after it starts responding.
     const joined = () =>
       lab.run(otherThan(first), "cat /var/log/hadoop/*zkfc*.log | grep -c 'Successfully transitioned'");
     const before = await joined();
@@ -354,7 +356,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     await expect.poll(joined, { timeout: 120_000, interval: 500 }).not.toBe(before);
   });
 
-  it("live: hdfs / zookeeper-cut: an active NameNode whose host loses ZooKeeper alone is replaced, and is not counted on", async () => {
+  it("live: hdfs / zookeeper-cut: an active NameNode that is cut off from ZooKeeper is replaced and does not count as a standby", async () => {
     const old = await wellActive();
     await lab.faults.cutPort(old, 2181);
     mend.push(startControllers, () => lab.faults.healPorts(old));
@@ -365,7 +367,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("zookeeper-cut", "The host of the active NameNode was cut off from the client port of ZooKeeper.");
   });
 
-  it("live: hdfs / zookeeper-lost: that ZooKeeper has no quorum, and HDFS therefore cannot fail over, is one finding", async () => {
+  it("live: hdfs / zookeeper-lost: one finding reports that ZooKeeper has no quorum and that HDFS therefore cannot fail over", async () => {
     const first = await wellActive();
     mend.push(startControllers);
     for (const host of ["h2", "h3"]) {
@@ -379,7 +381,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("zookeeper-lost", "Two of three servers of ZooKeeper were killed.");
   });
 
-  it("live: hdfs / leave-safe-mode: one that somebody left on is named and ended at both NameNodes", async () => {
+  it("live: hdfs / leave-safe-mode: reports safe mode that was entered manually, and turns it off on both NameNodes", async () => {
     await tool("dfsadmin -safemode enter");
     mend.push(async () => isWell(await console.read()) || tool("dfsadmin -safemode leave"));
     const seen = await console.until(
@@ -390,9 +392,9 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(await tool("dfsadmin -safemode get")).not.toContain("ON");
   });
 
-  it("live: hdfs / datanode-killed: a dead DataNode is named with the blocks it leaves short, as `hdfs dfsadmin` counts them; its button starts it", async () => {
+  it("live: hdfs / datanode-killed: reports a dead DataNode with the same under-replicated block count as `hdfs dfsadmin`, and starts it", async () => {
     await kill("h3", "datanode");
-    // The NameNode goes on counting its replicas until it declares it dead.
+    // The NameNode keeps counting the DataNode's replicas until it declares the DataNode dead.
     await console.until((now) => has("degraded hdfs/DataNodeStopped")(now) && now.tolerances[2]?.has === 2);
     const seen = await console.until(only("degraded hdfs/DataNodeStopped", "watch hdfs/BlocksUnderReplicated"));
     const { facts } = seen.findings.find(({ code }) => code === "hdfs/BlocksUnderReplicated") ?? {};
@@ -400,12 +402,12 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(report).toContain("Dead datanodes (1)");
     expect(report).toContain(`Under replicated blocks: ${String(facts?.["count"])}\n`);
     await recordCase("datanode-killed", "One of three DataNodes was killed, and the NameNode holds it for dead.");
-    // The others have the only replicas.
+    // The remaining DataNodes hold the only replicas.
     expect(await console.plan("hdfs/restart-daemon", "h1:datanode")).toMatchObject({ state: "refused" });
     expect(outcome(await console.recover("hdfs/restart-daemon", "h3:datanode"))).toBe("done");
   });
 
-  it("live: hdfs / journalnode-killed: a dead JournalNode is named, and its button starts it", async () => {
+  it("live: hdfs / journalnode-killed: reports a dead JournalNode and starts it", async () => {
     await kill("h3", "journalnode");
     const seen = await console.until(only("degraded hdfs/JournalNodeStopped"));
     expect(seen.tolerances[1]).toMatchObject({ needs: 2, has: 2, tolerates: 0 });
@@ -413,7 +415,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("hdfs/restart-daemon", "h3:journalnode"))).toBe("done");
   });
 
-  it("live: hdfs / restart-daemon: a JournalNode that runs is restarted while the others make a majority, and no active NameNode is", async () => {
+  it("live: hdfs / restart-daemon: restarts a JournalNode while the others form a majority, and refuses to restart the active NameNode", async () => {
     expect(await console.plan("hdfs/restart-daemon", `${await wellActive()}:namenode`)).toMatchObject({
       state: "refused",
     });
@@ -421,7 +423,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("hdfs/restart-daemon", "h2:journalnode"))).toBe("done");
   });
 
-  it("live: hdfs / save-namespace: the standby writes a new image, which costs clients nothing", async () => {
+  it("live: hdfs / save-namespace: the standby writes a new image without affecting clients", async () => {
     const standby = otherThan(await wellActive());
     const images = "ls /var/lib/hadoop/name/current | grep -c '^fsimage_[0-9]*$'";
     const before = await lab.run(standby, images);
@@ -429,14 +431,14 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     expect(Number(await lab.run(standby, images))).toBeGreaterThanOrEqual(Number(before));
   });
 
-  it("live: hdfs / bootstrap-standby: a NameNode that lost its data is named, and set up anew from the active one, also after JournalNodes were restarted", async () => {
+  it("live: hdfs / bootstrap-standby: reports a NameNode that lost its data and rebuilds it from the active NameNode, even after JournalNode restarts", async () => {
     const lost = otherThan(await wellActive());
     await lab.run(lost, "systemctl stop hadoop-hdfs-namenode; rm -r /var/lib/hadoop/name");
     await console.until(only("degraded hdfs/NoImage"));
     expect(outcome(await console.recover("hdfs/bootstrap-standby", `${lost}:namenode`))).toBe("done");
   });
 
-  it("live: hdfs / restart-datanodes: each is stopped only when the one before has reported its blocks, and files stay readable", async () => {
+  it("live: hdfs / restart-datanodes: stops each DataNode only after the previous one has reported its blocks, and files stay readable", async () => {
     await console.until((now) => offered(now).includes("restart-datanodes all"));
     const runId = await console.begin("hdfs/restart-datanodes", "all");
     const read = await tool("dfs -cat /a-file-of-seven-blocks | wc -c");
@@ -459,7 +461,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     },
   );
 
-  /** Restarts both NameNodes, with their failover controllers or without. */
+  /** Restarts both NameNodes, with or without their failover controllers. */
   async function restartNameNodes(isAutomatic: boolean): Promise<void> {
     const script = `systemctl stop hadoop-hdfs-zkfc hadoop-hdfs-namenode
 sed -i '/automatic-failover.enabled/s/${!isAutomatic}/${isAutomatic}/' /etc/hadoop/conf/hdfs-site.xml
@@ -468,8 +470,8 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     await console.change("h1:namenode", {});
   }
 
-  it("live: hdfs / make-active: without failover controllers two standbys stay so until one is made active; then it hands over to the other", async () => {
-    // The next scenario brings the controllers back, with the restart that it needs anyway.
+  it("live: hdfs / make-active: without failover controllers, both NameNodes stay standbys until one is made active, and a manual failover works", async () => {
+    // The next test restores the controllers as part of a restart that it needs anyway.
     await restartNameNodes(false);
     mend.push(async () => active(await console.read()) !== "" || restartNameNodes(true));
     await console.until((now) => offered(now).includes("make-active h1:namenode"));
@@ -480,10 +482,10 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     expect(await tool("haadmin -getAllServiceState")).toMatch(/^h2:8020\s+active/m);
   });
 
-  it("live: hdfs / safe-mode-waits: NameNodes that start while blocks are missing stay in safe mode, which no button ends; starting the DataNode does", async () => {
+  it("live: hdfs / safe-mode-waits: NameNodes that start with missing blocks stay in safe mode, and the only recovery is starting the DataNode", async () => {
     await writeOnce("/single", "echo once");
     mend.push(() => remove("/single"));
-    // Or both would start without knowing of its block.
+    // Otherwise both NameNodes would start without knowing the file's block.
     await tool("dfsadmin -rollEdits");
     await kill("h3", "datanode");
     await restartNameNodes(true);
@@ -502,7 +504,7 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     await console.until(isWell);
   });
 
-  it("live: hdfs / empty-datanode: is refused while files want a replica on every DataNode; else its blocks are copied to the others", async () => {
+  it("live: hdfs / empty-datanode: is refused if files need a replica on every DataNode, and otherwise copies the blocks to other DataNodes", async () => {
     expect(await console.plan("hdfs/empty-datanode", "h3:datanode")).toMatchObject({
       state: "refused",
       objections: [{ code: "hdfs/too-few-left" }],
@@ -517,7 +519,7 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     await recordCase("after-emptying", "One of three DataNodes was emptied.");
   });
 
-  it("live: hdfs / refresh-nodes: lists that were changed by hand take effect, and are refused while they differ", async () => {
+  it("live: hdfs / refresh-nodes: applies manually edited host lists, and is refused while the NameNodes' lists differ", async () => {
     const write = (host: string, names: string) => lab.run(host, `echo ${names} >/etc/hadoop/conf/dfs.exclude`);
     for (const [names, state] of [
       ["", "In Service"],
@@ -533,7 +535,7 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     }
   });
 
-  it("live: hdfs / return-datanode: a DataNode that was emptied takes blocks again, by the command line as with Kerberos", async () => {
+  it("live: hdfs / return-datanode: recommissions a decommissioned DataNode through the command line, as on a Kerberos cluster", async () => {
     mend.push(() => tool("dfs -setrep 3 /a-file-of-seven-blocks"));
     for (const member of ["h1:namenode", "h2:namenode"])
       mend.push(() => console.change(member, { replication: 3, kerberos: false }));
@@ -542,7 +544,7 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     expect(await tool("dfsadmin -report")).not.toContain("Decommissioned");
   });
 
-  it("live: hdfs / minority-partition: a host that is cut off from the others holds no blocks and no transactions for them, and HDFS is not lost", async () => {
+  it("live: hdfs / minority-partition: an isolated host's DataNode and JournalNode do not count as available, and HDFS is not reported as down", async () => {
     await lab.faults.partition(["h3"], ["h1", "h2"]);
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(
@@ -553,7 +555,7 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     await recordCase("minority-partition", "The host without a NameNode was cut off from the two others.");
   });
 
-  it("live: hdfs / majority-partition: a desktop that reaches neither NameNode says that it cannot see, and offers nothing", async () => {
+  it("live: hdfs / majority-partition: if Evenkeel reaches neither NameNode, it reports the state as unknown and offers no recovery", async () => {
     await lab.faults.partition(["desktop", "h3"], ["h1", "h2"]);
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("unknown hdfs/NoActiveNameNode"));
@@ -562,7 +564,7 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     await recordCase("majority-partition", "The desktop and one host were cut off from both NameNodes.");
   });
 
-  it("live: hdfs / split-view: an active NameNode that is cut off from the others goes on saying so while another takes over, and both are named", async () => {
+  it("live: hdfs / split-view: reports two active NameNodes when an isolated NameNode still claims the role after a failover", async () => {
     const old = await wellActive();
     await lab.faults.partition([old], [otherThan(old), "h3"]);
     mend.push(() => lab.faults.healPartitions());
@@ -575,7 +577,8 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
       "The active NameNode's host was cut off from the two others, and the other NameNode took over.",
     );
     await lab.faults.healPartitions();
-    // At its next write it learns that the JournalNodes follow another, and ends itself; unless its failover controller made it a standby before.
+    // At its next write, the old NameNode learns that the JournalNodes have a new writer and exits, unless its failover
+    // controller has already made it a standby.
     const member = `${old}:namenode`;
     const healed = await console.until(
       (now) => active(now) === otherThan(old) && inRole(now, "standby").concat(inRole(now, "stopped")).includes(member),
@@ -584,13 +587,14 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
       expect(outcome(await console.recover("hdfs/restart-daemon", member))).toBe("done");
   });
 
-  it("live: hdfs / quorum-lost: without a majority of the JournalNodes nothing can be written; the buttons start them, then the NameNodes that ended themselves", async () => {
+  it("live: hdfs / quorum-lost: writes fail without a JournalNode majority; recoveries start the JournalNodes, then the NameNodes that exited", async () => {
     for (const host of ["h2", "h3"]) await kill(host, "journalnode");
     for (const host of ["h1", "h2"])
       mend.push(() =>
         lab.attempt(host, "systemctl reset-failed hadoop-hdfs-namenode; systemctl start hadoop-hdfs-namenode"),
       );
-    // The standby ends too when it tries to take over; a plan made meanwhile would rightly be refused at its approval.
+    // The standby also exits when it tries to take over. A plan made before then would correctly be refused at
+    // approval.
     const seen = await console.until(
       (now) => has("critical hdfs/JournalQuorumLost")(now) && inRole(now, "stopped").length === 4,
       180_000,
@@ -604,7 +608,7 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     expect(outcome(await console.recover("hdfs/restart-daemon", "h2:namenode"))).toBe("done");
   });
 
-  it("live: hdfs / disk-full: a NameNode whose disk is full hands over, and is not counted on until there is room", async () => {
+  it("live: hdfs / disk-full: a NameNode with a full disk fails over, and does not count as a standby until space is freed", async () => {
     const old = await wellActive();
     await lab.faults.fillDisk(old);
     mend.push(() => console.change(`${old}:namenode`, {}));
@@ -624,13 +628,13 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     await lab.faults.freeDisk(old);
     await console.change(`${old}:namenode`, {});
     const roomy = await console.until((now) => active(now) !== "" && !has("critical linux/DiskFull")(now));
-    // It may have gone into safe mode before it handed over, and stays there.
+    // The NameNode may have entered safe mode before the failover, and it does not leave safe mode automatically.
     if (has("degraded hdfs/StandbyNotReady")(roomy))
       expect(outcome(await console.recover("hdfs/leave-safe-mode", `${old}:namenode`))).toBe("done");
   });
 
   const configuration = "/etc/hadoop/conf/hdfs-site.xml";
-  /** What many clusters have: the one method that Hadoop's guide names first. */
+  /** Configures sshfence as the only fencing method. This is common because Hadoop's guide lists sshfence first. */
   async function fenceBySshAlone(host: string): Promise<void> {
     await lab.run(
       host,
@@ -640,7 +644,7 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     mend.push(() => lab.run(host, `mv ${configuration}.kept ${configuration}`));
   }
 
-  it("live: hdfs / fencing-cannot-work: is named while all is well; then nobody takes over from a NameNode that dies, until its button starts it", async () => {
+  it("live: hdfs / fencing-cannot-work: reports broken fencing in advance; a dead NameNode is then not replaced until a recovery starts it", async () => {
     const old = await wellActive();
     const taker = otherThan(old);
     mend.push(() => lab.run(taker, "systemctl restart hadoop-hdfs-zkfc"));
@@ -666,11 +670,11 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     await console.until(has("critical hdfs/NoActiveNameNode"));
     await expect.poll(() => console.explained(), { timeout: 60_000 }).toContain("hdfs/log.fencing-failed");
     expect(outcome(await console.recover("hdfs/restart-daemon", `${old}:namenode`))).toBe("done");
-    // The one that comes back can be asked to stand by, so either may be active now.
+    // The restarted NameNode can be transitioned to standby, so either NameNode may become active.
     await console.until((now) => active(now) !== "");
   });
 
-  it("live: hdfs / restart-storm: a DataNode that ends again and again is named", async () => {
+  it("live: hdfs / restart-storm: reports a DataNode that crashes repeatedly", async () => {
     await lab.faults.crash("h3", "hadoop-hdfs-datanode", 0);
     mend.push(() => lab.faults.revive("h3", "hadoop-hdfs-datanode"));
     const kills = setInterval(() => void lab.attempt("h3", "systemctl kill -s KILL hadoop-hdfs-datanode"), 1_000);
@@ -680,21 +684,21 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     );
   });
 
-  it("live: hdfs / wrong-port: a port where nobody listens is not read, and never called stopped", async () => {
+  it("live: hdfs / wrong-port: a daemon configured with a closed port is reported as unreadable, not stopped", async () => {
     await console.change("h2:journalnode", { httpPort: 9999 });
     mend.push(() => console.change("h2:journalnode", { httpPort: 8480 }));
     await console.until(only("unknown hdfs/DaemonNotRead"));
     await recordCase("refused", "The port of one JournalNode's web server is wrong.");
   });
 
-  it("live: hdfs / garbled: another service on the port is not taken for Hadoop's", async () => {
+  it("live: hdfs / garbled: another service on the port is not mistaken for Hadoop", async () => {
     await console.change("h2:journalnode", { httpPort: 22 });
     mend.push(() => console.change("h2:journalnode", { httpPort: 8480 }));
     await console.until(only("unknown hdfs/DaemonNotRead"));
     await recordCase("garbled", "The port of one JournalNode's web server is that of its host's SSH service.");
   });
 
-  /** What is offered now, as `failover h2:namenode`. */
+  /** Lists the available recoveries in the form `failover h2:namenode`. */
   const offered = ({ recoveries }: Assessment): readonly string[] =>
     recoveries
       .filter(({ objections }) => objections.length === 0)
@@ -703,7 +707,10 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
           .filter(({ objections }) => objections.length === 0)
           .map(({ target }) => `${action.replace("hdfs/", "")} ${target}`),
       );
-  /** It is called neither gone nor one of two, and nothing is offered that would end it or put the other in its place. */
+  /**
+   * Expects that the NameNode is reported neither as down nor as a second active, and that no recovery would kill or
+   * replace it.
+   */
   function expectNotGivenUp(seen: Assessment, first: string): void {
     expect(verdict(seen).filter((said) => /^critical|NameNodeStopped|Hung/.test(said))).toEqual([]);
     const against = [
@@ -713,7 +720,7 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     ];
     expect(offered(seen).filter((one) => against.includes(one))).toEqual([]);
   }
-  /** By the word of each NameNode itself, asked on its own host. */
+  /** Lists the active NameNodes by querying each NameNode directly on its own host. */
   async function activeNow(): Promise<readonly string[]> {
     const question = "9870/jmx?qry=Hadoop:service=NameNode,name=FSNamesystem";
     const told = await Promise.all(
@@ -721,15 +728,15 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     );
     return told.flatMap(({ host, says }) => (/"tag.HAState" : "active"/.test(says) ? [host] : []));
   }
-  /** Why it cannot be told of the NameNode whether it is active; undefined where it can. */
+  /** Returns the reason why the NameNode's role is unknown, or undefined if the role is known. */
   const unreadFor = ({ findings }: Assessment, host: string): string | undefined =>
     findings.find(({ code, facts }) => code === "hdfs/DaemonNotRead" && facts["member"] === `${host}:namenode`)?.reason
       ?.code;
 
-  it("live: hdfs / leader-slow: an active NameNode that keeps its callers waiting while clients write is not called hung, and nobody is offered in its place", async () => {
+  it("live: hdfs / leader-slow: a slow active NameNode that still serves writes is not reported as hung, and no failover is offered", async () => {
     const first = await wellActive();
     const busy = "/run/at-work";
-    // A block is full after a second or two, and the NameNode asked for the next one.
+    // A block fills up after a second or two, and the writer then asks the NameNode for the next block.
     const written = lab.run(
       "h3",
       `touch ${busy}; while [ -e ${busy} ]; do head -c 32768 /dev/zero; echo fed >&2; sleep 0.05; done 2>/run/fed | runuser -u hdfs -- hdfs dfs -put -f - /at-work
@@ -747,14 +754,15 @@ echo $(($(wc -l </run/fed) * 32768)) $(runuser -u hdfs -- hdfs dfs -stat %b /at-
     for (let pauses = 0; pauses < 3; pauses += 1) {
       const well = await console.until(isWell);
       expect(active(well)).toBe(first);
-      // For as long as this desktop waits for an answer, which is shorter than its failover controller does.
+      // The NameNode hangs only until Evenkeel's request times out, which is sooner than the failover controller's
+      // timeout.
       await lab.faults.hang(first, "hadoop-hdfs-namenode");
-      // On a busy machine its threads answer for a moment after the signal.
+      // On a busy machine, the NameNode's threads keep responding briefly after the signal.
       await lab.run(
         first,
         "while ps -L -o s= -p $(systemctl show -P MainPID hadoop-hdfs-namenode) | grep -q '[RS]'; do sleep 0.02; done",
       );
-      // Over a second look it would rightly be called hung.
+      // If the hang lasted for a second poll, the NameNode would correctly be reported as hung.
       const reading = console.read();
       let seen = well;
       while (seen.cycle === well.cycle) {
@@ -772,10 +780,10 @@ echo $(($(wc -l </run/fed) * 32768)) $(runuser -u hdfs -- hdfs dfs -stat %b /at-
     expect(await activeNow()).toEqual([first]);
   });
 
-  it("live: hdfs / leader-alone: an active NameNode that the other one's host alone cannot reach goes on, and nobody is offered in its place", async () => {
+  it("live: hdfs / leader-alone: an active NameNode that only the standby's host cannot reach stays active, and no failover is offered", async () => {
     const first = await wellActive();
     const other = otherThan(first);
-    // Or the cut might take its leader from ZooKeeper, and with it the active role from the NameNode.
+    // Otherwise the partition might cut off ZooKeeper's leader, which would cost the NameNode its active role.
     await lab.run(other, "systemctl stop zookeeper");
     mend.push(() => lab.run(other, "systemctl start zookeeper"));
     await expect
@@ -789,20 +797,20 @@ echo $(($(wc -l </run/fed) * 32768)) $(runuser -u hdfs -- hdfs dfs -stat %b /at-
     expect(await activeNow()).toEqual([first]);
   });
 
-  it("live: hdfs / leader-unseen: an active NameNode that this desktop alone cannot reach is not called down, and nobody is offered in its place", async () => {
+  it("live: hdfs / leader-unseen: an active NameNode that only Evenkeel cannot reach is not reported as down, and no failover is offered", async () => {
     const first = await wellActive();
     await lab.faults.partition(["desktop"], [first]);
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("unknown hdfs/NoActiveNameNode"));
     expect(verdict(seen).filter((said) => !said.startsWith("unknown"))).toEqual([]);
     await recordCase("one-node-silent", "The desktop was cut off from the host of the active NameNode.");
-    // SSH has given up by then.
+    // The SSH connection has timed out by the time this finding appears.
     expectNotGivenUp(await console.until(has("unknown linux/NodeUnreachable")), first);
     expect(await console.plan("hdfs/restart-daemon", `${first}:namenode`)).toMatchObject({ state: "refused" });
     expect(await activeNow()).toEqual([first]);
   });
 
-  it("live: hdfs / host-gone: after a power cut the other NameNode takes over; the old one is not called stopped, and comes back as the standby", async () => {
+  it("live: hdfs / host-gone: after a power cut the standby takes over; the old NameNode is not reported as stopped and returns as standby", async () => {
     const old = await wellActive();
     await lab.faults.switchOff(old);
     mend.push(() => lab.faults.switchOn(old));
@@ -816,8 +824,9 @@ echo $(($(wc -l </run/fed) * 32768)) $(runuser -u hdfs -- hdfs dfs -stat %b /at-
     expect(inRole(await console.until(isWell, 180_000), "standby")).toEqual([`${old}:namenode`]);
   });
 
-  // Its failover controller keeps the one method: a restart would hand the role over in the midst of the next scenario, which needs no fencing.
-  it("live: hdfs / take-over: with sshfence alone nobody takes over after a power cut, as is told before; a person does, and the old one comes back as the standby", async () => {
+  // The failover controller is left with sshfence only. Restarting it would cause a failover during the next test,
+  // which needs no fencing.
+  it("live: hdfs / take-over: with only sshfence, a power cut needs a manual takeover, as warned, and the old NameNode returns as standby", async () => {
     const old = await wellActive();
     const taker = otherThan(old);
     mend.push(startControllers);
@@ -835,8 +844,9 @@ echo $(($(wc -l </run/fed) * 32768)) $(runuser -u hdfs -- hdfs dfs -stat %b /at-
     expect([active(back), inRole(back, "standby")]).toEqual([taker, [`${old}:namenode`]]);
   });
 
-  // Last: until it has fetched the older edits, two minutes later, a NameNode that starts may find no good copy of one.
-  it("live: hdfs / renew-journal: a JournalNode that lost its data is named, gets a new journal and is written to again", async () => {
+  // This test runs last. The JournalNode needs two minutes to fetch the older edits, and until then a starting NameNode
+  // may find no valid copy of an edit.
+  it("live: hdfs / renew-journal: reports a JournalNode that lost its data and gives it a new journal that receives edits", async () => {
     await lab.run(
       "h3",
       "systemctl stop hadoop-hdfs-journalnode; rm -r /var/lib/hadoop/journal/*; systemctl start hadoop-hdfs-journalnode",

@@ -25,7 +25,7 @@ function onLab(name: string, host: string, prepare?: () => Promise<unknown>): vo
       clusters.find(({ engine }) => engine === "kafka")!,
       "kafka",
     );
-    // The first time Kafka is fetched and laid out.
+    // The first run downloads and unpacks Kafka.
   }, 900_000);
   afterEach(async () => {
     await mendAll(mend);
@@ -41,17 +41,17 @@ describe.skipIf(why !== null)(`Kafka 3.9, broker and controller in one process, 
   onLab("kafka-combined", "m2");
   const { assignments, createTopic, said, listed } = kafkaAdmin(() => lab, "m3");
 
-  it("live: kafka / combined: three servers of 3.9 that are broker and controller are found and healthy; the rack with two of them may not fail", async () => {
+  it("live: kafka / combined: discovers three healthy 3.9 servers in combined mode; the rack that holds two of them must not fail", async () => {
     const seen = await console.until((now) => verdict(now).length === 0);
     expect(seen.members.map(({ member }) => member)).toEqual(["m1", "m2", "m3"]);
     expect(seen.tolerances.map(({ tolerates }) => tolerates)).toEqual([1, 1, 1, 0]);
     await recordCase("healthy-combined", "Nothing; each server is broker and controller.");
   });
 
-  it("live: kafka / racks: a topic with both copies in one rack and unclean elections is named, and spread over the racks", async () => {
+  it("live: kafka / racks: reports a topic with both replicas in one rack and unclean elections, and spreads it across racks", async () => {
     mend.push(() => said("topics", "--delete --topic clicks"));
     await createTopic("clicks", [1, 2], { "unclean.leader.election.enable": "true" });
-    // Settings are read twice a minute, and at once where the cluster is kept anew.
+    // Settings are read every 30 seconds, and immediately when the cluster is saved again.
     await console.change("m1", {});
     await console.until(has("watch kafka/PartitionsShareRack", "watch kafka/UncleanElectionAllowed"));
     await recordCase("one-rack", "A topic was made with both replicas in one rack, and with unclean elections.");
@@ -59,7 +59,7 @@ describe.skipIf(why !== null)(`Kafka 3.9, broker and controller in one process, 
     expect((await assignments()).find(({ topic }) => topic === "clicks")?.replicas).toContain(3);
   });
 
-  it("live: kafka / only-copy-killed: what was foretold of a server's end comes true, and nothing but its start is offered", async () => {
+  it("live: kafka / only-copy-killed: killing the server with the only replica has the predicted impact, and only starting it is offered", async () => {
     mend.push(() => said("topics", "--delete --topic drafts"));
     await createTopic("drafts", [1]);
     await console.until(({ ifGone }) =>
@@ -77,7 +77,7 @@ describe.skipIf(why !== null)(`Kafka 3.9, broker and controller in one process, 
     expect(outcome(await console.recover("kafka/restart-server", "m1"))).toBe("done");
   }, 240_000);
 
-  it("live: kafka / clock-skew: a host whose clock is off is named, the cluster is not", async () => {
+  it("live: kafka / clock-skew: reports clock skew on the host, not on the cluster", async () => {
     mend.push(
       () => console.change("m1", {}),
       () => lab.faults.restoreClock("m1"),
@@ -88,7 +88,7 @@ describe.skipIf(why !== null)(`Kafka 3.9, broker and controller in one process, 
     expect(verdict(seen).filter((one) => !one.startsWith("watch "))).toEqual(["degraded linux/ClockOff"]);
   });
 
-  it("live: kafka / restart-storm: a server that ends again and again is named", async () => {
+  it("live: kafka / restart-storm: reports a server that crashes repeatedly", async () => {
     const one = leader(await console.read()) === "m1" ? "m2" : "m1";
     mend.push(() => lab.faults.revive(one, "kafka"));
     await lab.faults.crash(one, "kafka", 0.01);
@@ -104,7 +104,7 @@ describe.skipIf(why !== null)(`Kafka 3.9, broker and controller in one process, 
 describe.skipIf(why !== null)(`Kafka 3.9 with ZooKeeper on the lab ${why ?? ""}`, () => {
   onLab("kafka-zookeeper", "w2", startThirdByHand);
 
-  it("live: kafka / with-zookeeper: it is healthy; a dead controller is reported with the missing replicas, and is started", async () => {
+  it("live: kafka / with-zookeeper: the cluster is healthy; a dead controller is reported with its missing replicas and can be started", async () => {
     const well = await console.until((now) => verdict(now).every((one) => one.endsWith("LeadersNotPreferred")));
     expect(well.members).toHaveLength(3);
     const old = leader(well);
@@ -116,7 +116,7 @@ describe.skipIf(why !== null)(`Kafka 3.9 with ZooKeeper on the lab ${why ?? ""}`
     expect(outcome(await console.recover("kafka/restart-server", old))).toBe("done");
   }, 240_000);
 
-  it("live: kafka / zookeeper-restart: all brokers are restarted, the hand-started one by Kafka's script, and preferred leaders are elected", async () => {
+  it("live: kafka / zookeeper-restart: restarts all brokers, using Kafka's script for the manually started one, and elects preferred leaders", async () => {
     const describeThird = async () =>
       (
         await lab.run(
@@ -135,7 +135,7 @@ describe.skipIf(why !== null)(`Kafka 3.9 with ZooKeeper on the lab ${why ?? ""}`
   }, 600_000);
 
   it("live: kafka / zookeeper-down: the loss of ZooKeeper is critical, the brokers are still read, and nothing is offered", async () => {
-    // Its data are in /tmp and survive the stop.
+    // ZooKeeper's data is in /tmp and survives the stop.
     await lab.run("w1", "systemctl stop kafka-zookeeper");
     mend.push(() => lab.run("w1", "systemctl start kafka-zookeeper"));
     const seen = await console.until(
@@ -145,13 +145,16 @@ describe.skipIf(why !== null)(`Kafka 3.9 with ZooKeeper on the lab ${why ?? ""}`
   }, 240_000);
 });
 
-/** Kafka's start script is in no Maven artifact. This one takes `-daemon FILE` and builds the command line as that does. */
+/**
+ * No Maven artifact contains Kafka's start script. This substitute takes `-daemon FILE` and builds the same command
+ * line.
+ */
 const startScript = String.raw`#!/bin/bash
 base=$(dirname "$0")/..
 nohup java $KAFKA_HEAP_OPTS -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkafka.logs.dir=/var/log/kafka \
  -Dlog4j.configuration=file:$base/config/reload4j.properties -cp "$base/libs/*" kafka.Kafka "$2" >/var/log/kafka/kafkaServer.out 2>&1 </dev/null &`;
 
-/** As in Kafka's quick start: from its directory, with a relative path. */
+/** Starts the third broker as Kafka's quick start does: from the installation directory, with a relative path. */
 async function startThirdByHand(): Promise<void> {
   const script = "/opt/kafka/bin/kafka-server-start.sh";
   await lab.run(
@@ -160,7 +163,8 @@ async function startThirdByHand(): Promise<void> {
   );
   const start = "env KAFKA_HEAP_OPTS=-Xmx160m bin/kafka-server-start.sh -daemon config/server.properties";
   await lab.run("w3", `cd /opt/kafka && systemd-run -q --scope runuser -u kafka -- ${start}`);
-  // Discovery finds it only once the other brokers list it, which is later than it listens.
+  // Discovery finds this broker only after the other brokers list it, which happens some time after it starts
+  // listening.
   const { askOf } = kafkaAdmin(() => lab, "w2");
   const listBrokers = async () => (await askOf("w2", "DescribeCluster", {}))["brokers"];
   await vi.waitFor(async () => expect(await listBrokers()).toHaveLength(3), { timeout: 120_000, interval: 500 });

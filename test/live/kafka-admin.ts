@@ -14,7 +14,10 @@ export interface Assignment {
   readonly replicas: readonly number[];
 }
 
-/** Asks and changes a cluster of the lab past Evenkeel, through the broker `first` where no other is named. */
+/**
+ * Creates a client that queries and changes a lab cluster without Evenkeel. Requests go to the broker `first` by
+ * default.
+ */
 export function kafkaAdmin(lab: () => Lab, first: string) {
   async function askOf(broker: string, request: KafkaRequest, body: KafkaFields): Promise<KafkaFields> {
     const socket = connect({ host: lab().host(broker).address, port: 9092 });
@@ -36,7 +39,7 @@ export function kafkaAdmin(lab: () => Lab, first: string) {
       .sort((one, other) => one.topic.localeCompare(other.topic) || one.partition - other.partition);
   }
 
-  /** One partition, which takes writes as long as it has a leader. */
+  /** Creates a topic with one partition that accepts writes as long as it has a leader. */
   async function createTopic(
     name: string,
     brokerIds: readonly number[],
@@ -63,11 +66,11 @@ export function kafkaAdmin(lab: () => Lab, first: string) {
     return parseEndOffsets(JSON.stringify(told)).get(`${name}-0`) ?? Number.NaN;
   }
 
-  /** What one of Kafka's own tools says. */
+  /** Runs one of Kafka's command-line tools and returns its output. */
   const said = (tool: string, words: string): Promise<string> =>
     lab().run(first, `/opt/kafka/bin/kafka-${tool}.sh --bootstrap-server ${first}:9092 ${words}`);
 
-  /** How many partitions `kafka-topics` lists with such a filter. */
+  /** Counts the partitions that `kafka-topics` lists with the given filter. */
   const listed = async (filter: string): Promise<number> =>
     [...(await said("topics", `--describe --${filter}-partitions`)).matchAll(/Partition: \d/g)].length;
 
@@ -82,9 +85,9 @@ export const has =
   (seen: Assessment): boolean =>
     said.every((one) => verdict(seen).includes(one));
 
-/** A broker that was away leads less than before until somebody elects the preferred leaders. */
+/** Allows watch-level findings, because a restarted broker leads fewer partitions until a preferred leader election. */
 export const isServed = (seen: Assessment): boolean => verdict(seen).every((one) => one.startsWith("watch "));
 
-/** The controller that leads; empty where none is seen to. */
+/** Returns the active controller, or an empty string if none is known. */
 export const leader = (seen: Assessment): string =>
   seen.members.find(({ role }) => role.state === "known" && String(role.value).endsWith("leader"))?.member ?? "";

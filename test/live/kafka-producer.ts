@@ -4,15 +4,21 @@ import { formatPartitionName } from "../../main/engine/kafka/answers";
 import type { KafkaFields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
 import { openKafkaSession } from "../../main/probe/wire/kafka/session";
 
-/** Leaves transactions open, which no client library does: each call is one step, and nothing happens by itself. */
+/**
+ * A low-level producer that can leave transactions open, unlike client libraries. Each call performs one step, and
+ * nothing happens automatically.
+ */
 export interface KafkaProducer {
-  /** Begins a transaction under that name and writes to the partition within it. */
+  /** Begins a transaction with the given ID and writes to the partition inside that transaction. */
   openTransaction(name: string, topic: string, index: number, writtenAt: number): Promise<void>;
-  /** What a message does that comes late, after its transaction has ended: the partition opens it anew, and no coordinator hears of it. */
+  /**
+   * Simulates a message that arrives after its transaction has ended. The partition reopens the transaction, and no
+   * coordinator knows about it.
+   */
   leaveHanging(name: string, topic: string, index: number, writtenAt: number): Promise<void>;
-  /** Ends what was opened under that name. */
+  /** Aborts the transaction with the given ID. */
   abort(name: string): Promise<void>;
-  /** Messages outside of any transaction. */
+  /** Writes messages outside any transaction. */
   write(topic: string, index: number, count: number, text?: string): Promise<void>;
 }
 
@@ -24,7 +30,7 @@ interface Producer {
 const nobody: Producer = { id: -1, epoch: -1 };
 const listOf = (fields: KafkaFields, name: string): readonly KafkaFields[] => fields[name] as readonly KafkaFields[];
 
-/** `addressOf`: where a broker is reached, by its name. */
+/** `addressOf` maps a broker's name to its network address. */
 export function kafkaProducer(first: string, addressOf: (broker: string) => string): KafkaProducer {
   const producers = new Map<string, Producer>();
 
@@ -34,7 +40,10 @@ export function kafkaProducer(first: string, addressOf: (broker: string) => stri
     return session.ask(request, body, { newest }).finally(() => session.drop());
   }
 
-  /** A coordinator that is being elected or loads its log says so, and ends that by itself. */
+  /**
+   * Retries a request until it succeeds, because a coordinator returns temporary errors while it is being elected or
+   * loading its log.
+   */
   async function settled(
     asked: () => Promise<KafkaFields>,
     partOf: (answer: KafkaFields) => KafkaFields | undefined,
@@ -85,7 +94,8 @@ export function kafkaProducer(first: string, addressOf: (broker: string) => stri
       topicData: [{ name: topic, partitionData: [{ index, records: records.toString("base64") }] }],
     };
     const leader = await leaderOf(topic, index);
-    // From 12 on what is written joins its transaction by itself; up to 11 only what was added before is in it.
+    // From Produce version 12, a write joins its transaction implicitly. Up to version 11, the partition must be added
+    // to the transaction first.
     await settled(
       () => ask(leader, "Produce", body, 11),
       (answer) => listOf(listOf(answer, "responses")[0] ?? {}, "partitionResponses")[0],
@@ -101,7 +111,7 @@ export function kafkaProducer(first: string, addressOf: (broker: string) => stri
         v3AndBelowProducerEpoch: producer.epoch,
         v3AndBelowTopics: [{ name: topic, partitions: [index] }],
       };
-      // From 4 on it is for brokers among themselves.
+      // From version 4, this request is only for use between brokers.
       await settled(
         () => ask(coordinator, "AddPartitionsToTxn", added, 3),
         (answer) =>
@@ -129,7 +139,7 @@ export function kafkaProducer(first: string, addressOf: (broker: string) => stri
   };
 }
 
-/** Kafka's record batch, format 2. */
+/** Encodes a Kafka record batch in format version 2. */
 function batchOf(values: readonly string[], { id, epoch }: Producer, writtenAt: number): Buffer {
   const records = values.map((value, at) => {
     const text = Buffer.from(value);

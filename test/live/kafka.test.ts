@@ -46,7 +46,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await console.keep(cluster!, "kafka");
   });
 
-  it("live: kafka / B: a healthy cluster has nothing to say", async () => {
+  it("live: kafka / B: a healthy cluster has no findings", async () => {
     const seen = await console.until((now) => verdict(now).length === 0);
     expect([seen.level, seen.unknowns]).toEqual(["ok", 0]);
     await recordCase("healthy", "Nothing; looked at twice.");
@@ -70,7 +70,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     );
   });
 
-  it("live: kafka / D: every controller knows the same leader and epoch, as `kafka-metadata-quorum` tells", async () => {
+  it("live: kafka / D: all controllers report the same leader and epoch as `kafka-metadata-quorum`", async () => {
     const seen = await console.until(isServed);
     expect(seen.consistency.witnesses.map((one) => one.verdict)).toEqual(["holds", "holds", "holds"]);
     expect(await said("metadata-quorum", "describe --status")).toMatch(
@@ -88,7 +88,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     ]);
   });
 
-  it("live: kafka / member-killed: a dead broker is named, nothing is offered that would stop writes, and its button starts it", async () => {
+  it("live: kafka / member-killed: reports a dead broker, offers no recovery that would block writes, and starts the broker", async () => {
     await lab.faults.kill("k1", "kafka");
     mend.push(() => lab.faults.revive("k1", "kafka"));
     const seen = await console.until(has("degraded kafka/PartitionsLackReplicas"));
@@ -101,11 +101,11 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("kafka/restart-server", "k1"))).toBe("done");
   });
 
-  it("live: kafka / restart-server: a running broker is restarted while every partition takes writes", async () => {
+  it("live: kafka / restart-server: restarts a running broker while every partition stays writable", async () => {
     expect(outcome(await console.recover("kafka/restart-server", "k2"))).toBe("done");
   });
 
-  it("live: kafka / elect-preferred: gives the broker that was away its partitions back", async () => {
+  it("live: kafka / elect-preferred: returns partition leadership to a restarted broker", async () => {
     if (verdict(await console.until(isServed)).length === 0) await lab.run("k2", "systemctl restart kafka");
     const seen = await console.until((now) => isServed(now) && has("watch kafka/LeadersNotPreferred")(now));
     expect(verdict(seen)).toEqual(["watch kafka/LeadersNotPreferred"]);
@@ -114,7 +114,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(verdict(await console.until(isServed))).toEqual([]);
   });
 
-  it("live: kafka / demote-broker: others lead what a broker led, and the undo gives it all back", async () => {
+  it("live: kafka / demote-broker: moves partition leadership off a broker, and the undo restores it", async () => {
     const before = await assignments();
     const run = await console.recover("kafka/demote-broker", "k1");
     expect(outcome(run)).toBe("done");
@@ -125,7 +125,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(await assignments()).toEqual(before);
   });
 
-  it("live: kafka / rolling-restart: every server is restarted once while all partitions take writes, the leading controller last, though it is stopped midway", async () => {
+  it("live: kafka / rolling-restart: restarts each server once, the active controller last, with all partitions writable, even if stopped midway", async () => {
     const last = leader(await console.until(isServed));
     const runId = await console.begin("kafka/rolling-restart", "all");
     await expect.poll(async () => (await console.run(runId)).steps[0]?.state, { timeout: 60_000 }).toMatch(/sent|kept/);
@@ -140,7 +140,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(verdict(await console.until(isServed))).toEqual([]);
   }, 900_000);
 
-  it("live: kafka / leader-killed: another controller leads, and the dead one is started", async () => {
+  it("live: kafka / leader-killed: another controller becomes the leader, and the dead controller can be started", async () => {
     const old = leader(await console.until(isServed));
     await lab.faults.kill(old, "kafka");
     mend.push(() => lab.faults.revive(old, "kafka"));
@@ -152,7 +152,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("kafka/restart-server", old))).toBe("done");
   });
 
-  it("live: kafka / end-hung-server: a broker that stands still is hung, not down; it is ended, stays down, and is started by its button", async () => {
+  it("live: kafka / end-hung-server: a frozen broker is reported as hung, not down; once killed, it stays down until a recovery starts it", async () => {
     await lab.faults.hang("k3", "kafka");
     mend.push(() => lab.faults.resume("k3", "kafka"));
     await console.until(has("degraded kafka/ServerHung"));
@@ -162,11 +162,11 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("kafka/restart-server", "k3"))).toBe("done");
   });
 
-  it("live: kafka / G: the log of the leading controller explains why a broker was taken out of service", async () => {
+  it("live: kafka / G: the active controller's log explains why a broker was fenced", async () => {
     expect(await console.explained()).toContain("kafka/log.broker-fenced");
   });
 
-  it("live: kafka / leader-hung: the others elect a controller, and the one that stands still is ended and started", async () => {
+  it("live: kafka / leader-hung: the other controllers elect a leader, and the hung controller is killed and started", async () => {
     const old = leader(await console.until(isServed));
     await lab.faults.hang(old, "kafka");
     mend.push(() => lab.faults.resume(old, "kafka"));
@@ -177,7 +177,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("kafka/restart-server", old))).toBe("done");
   });
 
-  it("live: kafka / minority-partition: a broker that is cut off from the others is out of service, and the cluster is not lost", async () => {
+  it("live: kafka / minority-partition: an isolated broker is reported as fenced, and the cluster is not reported as down", async () => {
     await lab.faults.partition(["k3"], ["k1", "k2", "q1", "q2", "q3"]);
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(
@@ -187,7 +187,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("minority-partition", "One broker was cut off from all others; the desktop reaches every host.");
   });
 
-  it("live: kafka / split-view: a broker without the controllers goes on saying that it is in service, and is not believed", async () => {
+  it("live: kafka / split-view: ignores the stale view of a broker that is cut off from the controllers but claims to be in service", async () => {
     await lab.faults.partition(["k1"], ["q1", "q2", "q3"]);
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("degraded kafka/BrokerFenced"));
@@ -197,7 +197,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     });
   });
 
-  it("live: kafka / majority-partition: from the minority's side it says that it cannot see, never that nobody leads", async () => {
+  it("live: kafka / majority-partition: from the minority side, reports the state as unknown and never reports a missing leader", async () => {
     await lab.faults.partition(["desktop", "k1", "q1"], ["k2", "k3", "q2", "q3"]);
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("unknown kafka/NoQuorum"));
@@ -206,7 +206,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("majority-partition", "The desktop, a broker and a controller were cut off from the others.");
   });
 
-  it("live: kafka / quorum-lost: brokers still answer as if all were well, and it says that nobody leads", async () => {
+  it("live: kafka / quorum-lost: reports that there is no active controller, although the brokers still respond normally", async () => {
     for (const one of ["q1", "q2"]) {
       await lab.faults.kill(one, "kafka");
       mend.push(() => lab.faults.revive(one, "kafka"));
@@ -225,13 +225,14 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     mend.push(() => lab.run(host, `systemctl stop ${unit}`));
   }
 
-  it("live: kafka / consumer-lag: a group that does not get on and one that falls behind are named, with the lag that Kafka's own tool tells", async () => {
+  it("live: kafka / consumer-lag: reports a stalled consumer group and a lagging one, with the same lag as Kafka's tool", async () => {
     const often = "--consumer-property auto.commit.interval.ms=100 --consumer-property max.poll.records=20";
     const reads = (topic: string, group: string): string =>
       tool("console-consumer", `--topic ${topic} --group ${group} --from-beginning ${often}`);
-    // Nobody empties its pipe: when that is full it reads no further, and goes on telling the broker that it lives.
+    // Nothing reads this consumer's output. Once the pipe is full, the consumer stops fetching but keeps sending
+    // heartbeats.
     await inBackground("k2", "billing", `${reads("orders", "billing")} | sleep 100000`);
-    // Ten messages a second, of twenty that come.
+    // This consumer reads 10 messages per second while 20 per second arrive.
     await inBackground("k3", "archive", `${reads("payments", "archive")} | while read -r line; do sleep 0.1; done`);
     const many = "seq -f %0200g 20000";
     const comes = `{ ${many}; while sleep 0.05; do echo paid; done; } | ${tool("console-producer", "--topic payments")}`;
@@ -257,7 +258,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     );
   }, 600_000);
 
-  it("live: kafka / H: shows messages in, reads that miss the page cache, and open files beside their limit", async () => {
+  it("live: kafka / H: shows incoming messages, reads that miss the page cache, and open files with their limit", async () => {
     const figuresOf = ({ members }: Assessment) =>
       Object.fromEntries(members[0]?.figures.map(({ name, figure }) => [name, figure]) ?? []);
     const seen = await console.until((now) => figuresOf(now)["kafka/figure.diskReads"]?.state === "known", 150_000);
@@ -273,7 +274,10 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     });
   }, 200_000);
 
-  /** Without this brokers ask the coordinator before a message opens a transaction, as those before 3.6 did not. */
+  /**
+   * Turns off the check with the coordinator before a message opens a transaction. Brokers before 3.6 did not have this
+   * check.
+   */
   async function letLateMessagesIn(isIn: boolean): Promise<void> {
     const name = "transaction.partition.verification.enable";
     const config = isIn ? { name, configOperation: 0, value: "false" } : { name, configOperation: 1, value: null };
@@ -282,13 +286,14 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     });
   }
 
-  it("live: kafka / abort-transaction: one that nobody will ever end is told from an open one, as Kafka's own tool does, and aborted", async () => {
-    // As a cluster has them that nothing befell.
+  it("live: kafka / abort-transaction: distinguishes a hanging transaction from an open one, as Kafka's tool does, and aborts it", async () => {
+    // Restores the preferred leaders, as in a cluster that has had no failures.
     await lab.run("k1", tool("leader-election", "--election-type preferred --all-topic-partitions"));
     const producer = kafkaProducer("k1", (host) => lab.host(host).address);
     const reads = "--topic payments --group audit --from-beginning --isolation-level read_committed";
     await inBackground("k2", "audit", tool("console-consumer", reads));
-    // A producer tells itself when it wrote: a quarter of an hour ago Kafka would have aborted what a coordinator knows.
+    // The producer sets its own timestamps. Kafka would abort a transaction known to a coordinator after 15 minutes, so
+    // this one looks overdue.
     const longAgo = Date.now() - 3_600_000;
     mend.push(() => producer.abort("till-7"));
     await producer.openTransaction("till-7", "payments", 2, longAgo);
@@ -319,13 +324,13 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("kafka/abort-transaction", "payments-1"))).toBe("done");
   }, 600_000);
 
-  it("live: kafka / renew-directories: a directory that a broker gave up is named as Kafka's own tool does, and a new disk in its place is taken into use", async () => {
+  it("live: kafka / renew-directories: reports an offline log directory as Kafka's tool does, and puts a replacement disk into use", async () => {
     const directory = "/var/lib/kafka/b";
     const mended = `chmod 755 ${directory}; chown kafka: ${directory}`;
-    // Without it the broker would not start.
+    // The broker does not start without this meta.properties file.
     const formatted = `[ -e ${directory}/meta.properties ] || grep -v directory.id /var/lib/kafka/a/meta.properties > ${directory}/meta.properties`;
     mend.push(() => lab.run("k3", `${formatted}; ${mended} ${directory}/*; systemctl restart kafka`));
-    // Every five seconds the broker writes down how far its replicas are, and cannot.
+    // The broker writes its replica checkpoints every five seconds, and the next write will fail.
     await lab.run("k3", `chown root: ${directory}; chmod 500 ${directory}`);
     const seen = await console.until(has("critical kafka/LogDirectoryFailed"));
     const table = seen.consistency.tables.find(({ name }) => name === "kafka/table.directories");
@@ -348,11 +353,11 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     mend.length = 0;
   }, 300_000);
 
-  it("live: kafka / two-brokers-killed: what refuses writes and what nobody leads is named, and the broker that has it is started", async () => {
+  it("live: kafka / two-brokers-killed: reports partitions that reject writes or have no leader, and starts the broker that holds them", async () => {
     const producer = kafkaProducer("k3", (host) => lab.host(host).address);
     mend.push(() => said("topics", "--delete --topic drafts"));
     await createTopic("drafts", [1, 2]);
-    // All copies have these.
+    // All replicas receive these messages.
     await producer.write("drafts", 0, 3);
     await lab.faults.kill("k2", "kafka");
     mend.push(() => lab.faults.revive("k2", "kafka"));
@@ -369,7 +374,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("kafka/restart-server", "k1"))).toBe("done");
   }, 300_000);
 
-  it("live: kafka / elect-unclean: a replica falls out of sync while its leader is written to; when that dies, as many messages are lost as the plan says", async () => {
+  it("live: kafka / elect-unclean: electing an out-of-sync replica after the leader dies loses as many messages as the plan predicts", async () => {
     const producer = kafkaProducer("k3", (host) => lab.host(host).address);
     mend.push(() => said("topics", "--delete --topic notes"));
     await createTopic("notes", [1, 2]);
@@ -397,7 +402,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(await endOf("k2", "notes")).toBe(3);
   }, 300_000);
 
-  it("live: kafka / disk-full: a disk that fills up is named before it ends its broker, which is started when there is room; the report tells of it", async () => {
+  it("live: kafka / disk-full: warns before a full disk stops the broker, starts it after space is freed, and includes this in the report", async () => {
     mend.push(() => lab.run("k2", "rm -f /var/lib/kafka/large /var/lib/kafka/.lab-*; systemctl start kafka"));
     await lab.run("k2", "cd /var/lib/kafka; fallocate -l $(($(df --output=avail . | tail -1) - 4000))k large");
     await console.until(has("degraded kafka/LogDirectoryFull"));
@@ -412,11 +417,11 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await console.ask("report:export", { clusterId: seen.clusterId, format: "html", language: "en" });
     const [report = ""] = readdirSync(console.directory).filter((name) => name.endsWith(".html"));
     expect(readFileSync(join(console.directory, report), "utf8")).toContain("Start k2");
-    // A host's disks are read once a minute, and at once where the cluster is kept anew.
+    // A host's disks are read once a minute, and immediately when the cluster is saved again.
     await console.change("k2", {});
   }, 300_000);
 
-  it("live: kafka / password: listeners that want a login are read with one, by SCRAM and by PLAIN, and a controller's over TLS; a wrong one is told", async () => {
+  it("live: kafka / password: logs in to listeners with SCRAM, PLAIN and, for a controller, TLS; reports a wrong password", async () => {
     await lab.run(
       "k1",
       `/opt/kafka/bin/kafka-configs.sh --bootstrap-server k1:9092 --alter --entity-type users --entity-name reader --add-config 'SCRAM-SHA-512=[password=${kafkaPassword}]'`,
@@ -438,7 +443,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await console.until((now) => reasonOfK3(now) === "wire/login-refused");
   });
 
-  it("live: kafka / wrong-port: a port where nobody listens is not read, and never called stopped", async () => {
+  it("live: kafka / wrong-port: a broker configured with a closed port is reported as unreadable, not stopped", async () => {
     await console.change("k3", { port: 2999 });
     mend.push(() => console.change("k3", { port: 9092 }));
     const seen = await console.until(has("unknown kafka/ServerNotRead"));
@@ -446,7 +451,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("refused", "The port of one broker is wrong.");
   });
 
-  it("live: kafka / leader-unread: where the leading controller cannot be asked, brokers fetch its answer, and partitions are judged", async () => {
+  it("live: kafka / leader-unread: if the active controller cannot be queried directly, brokers forward the request and partitions are still assessed", async () => {
     const one = leader(await console.until(isServed));
     mend.push(() => console.change(one, { port: 9093, controllerPort: 9093 }));
     await console.change(one, { port: 2999, controllerPort: 2999 });
@@ -459,7 +464,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("leader-unread", "The port of the leading controller is wrong.");
   });
 
-  it("live: kafka / garbled: another service on the port is not taken for Kafka", async () => {
+  it("live: kafka / garbled: another service on the port is not mistaken for Kafka", async () => {
     await console.change("k3", { port: 22 });
     mend.push(() => console.change("k3", { port: 9092 }));
     const seen = await console.until(has("unknown kafka/ServerNotRead"));
@@ -467,7 +472,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("garbled", "The port of one broker is that of its SSH service.");
   });
 
-  it("live: kafka / host-gone: a host that cannot be reached is not called stopped", async () => {
+  it("live: kafka / host-gone: a broker on an unreachable host is not reported as stopped", async () => {
     await lab.faults.partition(["desktop"], ["k3"]);
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("unknown kafka/ServerNotRead"));
@@ -475,7 +480,10 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("one-node-silent", "The desktop was cut off from one host.");
   });
 
-  /** Of three copies on three brokers none could leave: two copies each, on these brokers in turn, the first leading. */
+  /**
+   * Builds assignments with two replicas per partition, round-robin over these brokers, led by the first replica. With
+   * three replicas on three brokers, no replica could move.
+   */
   async function withTwoCopies(brokers: readonly [number, ...number[]]): Promise<readonly Assignment[]> {
     return (await assignments()).map((one, at) => {
       const replicas = [0, 1].map((next) => brokers[(at + next) % brokers.length] ?? brokers[0]);
@@ -483,7 +491,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     });
   }
 
-  /** Whatever a scenario before it has left. */
+  /** Moves all replicas to these brokers, regardless of the layout that earlier tests left. */
   async function layOn(brokers: readonly [number, ...number[]]): Promise<readonly Assignment[]> {
     const wanted = await withTwoCopies(brokers);
     const topics = [...new Set(wanted.map(({ topic }) => topic))].map((name) => ({
@@ -500,7 +508,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     return wanted;
   }
 
-  /** What Kafka's own tool says to these assignments. */
+  /** Runs Kafka's reassignment tool with these assignments and returns its output. */
   async function reassign(all: readonly Assignment[], words: string): Promise<string> {
     const partitions = all.map(({ topic, partition, replicas }) => ({ topic, partition, replicas }));
     const file = "/tmp/assignments.json";
@@ -512,7 +520,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   const heldBy = (all: readonly Assignment[]): readonly number[] =>
     [1, 2, 3].map((id) => all.filter(({ replicas }) => replicas.includes(id)).length);
 
-  it("live: kafka / remove-throttle: a throttle that Kafka's own tool left behind is named, and removed", async () => {
+  it("live: kafka / remove-throttle: reports and removes a throttle that Kafka's reassignment tool left behind", async () => {
     await reassign(await withTwoCopies([1, 2, 3]), "--execute --throttle 5000000");
     mend.push(() => Promise.all(["1", "2", "3"].map((id) => unthrottle(`k${id}`, id))));
     const seen = await console.until(has("watch kafka/ThrottleLeft"));
@@ -524,7 +532,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("kafka/remove-throttle", "all"))).toBe("done");
   });
 
-  /** `resourceName`: the broker's number, or nothing for what is set for all. */
+  /** `resourceName` is the broker ID, or an empty string for the cluster-wide default. */
   async function unthrottle(broker: string, resourceName: string): Promise<void> {
     const gone = (names: readonly string[]) => names.map((name) => ({ name, configOperation: 1, value: null }));
     const topics = new Set((await assignments()).map(({ topic }) => topic));
@@ -535,10 +543,11 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await askOf(broker, "IncrementalAlterConfigs", { resources });
   }
 
-  it("live: kafka / empty-broker: taken back while copies are under way all is as before, leaders too; then nothing is left on the broker", async () => {
+  it("live: kafka / empty-broker: a rollback during reassignment restores replicas and leaders; a complete run leaves the broker empty", async () => {
     const before = await layOn([1, 2]);
     mend.push(() => unthrottle("k2", ""));
-    // It holds nothing yet, so nothing is lacking, and none of its copies can finish.
+    // The broker holds no replicas yet, so isolating it causes no under-replication but keeps every move to it from
+    // finishing.
     await lab.faults.partition(["k3"], ["k1", "k2"]);
     mend.push(() => lab.faults.healPartitions());
     const runId = await console.begin("kafka/empty-broker", "k1");
@@ -560,7 +569,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await recordCase("broker-emptied", "All partitions were moved off one broker.", () => pause(1_000));
   });
 
-  it("live: kafka / relieve-broker: a broker that holds more data than the others gives a large partition away, and gets it back by the undo", async () => {
+  it("live: kafka / relieve-broker: moves a large partition off the fullest broker, and the undo moves it back", async () => {
     const before = await layOn([1, 2, 3]);
     const heavy = before.filter(({ topic, replicas }) => topic === "orders" && isDeepStrictEqual(replicas, [1, 2]));
     expect(heavy.length).toBeGreaterThan(1);
@@ -580,7 +589,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(await assignments()).toEqual(before);
   });
 
-  it("live: kafka / spread-partitions: the empty broker gets its share as evenly as Kafka's own tool proposes or better, which then finds nothing left to do", async () => {
+  it("live: kafka / spread-partitions: spreads partitions onto an empty broker at least as evenly as Kafka's tool, leaving nothing more to move", async () => {
     const before = await layOn([2, 3]);
     const topics = [...new Set(before.map(({ topic }) => topic))].map((topic) => ({ topic }));
     await lab.run("k3", `echo '${JSON.stringify({ version: 1, topics })}' >/tmp/topics.json`);
@@ -594,7 +603,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     const proposed = heldBy(partitions);
     const answer = await console.plan("kafka/spread-partitions", "all");
     const estimated = Number(answer.state === "planned" && answer.plan.warnings.at(-1)?.facts["replicas"]);
-    // The tool throws dice, by a replica for every three partitions at most.
+    // The tool's proposal is random and varies by at most one replica per three partitions.
     expect(Math.abs(estimated - (proposed[0] ?? 0))).toBeLessThanOrEqual(before.length / 3);
     expect(outcome(await console.recover("kafka/spread-partitions", "all"))).toBe("done");
     const after = await assignments();

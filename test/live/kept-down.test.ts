@@ -9,7 +9,7 @@ const why = checkLabRequirements();
 const redis = "redis-server";
 const command = "/usr/bin/redis-server /etc/redis/redis.conf --daemonize no";
 
-/** Each puts a running master into the hands of another keeper than systemd. */
+/** Each script moves a running master from systemd to another service manager. */
 const supervisor = `cat >/etc/supervisor/conf.d/redis.conf <<END
 [program:redis]
 command=${command}
@@ -23,7 +23,9 @@ printf '#!/bin/sh\\nexec chpst -u redis ${command}\\n' >/etc/sv/redis/run
 chmod 755 /etc/sv/redis/run
 ln -s /etc/sv/redis /etc/runit/runsvdir/default/redis
 systemd-run -q --unit=runit -p KillMode=mixed /usr/bin/runsvdir -P /etc/service`;
-/** Nobody's service: a script starts it when it was gone for so long, as a line of cron may. */
+/**
+ * Uses no service manager: a script starts the server after it has been down for the given time, as a cron job might.
+ */
 const scriptAfter = (seconds: number): string => `cat >/usr/local/sbin/look-after-redis <<END
 #!/bin/sh
 setsid chpst -u redis ${command} &
@@ -32,8 +34,11 @@ END
 chmod 755 /usr/local/sbin/look-after-redis
 cd / && setsid /usr/local/sbin/look-after-redis </dev/null >/dev/null 2>&1 &`;
 
-/** Whoever starts a replaced master again, one server takes its shard's writes; shown on Redis Cluster, whose replicas here wait for a person. */
-describe.skipIf(why !== null)(`a replaced master and its keeper ${why ?? ""}`, () => {
+/**
+ * Only one server may accept a shard's writes, no matter what restarts the replaced master. These tests use Redis
+ * Cluster with automatic failover disabled.
+ */
+describe.skipIf(why !== null)(`fencing a replaced master under different service managers ${why ?? ""}`, () => {
   let lab: Lab;
   let console: Console;
   const mend: (() => Promise<unknown>)[] = [];
@@ -63,7 +68,7 @@ describe.skipIf(why !== null)(`a replaced master and its keeper ${why ?? ""}`, (
     await lab.stop();
   });
 
-  /** No replica takes over by itself; a server that was started again has forgotten it. */
+  /** Disables automatic failover on all servers. A server loses this setting when it restarts. */
   const waitForPerson = (): Promise<unknown> =>
     Promise.all(lab.hosts.map(({ name }) => cli(name, "config set cluster-replica-no-failover yes")));
   const isWell = (seen: Assessment): boolean => verdict(seen).every((one) => one.endsWith("/FailoverOff"));
@@ -75,7 +80,7 @@ describe.skipIf(why !== null)(`a replaced master and its keeper ${why ?? ""}`, (
   };
   const cli = (host: string, words: string): Promise<string> => lab.run(host, `redis-cli ${words}`);
 
-  /** A master's replica, and a key of their shard. */
+  /** Returns the master's replica and a key that belongs to their shard. */
   async function shardOf(master: string): Promise<{ readonly replica: string; readonly key: string }> {
     await console.until(isWell);
     await waitForPerson();
@@ -85,7 +90,7 @@ describe.skipIf(why !== null)(`a replaced master and its keeper ${why ?? ""}`, (
     return { replica, key: `{${(await lab.run(master, find)).trim()}}` };
   }
 
-  /** Everybody who takes a write of the shard now. */
+  /** Lists the hosts that accept a write of this key. */
   async function takers(key: string, hosts: readonly string[]): Promise<readonly string[]> {
     const answers = await Promise.all(hosts.map((host) => lab.attempt(host, `timeout 2 redis-cli set '${key}' x`)));
     return hosts.filter((_, at) => answers[at]?.stdout.trim() === "OK");
@@ -101,7 +106,7 @@ describe.skipIf(why !== null)(`a replaced master and its keeper ${why ?? ""}`, (
     { keeper: "runit", old: "r2", control: /^runit:\/etc\/sv\/redis$/, becomes: "stopped", watchMs: 10_000 },
     { keeper: "a script", old: "r3", control: /^plain:\["\/usr/, becomes: "replica", watchMs: 25_000 },
   ])(
-    "live: redis-cluster / kept-down: a hung master that $keeper would start again takes no write beside the one in its place",
+    "live: redis-cluster / kept-down: a hung master that $keeper would restart accepts no writes after it is replaced",
     async ({ old, control, becomes, watchMs }) => {
       const member = console.cluster().members.find((one) => one.member === old);
       expect(member?.settings.control).toMatch(control);
@@ -117,12 +122,13 @@ describe.skipIf(why !== null)(`a replaced master and its keeper ${why ?? ""}`, (
     },
   );
 
-  it("live: redis-cluster / kept-down: where the login may not stop a crashed master's unit, the plan says that it comes back, and is a person's risk", async () => {
+  it("live: redis-cluster / kept-down: if the login cannot stop a crashed master's unit, the plan warns of the restart and needs operator confirmation", async () => {
     const old = "r4";
     if ((await cli(old, "role")).startsWith("slave")) await cli(old, "cluster failover");
     await console.until((seen) => isWell(seen) && roleOf(seen, old) === "master");
     const { replica, key } = await shardOf(old);
-    // It may do something as root, and so is told without a password what it may not.
+    // The account keeps one passwordless sudo rule, so sudo reports other commands as forbidden without asking for a
+    // password.
     await lab.run(
       old,
       "mkdir /etc/sudoers.aside && mv /etc/sudoers.d/* /etc/sudoers.aside/ && echo 'admin ALL=(root) NOPASSWD: /usr/bin/true' >/etc/sudoers.d/little",
@@ -148,9 +154,12 @@ describe.skipIf(why !== null)(`a replaced master and its keeper ${why ?? ""}`, (
   });
 });
 
-/** Sentinel has neither a lock nor other masters that would demote it at once: here one that comes back takes writes for some seconds. */
+/**
+ * Sentinel has no lock and no other masters that would demote a returning master immediately, so that master accepts
+ * writes for a few seconds.
+ */
 describe.skipIf(why !== null)(
-  `a replaced master of Sentinel that a script starts again ${why ?? ""}`,
+  `a replaced Sentinel master that a script restarts ${why ?? ""}`,
   { timeout: 300_000 },
   () => {
     let lab: Lab;
@@ -172,7 +181,7 @@ describe.skipIf(why !== null)(
       await lab.stop();
     });
 
-    it("live: redis-sentinel / kept-down: a master that a script starts again is told in the plan, the run does not end as done, and one master is left", async () => {
+    it("live: redis-sentinel / kept-down: the plan warns that a script restarts the master, the run is not reported as done, and one master remains", async () => {
       const master = async (): Promise<readonly string[]> => {
         const roles = await Promise.all(
           ["s1", "s2", "s3"].map((host) => lab.attempt(host, "timeout 2 redis-cli role")),

@@ -6,20 +6,20 @@ import { openConsole, targetsOf, type Console } from "../../tools/lab/console";
 interface Wish {
   readonly recipe?: string;
   readonly password?: string;
-  /** It reads all the time, as the app does. */
+  /** Polls continuously, as the app does. */
   readonly watch?: boolean;
-  /** Before anything is found. */
+  /** Runs before discovery. */
   readonly prepare?: (lab: Lab) => Promise<unknown>;
 }
 
 interface OwnCluster {
   readonly lab: Lab;
   readonly console: Console;
-  /** Reads until `action` (without its engine) can be done to somebody. */
+  /** Polls until `action` (without its engine prefix) is offered for at least one target. */
   readonly untilOffered: (action: string) => Promise<Assessment>;
 }
 
-/** A cluster for one scenario alone, which may leave it as it likes. */
+/** Starts a cluster for a single test, which may leave the cluster in any state. */
 export async function ownCluster(
   engine: string,
   { recipe = engine, password, watch, prepare }: Wish = {},
@@ -37,7 +37,9 @@ export async function ownCluster(
   return { lab, console, untilOffered };
 }
 
-/** What tells one run of a unit from the next, of each host that has it. */
+/**
+ * Returns the systemd InvocationID of the units on every host that runs them. The ID changes each time a unit starts.
+ */
 export async function runsOfUnits(lab: Lab, units: string): Promise<readonly string[]> {
   const told = await Promise.all(lab.hosts.map(({ name }) => lab.run(name, `systemctl show -P InvocationID ${units}`)));
   return told

@@ -15,7 +15,7 @@ import { watchTakeover } from "./why-takeover";
 
 const why = checkLabRequirements();
 const all = ["t1", "t2", "t3"];
-/** As the lab's Patroni gives it to the account postgres. */
+/** The password that the lab's Patroni sets for the postgres account. */
 const superuserPassword = "postgres";
 
 describe.skipIf(why !== null)(`Patroni on the lab ${why ?? ""}`, { timeout: 300_000 }, () => {
@@ -36,7 +36,9 @@ describe.skipIf(why !== null)(`Patroni on the lab ${why ?? ""}`, { timeout: 300_
   });
 
   const isWell = (seen: Assessment): boolean => own(seen).length === 0;
-  /** Without what the hosts have to say, and that the leader has changed often, as it does here. */
+  /**
+   * Lists the findings, except host findings and the finding about frequent leader changes, which these tests cause.
+   */
   const own = (seen: Assessment): readonly string[] =>
     verdict(seen).filter((one) => one.includes(" patroni/") && !one.endsWith("/LeaderChanging"));
   const inRole = (seen: Assessment, role: string): readonly string[] =>
@@ -53,12 +55,15 @@ describe.skipIf(why !== null)(`Patroni on the lab ${why ?? ""}`, { timeout: 300_
     seen.findings.find((one) => one.code === `patroni/${code}`)?.facts;
   const wellLeader = async (): Promise<string> =>
     leader(await console.until((seen) => isWell(seen) && leader(seen) !== "", 90_000));
-  /** Where nothing else is said than this. */
+  /** Matches an assessment with exactly these findings. */
   const only =
     (...said: readonly string[]) =>
     (seen: Assessment): boolean =>
       own(seen).join() === said.join();
-  /** Patroni refuses while it starts or looks for its store; a setting may be sent twice. */
+  /**
+   * Retries, because Patroni rejects requests while it starts or connects to its store. Sending a setting twice is
+   * harmless.
+   */
   const patch = (host: string, settings: Readonly<Record<string, unknown>>): Promise<string> =>
     lab.run(
       host,
@@ -110,25 +115,25 @@ describe.skipIf(why !== null)(`Patroni on the lab ${why ?? ""}`, { timeout: 300_
     await console.keep(cluster!, "patroni");
   });
 
-  it("live: patroni / B: a healthy cluster has nothing to say", async () => {
+  it("live: patroni / B: a healthy cluster has no findings", async () => {
     const seen = await console.until(isWell, 60_000);
     expect([seen.level, seen.unknowns]).toEqual(["ok", 0]);
     expect([inRole(seen, "leader").length, inRole(seen, "replica").length]).toEqual([1, 2]);
     await recordCase("healthy", "Nothing; looked at twice.");
   });
 
-  it("live: patroni / C: shows connections, missing where no login is let in, and who is behind", async () => {
+  it("live: patroni / C: shows replica lag and connections, and marks connections as missing if the login is rejected", async () => {
     const states = (seen: Assessment, at: number): readonly (string | undefined)[] | undefined =>
       seen.balances[at]?.shares.map(({ amount }) => amount.state);
     const seen = await console.until((now) => [0, 1].every((at) => states(now, at)?.every((one) => one === "known")));
     expect(seen.balances.map(({ measure }) => measure)).toEqual(["patroni/balance.connections", "patroni/balance.lag"]);
-    // Named by the server's account the socket lets in; nobody else is.
+    // The Unix socket accepts only the user that matches the server's operating system account.
     mend.push(() => console.change(all[0]!, { user: "postgres" }));
     await console.change(all[0]!, { user: "nobody" });
     await console.until((now) => states(now, 0)?.join(" ") === "missing known known");
   });
 
-  it("live: patroni / D: all members tell one leader, timeline, list and identity", async () => {
+  it("live: patroni / D: all members agree on the leader, timeline, member list and system identifier", async () => {
     const { consistency } = await console.until(
       (seen) => isWell(seen) && seen.consistency.witnesses.every(({ verdict: said }) => said === "holds"),
     );
@@ -144,7 +149,10 @@ describe.skipIf(why !== null)(`Patroni on the lab ${why ?? ""}`, { timeout: 300_
     ]);
   });
 
-  /** A second cluster of the same scope on two of the hosts, in a namespace of its own in the same store, with members named alike. */
+  /**
+   * Starts a second cluster on two of the hosts, with the same scope and member names but its own namespace in the same
+   * store.
+   */
   async function startSecond(): Promise<void> {
     const change = `sed -e 's#^namespace: .*#namespace: /second/#' -e 's/:8008/:8009/g' -e 's/:5432/:5433/g' -e 's#15/patroni#15/second#' -e 's/pgpass_patroni/pgpass_second/'`;
     for (const host of second) {
@@ -163,9 +171,9 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
   }
   const second = ["t1", "t2"];
 
-  it("live: patroni / same-scope: two clusters of one scope on the same hosts are found as two, and each is read as its own", async () => {
+  it("live: patroni / same-scope: two clusters with the same scope on the same hosts are discovered and read separately", async () => {
     await startSecond();
-    // Patroni answers before its server runs; what is recorded is the cluster when it is whole.
+    // Patroni responds before its server is running, and the recording must show the complete cluster.
     const roles = async (): Promise<string> =>
       (await lab.attempt("t1", "curl -s -m 2 127.0.0.1:8009/cluster")).stdout.replaceAll(/"tags": \{[^}]*\}/g, "");
     await expect
@@ -192,7 +200,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     });
   });
 
-  it("live: patroni / switchover: the role moves to the named replica and everyone follows it on a new timeline", async () => {
+  it("live: patroni / switchover: promotes the chosen replica, and all members follow it on a new timeline", async () => {
     const old = await wellLeader();
     const [next = "", third = ""] = others(old);
     const run = await console.recover("patroni/switchover", next);
@@ -202,19 +210,19 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     expect([...inRole(seen, "replica")].sort()).toEqual([old, third].sort());
   });
 
-  /** By its own word. */
+  /** Queries the server directly. */
   const isPromoted = (host: string): Promise<boolean> =>
     lab
       .attempt(host, "curl -s -m 5 -o /dev/null -w '%{http_code}' 127.0.0.1:8008/primary")
       .then(({ stdout }) => stdout === "200");
 
-  it("live: patroni / leader-changed: a plan from before the leader changed is refused when it is approved", async () => {
+  it("live: patroni / leader-changed: a plan made before the leader changed is refused at approval", async () => {
     const old = await wellLeader();
     const [next = "", third = ""] = others(old);
     const answer = await console.plan("patroni/switchover", next);
     if (answer.state === "refused") throw new Error(JSON.stringify(answer));
     const asked = JSON.stringify({ leader: old, candidate: third });
-    // It is refused while Patroni takes the candidate for one that is behind, and then asked for again.
+    // Patroni refuses the switchover while it considers the candidate to be lagging, so the request is repeated.
     const leads = async (): Promise<boolean> => {
       if (await isPromoted(third)) return true;
       await lab.attempt(old, `curl -s -m 30 -X POST -d '${asked}' 127.0.0.1:8008/switchover`);
@@ -238,7 +246,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
       .toEqual(expect.arrayContaining(["patroni/log.promoted", "patroni/log.failover-request"]));
     const { sources } = await logs();
     expect(sources.map(({ reason }) => reason)).toEqual([null, null, null]);
-    // Followed from there each journal has a new line within Patroni's ten seconds, and no old one.
+    // Following each journal from its cursor yields a new line within Patroni's ten-second loop, and no old lines.
     const after = sources.flatMap(({ cursor }) => cursor ?? []);
     const readAt = Math.min(...after.map((one) => one.readAt));
     const followed = () => console.ask("logs:read", { clusterId, mostLines: 3000, after });
@@ -248,7 +256,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     expect((await followed()).lines.filter(({ at }) => (at ?? 0) < readAt - 2_000)).toEqual([]);
   });
 
-  it("live: patroni / pause: paused is named with what it means, and resumed by its button", async () => {
+  it("live: patroni / pause: reports a paused cluster and the impact, and a recovery resumes it", async () => {
     await wellLeader();
     expect(outcome(await console.recover("patroni/pause", "lab"))).toBe("done");
     const seen = await console.until(only("watch patroni/Paused"));
@@ -257,14 +265,14 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     expect(outcome(await console.recover("patroni/resume", "lab"))).toBe("done");
   });
 
-  it("live: patroni / switchover-paused: the role moves to the named replica while Patroni is paused, which stays so", async () => {
+  it("live: patroni / switchover-paused: promotes the chosen replica while Patroni is paused, and Patroni stays paused", async () => {
     const old = await wellLeader();
     const [next = ""] = others(old);
     expect(outcome(await console.recover("patroni/pause", "lab"))).toBe("done");
     mend.push(() => patch(next, { pause: null }));
     expect(await warned("patroni/switchover", next)).toContain("patroni/warning.paused-meanwhile");
     expect(outcome(await console.recover("patroni/switchover", next))).toBe("done");
-    // The replicas connect to it again within seconds.
+    // The replicas reconnect to the leader within seconds.
     expect(leader(await console.until(only("watch patroni/Paused")))).toBe(next);
   });
   it("live: patroni / restart-server: the leader's server is restarted while Patroni is paused, and leads again", async () => {
@@ -273,7 +281,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     mend.push(() => patch(first, { pause: null }));
     expect(await warned("patroni/restart-server", first)).toContain("patroni/warning.paused-meanwhile");
     expect(outcome(await console.recover("patroni/restart-server", first))).toBe("done");
-    // The replicas connect to it again within seconds.
+    // The replicas reconnect to the leader within seconds.
     expect(leader(await console.until(only("watch patroni/Paused")))).toBe(first);
   });
 
@@ -284,7 +292,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     expect(await wellLeader()).toBe(first);
   });
 
-  it("live: patroni / reinitialize: a replica's data are copied anew while Patroni is paused", async () => {
+  it("live: patroni / reinitialize: rebuilds a replica while Patroni is paused", async () => {
     const first = await wellLeader();
     const [replica = ""] = others(first);
     expect(outcome(await console.recover("patroni/pause", "lab"))).toBe("done");
@@ -315,11 +323,12 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
       .filter(({ objections }) => objections.length === 0)
       .map(({ target }) => target);
 
-  it("live: patroni / synchronous-on: a replica becomes synchronous, and a switchover has no loss to warn of", async () => {
+  it("live: patroni / synchronous-on: a replica becomes synchronous, and a switchover no longer warns of data loss", async () => {
     const first = await wellLeader();
     mend.push(async () => {
       await patch(first, { synchronous_mode: null });
-      // The leader learns of it in its next loop. Switched on again before that, it would be seen on, off and on.
+      // The leader notices the change in its next loop. If the mode were enabled again before then, it would appear as
+      // on, off and on.
       await console.until((now) => targetsOf(now, "patroni/switchover").length === 2, 60_000);
     });
     const [before = ""] = others(first);
@@ -329,7 +338,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     expect(await warned("patroni/switchover", next)).not.toContain("patroni/warning.link-may-break");
   });
 
-  it("live: patroni / synchronous-off: commits end on the leader alone again", async () => {
+  it("live: patroni / synchronous-off: commits no longer wait for a replica", async () => {
     const first = await wellLeader();
     await patch(first, { synchronous_mode: true });
     mend.push(() => patch(first, { synchronous_mode: null }));
@@ -339,7 +348,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     expect(await console.plan("patroni/synchronous-off", "lab")).toMatchObject({ state: "refused" });
   });
 
-  it("live: patroni / synchronous-count: fewer synchronous replicas than are asked for are named before the last one is gone", async () => {
+  it("live: patroni / synchronous-count: reports fewer synchronous replicas than configured, before the last one is lost", async () => {
     const first = await wellLeader();
     const [one = ""] = others(first);
     await patch(first, { synchronous_mode: true, synchronous_node_count: 2 });
@@ -352,14 +361,14 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     await recordCase("synchronous-too-few", "Two synchronous replicas are asked for and one replica is tagged nosync.");
   });
 
-  it("live: patroni / resume: is refused where nothing is paused", async () => {
+  it("live: patroni / resume: is refused if the cluster is not paused", async () => {
     await wellLeader();
     expect(await console.plan("patroni/resume", "lab")).toMatchObject({ state: "refused" });
   });
 
-  it("live: patroni / restart-server: a pending restart is named and done through Patroni", async () => {
+  it("live: patroni / restart-server: reports a pending restart and performs it through Patroni", async () => {
     const [replica = ""] = others(await wellLeader());
-    // To and fro, for a second attempt.
+    // Toggles the value in either direction, so that a retry of the test also changes it.
     const other = "s/shared_buffers: 16MB/shared_buffers: 18MB/;t;s/shared_buffers: 18MB/shared_buffers: 16MB/";
     await lab.run(replica, `sed -i '${other}' /etc/patroni/config.yml; systemctl reload patroni`);
     await console.until(only("watch patroni/PendingRestart"));
@@ -368,10 +377,14 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     await console.until(isWell);
   });
 
-  /** What the old leader wrote alone keeps it from following, or from starting, which Patroni 3.0 does not always mend by itself. */
+  /**
+   * Repairs the old leader if its diverged WAL keeps it from following or starting. Patroni 3.0 does not always fix
+   * this automatically.
+   */
   async function settle(old: string): Promise<void> {
     const stuckOnes = ["degraded patroni/TimelineBehind", "degraded patroni/ServerNotRunning"];
-    // A server that starts or rewinds looks the same for a while: it is stuck when it stays so.
+    // A server that is starting or rewinding looks the same for a while, so it counts as stuck only if the state
+    // persists.
     let stuckSince: number | null = null;
     const later = await console.until((now) => {
       stuckSince = stuckOnes.includes(own(now).join()) ? (stuckSince ?? Date.now()) : null;
@@ -386,7 +399,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     expect(outcome(await console.recover("patroni/reinitialize", old))).toBe("done");
   }
 
-  it("live: patroni / leader-killed: with its Patroni kept dead another leads, and starting it makes it follow", async () => {
+  it("live: patroni / leader-killed: another member takes over from a dead leader, which follows after its Patroni is started", async () => {
     const old = await wellLeader();
     const expectTold = await watchTakeover(lab, console, mend);
     await lab.faults.kill(old, "patroni");
@@ -403,14 +416,14 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
   });
   const isOneLed = (seen: Assessment): boolean => !has("LeaderViewsDiffer")(seen) && !has("NoLeader")(seen);
 
-  it("live: patroni / leader-restarts: a crashed leader that its unit starts again after 0.1, 5 or 30 seconds leaves one leader, which has every row that its replicas had", async () => {
+  it("live: patroni / leader-restarts: if a crashed leader restarts after 0.1, 5 or 30 seconds, one leader remains with all replicated rows", async () => {
     await sql(await wellLeader(), "create table restarts (delay numeric)");
     for (const delaySeconds of [0.1, 5, 30]) {
       const old = await wellLeader();
       const count = `select count(*) from restarts where delay = ${delaySeconds}`;
       await sql(old, `insert into restarts select ${delaySeconds} from generate_series(1, 500)`);
       for (const one of others(old)) await expect.poll(() => sql(one, count), { timeout: 30_000 }).toBe("500\n");
-      // Its server with it, as when the host's memory runs out.
+      // The PostgreSQL server is killed too, as when the host runs out of memory.
       const restartsAt = await lab.faults.crash(old, "patroni", delaySeconds, { onlyMain: false });
       mend.push(() => lab.faults.revive(old, "patroni"));
       while (Date.now() < restartsAt + 3_000) expect((await primariesNow()).length).toBeLessThan(2);
@@ -427,8 +440,8 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
   };
 
   /**
-   * Ends a hung Patroni, which its unit then starts anew. Let go on it would write itself into the key that another has meanwhile (3.0.2,
-   * etcd3): the one that was promoted steps down, and what it took is lost.
+   * Kills a hung Patroni so that its unit restarts it. If it were resumed instead, it would overwrite the new leader's
+   * key (3.0.2, etcd3). The promoted member would then step down and lose the writes that it had accepted.
    */
   const endHung = (host: string): Promise<unknown> =>
     lab.attempt(
@@ -436,7 +449,10 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
       `pid=$(systemctl show -P MainPID patroni); case $(cut -d' ' -f3 /proc/$pid/stat) in T) kill -KILL $pid;; esac`,
     );
 
-  /** For a while nothing says that the leader or its server is gone, and nothing that would end it or promote another can be begun. */
+  /**
+   * Expects, for `forMs`, that neither the leader nor its server is reported as down, and that no recovery can kill or
+   * replace the leader.
+   */
   async function expectNotGivenUp(first: string, forMs: number): Promise<void> {
     for (const end = Date.now() + forMs; Date.now() < end;) {
       const seen = await console.read();
@@ -448,7 +464,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     expect(await sql(first, "select pg_is_in_recovery()")).toBe("f\n");
   }
 
-  it("live: patroni / leader-unseen: a leader that this desktop alone cannot reach is not given up", async () => {
+  it("live: patroni / leader-unseen: a leader that only Evenkeel cannot reach is not reported as down or replaced", async () => {
     const first = await wellLeader();
     await lab.faults.partition(["desktop"], [first]);
     mend.push(() => lab.faults.healPartitions());
@@ -456,9 +472,9 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     await expectNotGivenUp(first, 25_000);
   });
 
-  it("live: patroni / leader-hung: the server of a hung Patroni goes on taking writes unguarded, which is named before another is promoted", async () => {
+  it("live: patroni / leader-hung: reports that a hung Patroni's server still accepts writes, before another member is promoted", async () => {
     const old = await wellLeader();
-    // Time to look before the key expires.
+    // A longer ttl leaves time to poll before the leader key expires.
     await patch(old, { ttl: 60 });
     mend.push(() => patch(old, { ttl: 20 }));
     const lease = (): Promise<string> =>
@@ -476,7 +492,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     await settle(old);
   });
 
-  /** Hangs the leader's Patroni until, by another's own word, that one is a primary beside it. */
+  /** Hangs the leader's Patroni until another server reports that it is also a primary. */
   async function secondPrimary(): Promise<string> {
     const old = await wellLeader();
     await lab.faults.hang(old, "patroni", { onlyMain: true });
@@ -486,7 +502,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     return old;
   }
 
-  it("live: patroni / split-view: two primaries are named while both take writes", async () => {
+  it("live: patroni / split-view: reports two primaries while both accept writes", async () => {
     const old = await secondPrimary();
     const seen = await console.until(has("TwoPrimaries"), 30_000);
     expect(seen.level).toBe("critical");
@@ -496,7 +512,7 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
     await settle(old);
   });
 
-  it("live: patroni / end-second-primary: one whose Patroni hangs is ended by its button, and nothing else is offered meanwhile", async () => {
+  it("live: patroni / end-second-primary: kills a second primary whose Patroni hangs, and offers no other recovery until then", async () => {
     const old = await secondPrimary();
     const now = await console.until((one) => leader(one) !== "" && has("TwoPrimaries")(one));
     expect(factsOf(now, "TwoPrimaries")).toMatchObject({ named: leader(now), others: old });
@@ -514,8 +530,9 @@ systemd-run -qG --unit=patroni-second --uid=postgres /usr/bin/patroni /etc/patro
   });
 
   /**
-   * Writes 40 MiB, or until one of the three can keep no more of the write-ahead log: not both replicas stream, or the leader is gone. The
-   * records are of 256 KiB, because a last one that was received in part is not replayed, and a large one would be a finding of its own.
+   * Writes 40 MiB of WAL, or stops early when a server cannot store more: a replica stops streaming or the leader goes
+   * down. Each record is 256 KiB, because a partly received last record is not replayed, and a large one would cause a
+   * finding of its own.
    */
   const fillLog = (host: string): Promise<unknown> =>
     lab.attempt(
@@ -527,7 +544,7 @@ left=$(timeout 5 runuser -u postgres -- psql -qAtXc "select pg_logical_emit_mess
   const takesWrites = "cd / && runuser -u postgres -- psql -qAtXc 'select txid_current()'";
   const writesPast =
     "cd / && runuser -u postgres -- psql -qAtX -c 'select pg_switch_wal()' -c \"select pg_logical_emit_message(false, 'past', 'it')\"";
-  /** The leader once its server takes writes, which it may not yet do when Patroni has told it. */
+  /** Returns the leader once its server accepts writes, which can be later than Patroni reports it as the leader. */
   const settledLeader = async (): Promise<string> => {
     let first = "";
     await console.until(async (seen) => {
@@ -547,18 +564,19 @@ left=$(timeout 5 runuser -u postgres -- psql -qAtXc "select pg_logical_emit_mess
     mend.push(async () => {
       await lab.faults.freeDisk(host, "/var/lib/postgresql");
       const first = await settledLeader();
-      // Replicas may hold the begin of a log file that the leader has lost, and wait until it has written past that, or for ever.
+      // Replicas may hold the start of a WAL file that the leader has lost. They wait indefinitely until the leader
+      // writes past that point.
       await lab.run(first, writesPast);
       await console.until(isWell, 20_000).catch(() => copyAnew(first));
     });
-    // Disks are read anew with the first look only, and then after a while.
+    // Disks are read on the first poll and then only at intervals, so saving the member again forces a fresh reading.
     await console.change(host, {});
   }
   const isFull = (seen: Assessment): boolean => verdict(seen).includes("critical linux/DiskFull");
 
   /**
-   * Reads until it is as wanted, while the leader writes its log and the disk is kept full: a server that starts again, or throws old files
-   * of the log away, makes room for the next.
+   * Polls until the condition is met, while the leader writes WAL and the disk is refilled. Refilling is needed because
+   * a server frees space when it restarts or removes old WAL files.
    */
   async function untilWhileFull(
     { first, full }: { readonly first: string; readonly full: string | null },
@@ -579,11 +597,12 @@ left=$(timeout 5 runuser -u postgres -- psql -qAtXc "select pg_logical_emit_mess
     }
   }
 
-  it("live: patroni / disk-full: the leader's full disk ends its server while Patroni keeps the leader key, so that nobody takes writes", async () => {
+  it("live: patroni / disk-full: a full disk stops the leader's server while Patroni keeps the leader key, so no member accepts writes", async () => {
     const first = await wellLeader();
     await fillDisk(first);
     const seen = await untilWhileFull(
-      // With no room for its lock file either it would fail to start at once, and Patroni would give the leader key away.
+      // Without space for its lock file, the server would fail to start immediately, and Patroni would release the
+      // leader key.
       { first, full: null },
       (now) => isFull(now) && own(now).join() === "critical patroni/NoLeader",
     );
@@ -591,21 +610,21 @@ left=$(timeout 5 runuser -u postgres -- psql -qAtXc "select pg_logical_emit_mess
     await recordCase("disk-full", "The data disk of the leader's server is full: it ends whenever it is started.");
   });
 
-  it("live: patroni / disk-full: a replica's full disk keeps it from receiving, and costs the leader nothing", async () => {
+  it("live: patroni / disk-full: a replica with a full disk stops streaming, and the leader is unaffected", async () => {
     const first = await wellLeader();
     const [replica = ""] = others(first);
     await fillDisk(replica);
     const isNamed = (now: Assessment): boolean => verdict(now).some((one) => one.endsWith(" linux/DiskFull"));
     const seen = await untilWhileFull(
       { first, full: replica },
-      // Its server ends when it cannot write, and may find no room to start.
+      // The replica's server exits when it cannot write, and may lack the space to restart.
       (now) => isNamed(now) && (has("NotStreaming")(now) || has("ServerNotRunning")(now)) && leader(now) === first,
     );
     expect(own(seen).filter((one) => one.startsWith("critical"))).toEqual([]);
     await recordCase("replica-disk-full", "The data disk of one replica is full.");
   });
 
-  it("live: patroni / reinitialize: a replica's data are thrown away and copied from the leader", async () => {
+  it("live: patroni / reinitialize: discards a replica's data and copies it from the leader", async () => {
     const [replica = ""] = others(await wellLeader());
     await lab.run(replica, "touch /var/lib/postgresql/15/patroni/of-the-old-data");
     expect(outcome(await console.recover("patroni/reinitialize", replica))).toBe("done");
@@ -618,12 +637,12 @@ left=$(timeout 5 runuser -u postgres -- psql -qAtXc "select pg_logical_emit_mess
       "create table filler as select repeat(md5(i::text), 20) as t from generate_series(1, 20000) i; drop table filler",
     );
 
-  it("live: patroni / lag: a replica that receives nothing is behind what Patroni allows, and neither offers it", async () => {
+  it("live: patroni / lag: a replica that exceeds Patroni's lag limit is not a candidate for Evenkeel or Patroni", async () => {
     const first = await wellLeader();
     const [replica = "", other = ""] = others(first);
     const signal = (name: string): Promise<string> =>
       lab.run(replica, `for p in $(pgrep -f 'wal[r]eceiver'); do kill -${name} $p; done`);
-    // After this time the leader would give its connection up, and it would be one that does not stream.
+    // After this timeout the leader would drop the connection, and the replica would count as not streaming.
     const senderTimeout = async (setting: string): Promise<void> => {
       await sql(first, `alter system ${setting}`);
       await sql(first, "select pg_reload_conf()");
@@ -633,12 +652,13 @@ left=$(timeout 5 runuser -u postgres -- psql -qAtXc "select pg_logical_emit_mess
     await signal("STOP");
     mend.push(() => signal("CONT"));
     await writeSome(first);
-    // The other replica may be seen while it replays what was just written.
+    // A poll may catch the other replica while it is still replaying the new writes.
     await console.until(only("watch patroni/ReplicaLagging"));
     await recordCase("replica-lagging", "The WAL receiver of one replica hangs and some 14 MiB were written.");
     expect(JSON.stringify(await console.plan("patroni/switchover", replica))).toContain("patroni/too-far-behind");
     expect(await warned("patroni/switchover", other)).toContain("patroni/warning.stop-waits");
-    // Patroni judges by where the leader was when it last wrote that to the store; until then it would demote the leader for this replica.
+    // Patroni measures lag against the leader position last saved in the store. Until that position is updated, Patroni
+    // would allow a switchover to this replica.
     const stored = (): Promise<string> =>
       lab.run(first, "ETCDCTL_API=3 etcdctl get --print-value-only /service/lab/status");
     const told = await lab.run(replica, "curl -s 127.0.0.1:8008/patroni");
@@ -647,7 +667,7 @@ left=$(timeout 5 runuser -u postgres -- psql -qAtXc "select pg_logical_emit_mess
     const said = await lab.run(first, `curl -s -X POST -d '${asked}' 127.0.0.1:8008/switchover`);
     expect([said, leader(await console.read())]).toEqual([expect.stringContaining("failed"), first]);
   });
-  /** From where a replica says it is to where the store says that the leader is. */
+  /** Returns the bytes between the position that a replica reports and the leader position in the store. */
   const bytesBetween = (told: string, stored: string): number => {
     const { xlog } = JSON.parse(told) as {
       readonly xlog: Readonly<Record<"received_location" | "replayed_location", number>>;
@@ -656,10 +676,10 @@ left=$(timeout 5 runuser -u postgres -- psql -qAtXc "select pg_logical_emit_mess
     return optime - Math.max(xlog.received_location, xlog.replayed_location);
   };
 
-  it("live: patroni / replay-behind: a replica that receives and does not replay is named, and is a candidate as Patroni judges it", async () => {
+  it("live: patroni / replay-behind: reports a replica that receives WAL but does not replay it, and keeps it as a candidate, like Patroni", async () => {
     const first = await wellLeader();
     const [replica = ""] = others(first);
-    // Pausing replay would not do: from PostgreSQL 14 on Patroni resumes it by itself.
+    // Pausing replay would not work, because Patroni resumes replay automatically on PostgreSQL 14 and later.
     const signal = (name: string): Promise<string> =>
       lab.run(replica, `for p in $(pgrep -f 'startup reco[v]ering'); do kill -${name} $p; done`);
     await signal("STOP");
@@ -670,7 +690,7 @@ left=$(timeout 5 runuser -u postgres -- psql -qAtXc "select pg_logical_emit_mess
     expect(targetsOf(seen, "patroni/switchover")).toContain(replica);
   });
 
-  it("live: patroni / restart-storm: a Patroni that ends again and again is named, and its server goes on", async () => {
+  it("live: patroni / restart-storm: reports a Patroni that crashes repeatedly, while its server keeps running", async () => {
     const first = await wellLeader();
     const end = async (): Promise<void> => {
       await lab.run(
@@ -681,7 +701,7 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     };
     await end();
     await console.read();
-    // Each look in which it has just ended again; where it comes back slowly others may be told beside it.
+    // Kills Patroni again before each poll. If Patroni restarts slowly, other findings may also appear.
     const looks = async (): Promise<Assessment> => {
       await end();
       return console.read();
@@ -705,7 +725,7 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     await recordCase("no-candidate", "Both replicas were tagged nofailover.");
   });
 
-  it("live: patroni / store-lost: without a majority of etcd nobody leads though the list still names one, and nothing is offered", async () => {
+  it("live: patroni / store-lost: without an etcd majority, reports no leader despite the stale member list, and offers no recovery", async () => {
     const first = await wellLeader();
     for (const one of others(first)) {
       await lab.faults.kill(one, "etcd");
@@ -717,12 +737,12 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     expect(offered(seen)).toEqual([]);
   });
 
-  it("live: patroni / store-lost-midway: a switchover in the middle of which the store is lost ends as the cluster does when the store is back", async () => {
+  it("live: patroni / store-lost-midway: if the store fails during a switchover, the run's outcome matches the cluster's state after the store returns", async () => {
     const old = await wellLeader();
     const [next = ""] = others(old);
     const signal = (name: string): Promise<unknown> =>
       lab.attempt(old, `kill -${name} $(pgrep -f 'lab: checkp[o]inter')`);
-    // Patroni begins to demote the leader with a checkpoint, which does not end while the checkpointer hangs.
+    // Patroni starts the demotion with a checkpoint, which cannot finish while the checkpointer is stopped.
     await signal("STOP");
     mend.push(() => signal("CONT"));
     const run = console.recover("patroni/switchover", next);
@@ -740,11 +760,11 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     expect([outcome(ended), leader(seen)]).toEqual(["done", next]);
   });
 
-  it("live: patroni / failsafe: without a majority of etcd the leader goes on while every member answers it, and nothing that would silence one is offered", async () => {
+  it("live: patroni / failsafe: without an etcd majority, the leader stays while all members respond, and no recovery that stops a member is offered", async () => {
     const first = await wellLeader();
     await patch(first, { failsafe_mode: true });
     mend.push(() => patch(first, { failsafe_mode: null }));
-    // The leader writes whom it will ask before it needs them.
+    // The leader saves the failsafe member list in the store in advance.
     const told = (): Promise<string> => lab.run(first, "ETCDCTL_API=3 etcdctl get /service/lab/failsafe");
     await expect.poll(told, { timeout: 60_000 }).toContain(first);
     for (const one of others(first)) {
@@ -756,7 +776,7 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     await recordCase("failsafe", "Failsafe mode; two of three etcd members were killed and the leader goes on.");
   });
 
-  it("live: patroni / minority-partition: a replica that is cut off from the others is named, the cluster is led", async () => {
+  it("live: patroni / minority-partition: reports an isolated replica, and the cluster keeps its leader", async () => {
     const first = await wellLeader();
     const [cut = ""] = others(first);
     await lab.faults.partition([cut], others(cut));
@@ -768,7 +788,7 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     await recordCase("minority-partition", "One replica was cut off from the two others.");
   });
 
-  it("live: patroni / leader-alone: a leader that the others cannot reach steps down, and only one takes writes once another leads", async () => {
+  it("live: patroni / leader-alone: an isolated leader steps down, and only the new leader accepts writes", async () => {
     const old = await wellLeader();
     await lab.faults.partition([old], others(old));
     mend.push(() => lab.faults.healPartitions());
@@ -778,9 +798,9 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     await settle(old);
   });
 
-  it("live: patroni / leader-slow: a leader that lets nobody new in while its clients write is not called stopped or hung", async () => {
+  it("live: patroni / leader-slow: a leader that blocks new connections but still serves writes is not reported as stopped or hung", async () => {
     const first = await wellLeader();
-    // As VACUUM FULL of it would: whoever connects waits for this table.
+    // Locks pg_database as VACUUM FULL would, so every new connection waits.
     const held = sql(first, "begin; lock table pg_database in access exclusive mode; select pg_sleep(8); commit");
     for (const until = Date.now() + 6_000; Date.now() < until;) {
       const seen = await console.read();
@@ -791,7 +811,7 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     expect(leader(await console.until(isWell, 90_000))).toBe(first);
   });
 
-  it("live: patroni / majority-partition: members that the desktop cannot reach are not called down", async () => {
+  it("live: patroni / majority-partition: members that Evenkeel cannot reach are not reported as down", async () => {
     await wellLeader();
     const [near = ""] = all;
     await lab.faults.partition(["desktop"], others(near));
@@ -809,7 +829,7 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     expect(outcome(await console.recover("patroni/restart-patroni", replica))).toBe("done");
   });
 
-  it("live: patroni / failover: while paused nobody is promoted in a dead leader's place but by hand", async () => {
+  it("live: patroni / failover: while Patroni is paused, a dead leader is replaced only by a manual failover", async () => {
     const old = await wellLeader();
     expect(outcome(await console.recover("patroni/pause", "lab"))).toBe("done");
     await lab.faults.kill(old, "patroni");
@@ -822,7 +842,7 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     expect(seen.level).toBe("critical");
     expect(factsOf(seen, "NoLeader")).toEqual({ named: "" });
     await recordCase("no-leader", "While Patroni was paused the leader was killed and kept dead; its key has expired.");
-    // One of the two may have received more, and only that one is offered.
+    // One replica may have received more WAL than the other, and only the most advanced replica is offered.
     const heir =
       seen.recoveries
         .find(({ action }) => action === "patroni/failover")
@@ -840,7 +860,7 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
       )
       .map(({ action }) => action);
 
-  it("live: patroni / settings: unsafe times, a planned switchover and a missing synchronous replica are named", async () => {
+  it("live: patroni / settings: reports unsafe timeouts, a scheduled switchover and a missing synchronous replica", async () => {
     const first = await wellLeader();
     mend.push(() => patch(first, { retry_timeout: 3, synchronous_mode: null, synchronous_mode_strict: null }));
     await patch(first, { retry_timeout: 10 });
@@ -864,7 +884,7 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     await recordCase("synchronous-missing", "Strict synchronous mode with both replicas tagged nosync.");
   });
 
-  it("live: patroni / H: shows hits in shared buffers, connections beside their limit and sessions that wait for locks", async () => {
+  it("live: patroni / H: shows the buffer hit ratio, connections with their limit, and sessions waiting for locks", async () => {
     const first = await wellLeader();
     const asked = openConsole(lab.sshConfigPath, superuserPassword);
     mend.push(() => asked.close());
@@ -875,14 +895,14 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
       first,
       `for i in 1 2; do systemd-run -qG --unit=holds-$i --uid=postgres psql -qc '${lock}'; done; systemd-run -qG --unit=sleeps --uid=postgres sh -c 'for i in $(seq 80); do psql -qc "select pg_sleep(300)" & done; wait'`,
     );
-    // A session that sleeps does not notice that its client is gone.
+    // A sleeping session does not notice that its client has disconnected.
     mend.push(() =>
       sql(
         first,
         "select pg_terminate_backend(pid) from pg_stat_activity where query like '%pg_sleep%' and pid <> pg_backend_pid(); drop table held",
       ),
     );
-    // A server's counters move once a second at most, and a ratio needs that they moved.
+    // A server's counters update at most once a second, and a ratio can be computed only after they have changed.
     const hit = new Set<string>();
     const shown = await asked.until((seen) => {
       for (const one of all) if (figureIn(seen, one, "hitRatio") !== null) hit.add(one);
@@ -906,9 +926,9 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     return figure?.state === "known" ? figure.value : null;
   };
 
-  it("live: patroni / secured: over TLS and with a password its members are found, read and restarted, and an archive that fails is named", async () => {
+  it("live: patroni / secured: discovers, reads and restarts members with TLS and a password, and reports failing WAL archiving", async () => {
     const first = await wellLeader();
-    // Taken back last: what waits for a restart would be found by whatever is tried next.
+    // This clean-up runs last. Otherwise the next test would find a pending restart.
     mend.push(async () => {
       await patch(first, { postgresql: { parameters: { archive_mode: null, archive_command: null } } });
       for (const host of all)
@@ -948,7 +968,7 @@ sed -i "s|^restapi: {|&${more}, |" /etc/patroni/config.yml; ${reload}`,
     expect(outcome(await secured.recover("patroni/restart-server", first))).toBe("done");
     await sql(first, "select pg_switch_wal()");
     await secured.until(has("ArchivingFails"));
-    // A desktop that PostgreSQL lets not in is told by the archiver's process.
+    // If PostgreSQL rejects Evenkeel's login, the archiving failure is read from the archiver process.
     await secured.change(first, { user: "nobody" });
     expect(factsOf(await secured.until(has("ArchivingFails")), "ArchivingFails")).toMatchObject({ member: first });
     await archive(null, null);
@@ -956,7 +976,7 @@ sed -i "s|^restapi: {|&${more}, |" /etc/patroni/config.yml; ${reload}`,
       expect(outcome(await secured.recover("patroni/restart-server", host))).toBe("done");
   });
 
-  it("live: patroni / login-sees-own-sessions: what a login may not see of others' sessions is missing, and said", async () => {
+  it("live: patroni / login-sees-own-sessions: metrics about sessions that the login may not see are marked as missing, with the reason", async () => {
     const first = await wellLeader();
     await sql(first, "create role onlooker login password 'onlooker'");
     mend.push(() => sql(first, "drop role onlooker"));
@@ -969,7 +989,7 @@ sed -i "s|^restapi: {|&${more}, |" /etc/patroni/config.yml; ${reload}`,
       members: members.map((one) => ({ ...one, settings: { ...one.settings, user: "onlooker" } })),
     };
     await asked.keep(cluster, "with few rights");
-    // A replica lets the role in once it has replayed that it was made.
+    // A replica accepts the role only after it has replayed the role's creation.
     const seen = await asked.until((now) => all.every((one) => figureIn(now, one, "connectionLimit") === 100), 90_000);
     await recordCase("login-sees-own-sessions", "A role without pg_read_all_stats asks all servers.", {
       cluster,
@@ -982,7 +1002,7 @@ sed -i "s|^restapi: {|&${more}, |" /etc/patroni/config.yml; ${reload}`,
     expect(seen.balances[0]?.shares.every(({ amount }) => amount.state === "missing")).toBe(true);
   });
 
-  it("live: patroni / one-node-silent: a host that is frozen is not called down", async () => {
+  it("live: patroni / one-node-silent: a frozen host is not reported as down", async () => {
     const [replica = ""] = others(await wellLeader());
     lab.faults.freeze(replica);
     mend.push(() => Promise.resolve(lab.faults.thaw(replica)));
@@ -992,7 +1012,7 @@ sed -i "s|^restapi: {|&${more}, |" /etc/patroni/config.yml; ${reload}`,
     await recordCase("one-node-silent", "A replica's host was frozen.");
   });
 
-  it("live: patroni / refused: a port where nobody listens is not read, and the member that nobody asks is named", async () => {
+  it("live: patroni / refused: a member configured with a closed port is unreadable, and the real member is reported as unmonitored", async () => {
     await wellLeader();
     await console.change("t3", { port: 8009 });
     mend.push(() => console.change("t3", { port: 8008 }));
@@ -1013,7 +1033,7 @@ sed -i "s|^restapi: {|&${more}, |" /etc/patroni/config.yml; ${reload}`,
     );
   });
 
-  it("live: patroni / garbled: a member asked at another service's port is not read, and not called down", async () => {
+  it("live: patroni / garbled: a member configured with another service's port is reported as unreadable, not down", async () => {
     await wellLeader();
     await console.change("t3", { port: 22 });
     mend.push(() => console.change("t3", { port: 8008 }));

@@ -18,7 +18,7 @@ const postgres = { password, prepare: async (lab: Lab) => drillTargets["postgres
 const sql = (lab: Lab, host: string, text: string): Promise<string> =>
   lab.run(host, `cd / && runuser -u postgres -- psql -qAtX -v ON_ERROR_STOP=1 <<'END'\n${text}\nEND`);
 
-/** Runs it, and holds it to having started each of these units anew. */
+/** Runs the action and expects that it restarted each of these units. */
 async function rolled(lab: Lab, console: Console, units: string, action: string, command?: string): Promise<RunRecord> {
   const before = await runsOfUnits(lab, units);
   const run = await console.recover(action, "all", command);
@@ -28,7 +28,7 @@ async function rolled(lab: Lab, console: Console, units: string, action: string,
 }
 
 describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout: 400_000 }, () => {
-  it("live: postgresql / rolling-restart: every server is restarted, the primary last and in its role", async () => {
+  it("live: postgresql / rolling-restart: restarts every server, the primary last and without changing its role", async () => {
     const { lab, console, untilOffered } = await ownCluster("postgresql", postgres);
     await untilOffered("rolling-restart");
     const run = await rolled(lab, console, "postgresql@15-main", "postgresql/rolling-restart");
@@ -37,7 +37,7 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect(await console.plan("postgresql/rolling-restart", "all")).toMatchObject({ state: "refused" });
   });
 
-  it("live: postgresql / foretold: the failover has the successor and the loss that were foretold, also where one standby feeds the other", async () => {
+  it("live: postgresql / foretold: the failover has the predicted new primary and data loss, also with cascading replication", async () => {
     const { lab, console, untilOffered } = await ownCluster("postgresql", postgres);
     const link = (await sql(lab, "p3", "show primary_conninfo"))
       .trim()
@@ -62,13 +62,13 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect(await sql(lab, "p2", "select count(*) from drill")).toBe("500\n");
   });
 
-  it("live: postgresql / foretold: standbys that receive nothing any more lose as many bytes as was foretold", async () => {
+  it("live: postgresql / foretold: standbys that stopped receiving WAL lose the predicted number of bytes", async () => {
     const { lab, console, untilOffered } = await ownCluster("postgresql", postgres);
     const written = async (): Promise<number> => Number(await sql(lab, "p1", "select pg_current_wal_lsn() - '0/0'"));
     await untilOffered("switchover");
     await lab.run("p1", "pkill -STOP -f '^postgres: .*walsender'");
     await sql(lab, "p1", "insert into drill select generate_series(1, 5000)");
-    // A primary writes a little by itself.
+    // A primary writes a little WAL even when it is idle.
     const [least, { ifGone }, most] = [await written(), await console.read(), await written()];
     const heir = String(ifGone[0]?.outcome.facts["heir"]);
     const foretoldBytes = Number(ifGone[0]?.notes?.[0]?.facts["bytes"]);
@@ -82,7 +82,7 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect(foretoldBytes).toBeLessThanOrEqual(most - keptBytes);
   });
 
-  it("live: postgresql / by-itself: a killed primary is replaced by itself, and not while its standbys are far behind", async () => {
+  it("live: postgresql / by-itself: a killed primary is replaced automatically, but not while its standbys lag far behind", async () => {
     const { lab, console, untilOffered } = await ownCluster("postgresql", { ...postgres, watch: true });
     const { clusterId } = await untilOffered("switchover");
     const runs = (): Promise<readonly RunRecord[]> => console.ask("recovery:runs", { clusterId });
@@ -110,7 +110,7 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect(await sql(lab, run.target, "select count(*), pg_is_in_recovery() from drill")).toBe("400000|f\n");
   });
 
-  it("live: patroni / fence-old-leader: a frozen leader that was replaced is fenced by itself, and nothing of it is left to wake", async () => {
+  it("live: patroni / fence-old-leader: a frozen, replaced leader is fenced automatically, and none of its processes remain", async () => {
     const { lab, console, untilOffered } = await ownCluster("patroni", { watch: true });
     const before = await untilOffered("rolling-restart-patroni");
     const [{ clusterId }, [old = ""]] = [before, inRole(before, "leader")];
@@ -134,7 +134,7 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect(inRole(await console.read(), "replica")).toContain(old);
   });
 
-  it("live: redis-cluster / rolling-restart: every server is restarted, each master after it handed its shard over, and no key is lost", async () => {
+  it("live: redis-cluster / rolling-restart: restarts every server, each master after a failover, and loses no key", async () => {
     const { lab, console, untilOffered } = await ownCluster("redis-cluster");
     await writeMany(lab, "r1");
     await untilOffered("rolling-restart");
@@ -144,7 +144,7 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect(await lab.run("r1", "redis-cli keys '*many*' | wc -l")).toBe("500\n");
   });
 
-  it("live: redis-sentinel / rolling-restart: all are restarted, the master last and as a replica; a host with two of them is not rebooted", async () => {
+  it("live: redis-sentinel / rolling-restart: restarts all members, the master last and as a replica; a host with two members is not rebooted", async () => {
     const { lab, console, untilOffered } = await ownCluster("redis-sentinel");
     const keptOn = await writeMany(lab, "s1");
     const [old] = inRole(await untilOffered("rolling-restart"), "master");
@@ -155,12 +155,12 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect([turnsOf(run).at(-1), await keptOn("s1")]).toEqual([old, 500]);
   });
 
-  it("live: etcd / rolling-reboot: each host is rebooted and waited for, and never two are away", async () => {
+  it("live: etcd / rolling-reboot: reboots the hosts one at a time, and two are never down together", async () => {
     const { lab, console, untilOffered } = await ownCluster("etcd");
     await untilOffered("rolling-restart");
     const runId = await console.begin("etcd/rolling-restart", "all", "touch /root/upgraded\nreboot");
     const away: string[][] = [];
-    // A host of the lab has no firmware that would start it again.
+    // A lab host does not power on again after a reboot, so the test starts it.
     await expect
       .poll(
         async () => {
@@ -177,7 +177,7 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     for (const { name } of lab.hosts) await lab.run(name, "test -e /root/upgraded");
   });
 
-  it("live: patroni / host-plan: one plan takes the leaders of Patroni and etcd off a host, and afterwards all is brought back as it was", async () => {
+  it("live: patroni / host-plan: one plan moves the Patroni and etcd leaders off a host, and the original state is restored afterwards", async () => {
     const { lab, console, untilOffered } = await ownCluster("patroni");
     const [node = ""] = inRole(await untilOffered("switchover"), "leader");
     await console.findAndKeep(node, "etcd");

@@ -22,7 +22,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
   shareCluster({
     start: async () => {
       lab = await startLab("postgresql");
-      // A cut link is noticed by either side after its time only; the usual minute is spared.
+      // Both sides notice a broken link only after a timeout, so the timeouts are set below the default of one minute.
       await sql("p1", `alter role postgres password '${password}'`);
       for (const host of all) {
         await sql(host, "alter system set wal_receiver_timeout = '5s'");
@@ -39,9 +39,9 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     },
   });
 
-  /** Without what the hosts have to say. */
+  /** Lists the findings, except host findings. */
   const own = (seen: Assessment): readonly string[] => verdict(seen).filter((one) => one.includes(" postgresql/"));
-  /** With those that are folded under what is said of their host. */
+  /** Lists the unreadable members, including those whose finding is grouped under a finding about their host. */
   const notRead = (seen: Assessment): readonly string[] =>
     seen.findings
       .filter(({ code }) => code === "postgresql/ServerNotRead")
@@ -66,7 +66,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
         .filter(({ figure }) => figure.state === "known")
         .map(({ name }) => name.replace("postgresql/figure.", "")),
     );
-  /** Who may be promoted, once every server was looked at: one that was not might be a primary. */
+  /** Lists the failover candidates after every server has been read, because an unread server might be a primary. */
   const heirs = async (): Promise<readonly string[]> =>
     offered(await console.until((seen) => offered(seen, "failover").length > 0), "failover");
   const offered = (seen: Assessment, action: string): readonly string[] =>
@@ -75,7 +75,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
       .flatMap(({ targets }) => targets.filter(({ objections }) => objections.length === 0))
       .map(({ target }) => target);
 
-  /** Whom a standby says it receives from. */
+  /** Returns the upstream server that a standby reports. */
   const feederOf = (seen: Assessment, standby: string): unknown => {
     const rows = seen.consistency.tables.find(({ name }) => name === "postgresql/table.replicas")?.rows ?? [];
     const cell = rows.find(({ subject }) => subject === standby)?.cells[0];
@@ -98,7 +98,10 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     });
   }
 
-  /** Writes on a primary that nobody receives from, and ends it: its history has parted from the one that goes on. */
+  /**
+   * Writes to a primary that has no connected standbys and then kills it, so that its WAL diverges from the rest of the
+   * cluster.
+   */
   async function part(old: string): Promise<void> {
     await lab.faults.partition([old], others(old));
     mend.push(() => lab.faults.healPartitions());
@@ -111,7 +114,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     await lab.faults.healPartitions();
   }
 
-  /** Writes more than `member` keeps for a slot that nobody reads. */
+  /** Writes more WAL than `member` retains for an inactive slot. */
   async function outgrow(first: string, member: string): Promise<void> {
     await sql(first, "create table filler as select 1 as one");
     for (let count = 0; count < 10; count += 1) {
@@ -126,7 +129,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     await sql(member, "checkpoint");
   }
 
-  /** Waits until a standby has replayed up to a position of its primary's. */
+  /** Waits until a standby has replayed up to the given WAL position. */
   const replayed = (standby: string, upTo: string): Promise<string> =>
     lab.run(
       standby,
@@ -156,7 +159,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     expect(console.asked.map((one) => one.kind)).toEqual(["engine-password"]);
   });
 
-  it("live: postgresql / local-only: a server that listens on its own host alone is found, as Debian sets it up", async () => {
+  it("live: postgresql / local-only: discovers a server that listens only on localhost, as in Debian's default", async () => {
     const [standby = ""] = others(await wellPrimary());
     const listen = (where: string): Promise<string> =>
       lab.run(
@@ -170,7 +173,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     expect([problems, found?.settings.host]).toEqual([[], "localhost"]);
   });
 
-  it("live: postgresql / virtual-address: a primary that a standby knows by a virtual address is found once, and known to feed it", async () => {
+  it("live: postgresql / virtual-address: a primary that a standby reaches through a virtual address is discovered once, as that standby's upstream", async () => {
     const { address } = lab.host("p1");
     const virtual = address.replace(/\d+$/, "200");
     const device = (await lab.run("p1", `ip -o -4 address show | awk '$4 ~ "^${address}/" { print $2 }'`)).trim();
@@ -191,7 +194,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     }
   });
 
-  it("live: postgresql / over-socket: a server that asks for a password over the network is read over its Unix socket where that is open", async () => {
+  it("live: postgresql / over-socket: reads a server over its Unix socket if only network connections need a password", async () => {
     const file = (await sql("p1", "show hba_file")).trim();
     const reload = (): Promise<string> => sql("p1", "select pg_reload_conf()");
     await lab.run("p1", `cp -p ${file} ${file}.before`);
@@ -207,13 +210,13 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     expect(settings).toMatchObject({ socketDirectory: "/var/run/postgresql", user: "postgres" });
   });
 
-  it("live: postgresql / B: a healthy cluster has nothing to say", async () => {
+  it("live: postgresql / B: a healthy cluster has no findings", async () => {
     const seen = await console.until(isWell);
     expect([primary(seen), inRole(seen, "standby")]).toEqual(["p1", ["p2", "p3"]]);
     expect(seen.unknowns).toBe(0);
   });
 
-  it("live: postgresql / C: shares connections, bytes and write rates out over the servers", async () => {
+  it("live: postgresql / C: shows each server's share of connections, bytes and writes", async () => {
     const isKnown = ({ balances }: Assessment): boolean =>
       balances.every(({ shares }) => shares.every(({ amount }) => amount.state === "known"));
     const { balances } = await console.until(isKnown);
@@ -225,7 +228,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     expect(balances.map(({ shares }) => shares.length)).toEqual([3, 3, 3]);
   });
 
-  it("live: postgresql / D: all servers tell one primary, timeline and identity", async () => {
+  it("live: postgresql / D: all servers agree on the primary, timeline and system identifier", async () => {
     const { consistency } = await console.until(isWell);
     expect(consistency.witnesses.map(({ claim, verdict: said }) => [claim, said])).toEqual(
       ["primary", "timeline", "systemIdentifier"].map((claim) => [`postgresql/claim.${claim}`, "holds"]),
@@ -238,9 +241,10 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     expect(tolerances.map(({ has: serving, tolerates }) => [serving, tolerates])).toEqual([[3, 2]]);
   });
 
-  it("live: postgresql / H: shows hits in shared buffers, connections beside their limit, waits for locks and open transactions", async () => {
+  it("live: postgresql / H: shows the buffer hit ratio, connections with their limit, lock waits and open transactions", async () => {
     const first = await wellPrimary();
-    // A server's counters move once a second at most, and a ratio needs that they moved: not all of them do between the same two looks.
+    // A server's counters update at most once a second, and a ratio needs them to change. Not all servers' counters
+    // change between the same two polls.
     const hit = new Set<string>();
     const { members } = await console.until(({ members: now }) => {
       for (const one of now) if (knownOf(one).has("hitRatio")) hit.add(one.member);
@@ -274,7 +278,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     await console.until((now) => value(now, "lockWaits") === 0 && value(now, "idleInTransaction") === 0);
   });
 
-  it("live: postgresql / switchover: the role moves to a named standby, all follow it and nothing is lost", async () => {
+  it("live: postgresql / switchover: promotes the chosen standby, all servers follow it, and no data is lost", async () => {
     const old = await wellPrimary();
     const [next = ""] = others(old);
     await sql(old, "create table kept as select generate_series(1, 1000) as n");
@@ -291,7 +295,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     expect(await lab.run(standby, `systemctl show -P ActiveEnterTimestampMonotonic ${unit}`)).not.toBe(started);
   });
 
-  it("live: postgresql / sudo: an admin who may not yet is told the lines for sudoers, and with these and no more restarts a standby", async () => {
+  it("live: postgresql / sudo: an account without privileges is shown sudoers lines, which are enough to restart a standby", async () => {
     const [standby = ""] = others(await wellPrimary());
     const allowed = "/etc/sudoers.d/admin-of-the-test";
     await lab.run(standby, "mkdir /etc/sudoers.aside && mv /etc/sudoers.d/* /etc/sudoers.aside/");
@@ -315,7 +319,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     }
   });
 
-  it("live: postgresql / closed-directory: to a login that may not look into it another directory's hung server is not this one's, and beside a Patroni nothing is offered", async () => {
+  it("live: postgresql / closed-directory: with an unreadable data directory, ignores another cluster's hung server, and offers nothing if Patroni is running", async () => {
     const first = await wellPrimary();
     const [standby = ""] = others(first);
     const asAdmin = openConsole(lab.adminSshConfigPath, password);
@@ -347,7 +351,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(inRole(seen, "hung")).toEqual([]);
   });
 
-  it("live: postgresql / leader-killed: a primary killed and kept dead is proven gone by its host, and a standby may be promoted", async () => {
+  it("live: postgresql / leader-killed: the host confirms that a killed primary is down, and a failover is offered", async () => {
     const old = await wellPrimary();
     await lab.faults.kill(old, unit);
     mend.push(() => lab.faults.revive(old, unit));
@@ -358,7 +362,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(offered(seen, "failover")).not.toEqual([]);
   });
 
-  /** Whoever is a primary, by each server's own word and not by the console's. */
+  /** Lists the primaries by querying each server directly, without Evenkeel. */
   const primariesNow = async (): Promise<readonly string[]> => {
     const told = await Promise.all(
       all.map((one) =>
@@ -372,7 +376,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     { how: "crashed", restart: "30s", watchMs: 33_000 },
     { how: "hung", restart: "100ms", watchMs: 5_000 },
   ] as const)(
-    "live: postgresql / kept-down: an old primary that $how, whose unit restarts it after $restart and whom a colleague starts again and again, stays down",
+    "live: postgresql / kept-down: an old primary that $how stays fenced despite a unit restart after $restart and repeated manual starts",
     async ({ how, restart, watchMs }) => {
       const old = await wellPrimary();
       const folder = `/run/systemd/system/${unit}.service.d`;
@@ -402,7 +406,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     },
   );
 
-  it("live: postgresql / leader-restarts: a crashed primary whose unit starts it again within seconds and a failover begun at once leave one primary", async () => {
+  it("live: postgresql / leader-restarts: a failover that races with the restart of a crashed primary leaves one primary", async () => {
     for (const delaySeconds of [0.1, 5]) {
       const old = await wellPrimary();
       const restartsAt = await lab.faults.crash(old, unit, delaySeconds);
@@ -411,7 +415,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       );
       const seen = await console.until((now) => primary(now) !== "" || offered(now, "failover").length > 0);
       const [heir] = offered(seen, "failover");
-      // It may be back before the approval, which then refuses.
+      // The primary may be back before the approval, in which case the plan is refused.
       const run = heir === undefined ? null : await console.recover("postgresql/failover", heir).catch(String);
       await pause(Math.max(0, restartsAt - Date.now()) + 3_000);
       const replaced = typeof run === "object" && run?.state === "done";
@@ -420,7 +424,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     }
   });
 
-  it("live: postgresql / switchover: what was committed behind a link that failed unnoticed is not lost: nobody is promoted, and the primary goes on", async () => {
+  it("live: postgresql / switchover: if the replication link failed silently, no standby is promoted and the primary continues with all commits", async () => {
     const old = await wellPrimary();
     const [next = ""] = others(old);
     const timeout = async (host: string, name: string, value: string): Promise<void> => {
@@ -448,7 +452,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(await sql(old, "select count(*) from behind_the_cut")).toBe("500\n");
   });
 
-  it("live: postgresql / switchover: where the target's host loses its power midway the old primary is one again", async () => {
+  it("live: postgresql / switchover: if the target's host loses power midway, the old primary is restored", async () => {
     const old = await wellPrimary();
     const [next = ""] = others(old);
     await sql(old, "create table before_the_cut as select generate_series(1, 500) as n");
@@ -461,7 +465,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(await sql(old, "select count(*) from before_the_cut where not pg_is_in_recovery()")).toBe("500\n");
   });
 
-  it("live: postgresql / switchover: where somebody else promotes a standby that this desktop just lost, what follows it shows it, and the old primary stays down", async () => {
+  it("live: postgresql / switchover: detects from its downstream standby that an unreachable standby was promoted externally, and keeps the old primary down", async () => {
     const old = await wellPrimary();
     const [next = "", third = ""] = others(old);
     const runId = await console.begin("postgresql/switchover", next);
@@ -485,7 +489,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(outcome(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
   });
 
-  it("live: postgresql / switchover: where a host's disk is too full to record a command nothing is changed", async () => {
+  it("live: postgresql / switchover: changes nothing if a host's disk is too full to record a command", async () => {
     const old = await wellPrimary();
     const [next = ""] = others(old);
     const records = "/var/lib/evenkeel";
@@ -514,7 +518,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(outcome(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
   });
 
-  it("live: postgresql / start-primary: a killed primary is started again with what no standby had received, and they follow it", async () => {
+  it("live: postgresql / start-primary: restarts a killed primary with its unreplicated commits, and the standbys follow it", async () => {
     const old = await wellPrimary();
     await part(old);
     const seen = await console.until((now) => offered(now, "start-primary").length > 0);
@@ -526,7 +530,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     await sql(old, "drop table lost_in_the_cut");
   });
 
-  it("live: postgresql / start-primary: after a failover the old primary is not started, and the new one is when it is killed in turn", async () => {
+  it("live: postgresql / start-primary: after a failover, refuses to start the old primary but starts the new primary after a crash", async () => {
     const old = await wellPrimary();
     await lab.faults.kill(old, unit);
     const [heir = ""] = await heirs();
@@ -560,7 +564,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(primary(await console.until(isWell))).toBe(old);
   });
 
-  it("live: postgresql / rejoin-as-standby: an old primary that wrote nothing alone joins without a rewind", async () => {
+  it("live: postgresql / rejoin-as-standby: an old primary that has not diverged rejoins without a rewind", async () => {
     const old = await wellPrimary();
     const [next = ""] = others(old);
     expect(outcome(await console.recover("postgresql/switchover", next))).toBe("done");
@@ -569,7 +573,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(outcome(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
   });
 
-  it("live: postgresql / rewind-to-primary: an old primary that wrote alone is rewound and streams", async () => {
+  it("live: postgresql / rewind-to-primary: a diverged old primary is rewound and streams again", async () => {
     const old = await wellPrimary();
     await part(old);
     const [heir = ""] = await heirs();
@@ -582,7 +586,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(await sql(old, "select to_regclass('lost_in_the_cut') is null, two from after_the_cut")).toBe("t|2\n");
   });
 
-  it("live: postgresql / rewind-to-primary: a rewind that fails is not taken for the one before it", async () => {
+  it("live: postgresql / rewind-to-primary: a failed rewind is not mistaken for an earlier successful one", async () => {
     const first = await wellPrimary();
     const [standby = ""] = others(first);
     const stop = async (): Promise<unknown> => {
@@ -601,7 +605,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(outcome(await console.recover("postgresql/rewind-to-primary", standby))).toBe("done");
   });
 
-  it("live: postgresql / leader-hung: a primary that answers nobody is hung, not down; it is ended and another promoted", async () => {
+  it("live: postgresql / leader-hung: an unresponsive primary is reported as hung, not down; it is killed and a standby is promoted", async () => {
     const old = await wellPrimary();
     await lab.faults.hang(old, unit);
     mend.push(() => lab.attempt(old, `systemctl kill -s CONT ${unit}`));
@@ -613,13 +617,13 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(outcome(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
   });
 
-  it("live: postgresql / split-view: two primaries made by a cut are named within one look", async () => {
+  it("live: postgresql / split-view: reports two primaries caused by a network partition within one poll", async () => {
     const old = await wellPrimary();
     const [second = "", third = ""] = others(old);
     await lab.faults.partition([old], [second, third]);
     mend.push(() => lab.faults.healPartitions());
     await lab.run(second, `runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl promote -w -D ${data}`);
-    // The first look that reads all three.
+    // Waits for the first poll that reads all three servers.
     const seen = await console.until((now) => notRead(now).length === 0);
     expect(own(seen)).toContain("critical postgresql/TwoPrimaries");
     expect(seen.findings.find(({ code }) => code === "postgresql/TwoPrimaries")?.facts).toEqual({
@@ -647,14 +651,14 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(await sql(standby, "show primary_conninfo")).not.toBe(before.replace(/host=\S+/, "host=127.0.0.1"));
   });
 
-  it("live: postgresql / point-at-primary: a standby of a standby that is gone is pointed at the primary, where the slot of its name was lost long ago", async () => {
+  it("live: postgresql / point-at-primary: repoints a cascading standby whose upstream is down, although its slot on the primary was invalidated", async () => {
     const first = await wellPrimary();
     const [standby = "", middle = ""] = others(first);
     const slot = `slot_${standby}`;
     const lostOn = ({ findings }: Assessment): readonly unknown[] =>
       findings.filter(({ code }) => code === "postgresql/SlotLost").map(({ facts }) => [facts.member, facts.slot]);
     await sql(middle, `select pg_create_physical_replication_slot('${slot}', true)`);
-    // A slot of a standby is dropped there by hand.
+    // A slot on a standby must be dropped manually.
     mend.push(() => sql(middle, `select pg_drop_replication_slot('${slot}')`));
     mend.push(() => lab.attempt(middle, `systemctl start ${unit}`));
     const direct = (await sql(standby, "show primary_conninfo")).trim();
@@ -685,7 +689,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(run.undoObstacle).toBe(null);
     await lab.run(middle, `systemctl start ${unit}`);
     await console.until((now) => primary(now) === first && inRole(now, "standby").length === 2);
-    // What was its slot there is read by nobody now.
+    // The standby's former slot on the primary is now inactive.
     await outgrow(first, middle);
     const seen = await console.until(has("postgresql/SlotLost"));
     expect(lostOn(seen)).toEqual([[middle, slot]]);
@@ -695,7 +699,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     );
   });
 
-  it("live: postgresql / minority-partition: a standby cut off from the others is named, the primary is not", async () => {
+  it("live: postgresql / minority-partition: reports an isolated standby, and reports nothing about the primary", async () => {
     const first = await wellPrimary();
     const [cut = ""] = others(first);
     await lab.faults.partition([cut], others(cut));
@@ -705,7 +709,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(offered(seen, "failover")).toEqual([]);
   });
 
-  it("live: postgresql / majority-partition: servers on the other side are not seen, never down, and nothing is promoted while one still receives", async () => {
+  it("live: postgresql / majority-partition: servers beyond the partition are unreachable, not down, and failover is refused while a standby still streams", async () => {
     const first = await wellPrimary();
     const [near = "", far = ""] = others(first);
     await lab.faults.partition(["desktop"], [first, far]);
@@ -714,14 +718,18 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(own(seen).filter((one) => !one.startsWith("unknown"))).toEqual([]);
     expect(own(seen)).toContain("unknown postgresql/NoPrimary");
     expect(await console.plan("postgresql/failover", near)).toMatchObject({ state: "refused" });
-    // Until SSH itself is given up, its host counts as one that answers, which is refused too.
+    // Until the SSH connection times out, the primary's host counts as responding, and the failover is refused for that
+    // reason too.
     const refusal = (now: Assessment): string =>
       now.recoveries.find(({ action }) => action === "postgresql/failover-on-attestation")?.objections[0]?.code ?? "";
     await console.until((now) => refusal(now) === "postgresql/standby-still-receives", 90_000);
     expect(await console.plan("postgresql/failover-on-attestation", near)).toMatchObject({ state: "refused" });
   });
 
-  /** Nothing says that a server is gone, and nothing that would end or replace one can be begun without a person's word against it. */
+  /**
+   * Expects that no server is reported as down, and that no recovery can kill or replace a server without an operator's
+   * attestation.
+   */
   async function expectNobodyGivenUp(seen: Assessment, first: string): Promise<void> {
     expect(own(seen).filter((one) => /^critical|Stopped|Hung/.test(one))).toEqual([]);
     expect([inRole(seen, "stopped"), inRole(seen, "hung")]).toEqual([[], []]);
@@ -729,7 +737,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(await console.plan("postgresql/failover", others(first)[0] ?? "")).toMatchObject({ state: "refused" });
   }
 
-  it("live: postgresql / leader-slow: a primary that lets nobody new in while its clients write is not called hung, and nobody is offered in its place", async () => {
+  it("live: postgresql / leader-slow: a primary that blocks new connections but serves writes is not reported as hung, and no failover is offered", async () => {
     const first = await wellPrimary();
     await sql(first, "drop table if exists at_work; create table at_work (n int)");
     const busy = "/run/at-work";
@@ -741,7 +749,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     );
     // The writer must be connected before the lock keeps new clients out.
     await expect.poll(() => sql(first, "select count(*) > 0 from at_work"), { timeout: 60_000 }).toBe("t\n");
-    // As VACUUM FULL of it would: whoever connects waits for this table, on the standbys too.
+    // Locks pg_database as VACUUM FULL would, so every new connection waits, on the standbys too.
     const held = fed(
       `echo "begin; lock table pg_database in access exclusive mode;"; while [ -e ${busy} ]; do sleep 0.2; done; echo "commit;"`,
     );
@@ -761,23 +769,24 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       await expectNobodyGivenUp(seen, first);
       for (const { code, reason } of seen.findings) if (code === "postgresql/ServerNotRead") reasons.add(reason?.code);
     }
-    // A first look may come before its socket table was compared with a second one.
+    // The first poll may occur before there are two socket table samples to compare.
     reasons.delete("postgresql/silent.once");
     expect([...reasons]).toEqual([atWork]);
     expect(await over()).toContain(" t\n");
   });
 
-  it("live: postgresql / leader-unseen: a primary that this desktop alone cannot reach is not called down, and nobody is offered in its place", async () => {
+  it("live: postgresql / leader-unseen: a primary that only Evenkeel cannot reach is not reported as down, and no failover is offered", async () => {
     const first = await wellPrimary();
     await lab.faults.partition(["desktop"], [first]);
     mend.push(() => lab.faults.healPartitions());
     await expectNobodyGivenUp(await console.until((now) => notRead(now).length === 1, 90_000), first);
-    // Longer than SSH needs to give up, and than the standbys need to notice if they were cut off too.
+    // This lasts longer than the SSH timeout, and longer than the standbys would need to notice that they were cut off
+    // too.
     for (const until = Date.now() + 25_000; Date.now() < until;) await expectNobodyGivenUp(await console.read(), first);
     expect(await primariesNow()).toEqual([first]);
   });
 
-  it("live: postgresql / leader-alone: a primary that its standbys alone cannot reach goes on, and nobody is offered in its place", async () => {
+  it("live: postgresql / leader-alone: a primary that only its standbys cannot reach keeps running, and no failover is offered", async () => {
     const first = await wellPrimary();
     await lab.faults.partition([first], others(first));
     mend.push(() => lab.faults.healPartitions());
@@ -787,7 +796,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(offered(await console.read(), "switchover")).toEqual([]);
   });
 
-  it("live: postgresql / desktop-cut-off: a desktop without a network sees nothing and says so, of every server", async () => {
+  it("live: postgresql / desktop-cut-off: if Evenkeel has no network, it reports every server as unreachable", async () => {
     await wellPrimary();
     await lab.faults.partition(["desktop"], all);
     mend.push(() => lab.faults.healPartitions());
@@ -796,7 +805,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
   });
 
-  it("live: postgresql / failover-on-attestation: a primary whose host is off is replaced on a person's word; when it comes back as a second one it is named", async () => {
+  it("live: postgresql / failover-on-attestation: replaces a powered-off primary after the operator's attestation, and reports it if it returns as a second primary", async () => {
     const old = await wellPrimary();
     await lab.faults.switchOff(old);
     let isOff = true;
@@ -820,7 +829,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(outcome(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
   });
 
-  it("live: postgresql / synchronous: commits that wait for a standby that is not there are named", async () => {
+  it("live: postgresql / synchronous: reports commits that wait for a missing synchronous standby", async () => {
     const first = await wellPrimary();
     await sql(first, "alter system set synchronous_standby_names = 'FIRST 1 (nobody_here)'");
     mend.push(async () => {
@@ -835,7 +844,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(hung.code).toBe(124);
   });
 
-  it("live: postgresql / synchronous: each way to write how many standbys are waited for is counted as the server counts it", async () => {
+  it("live: postgresql / synchronous: interprets each form of synchronous_standby_names as the server does", async () => {
     const first = await wellPrimary();
     const [one = "", two = ""] = others(first);
     mend.push(async () => {
@@ -880,7 +889,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(seen.level).toBe("critical");
   });
 
-  it("live: postgresql / drop-slot: a slot nobody reads is dropped, one that a server is set to use is not", async () => {
+  it("live: postgresql / drop-slot: drops an unused slot, and refuses a slot that a server is configured to use", async () => {
     const first = await wellPrimary();
     const [standby = ""] = others(first);
     await sql(first, "select pg_create_physical_replication_slot('abandoned', true)");
@@ -898,8 +907,8 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     });
   });
 
-  // A rate is known after a minute or so.
-  it("live: postgresql / slot-fills: a slot nobody reads that grows is named with the time it lasts, and without a limit with the time its disk lasts", async () => {
+  // A growth rate is available after about a minute.
+  it("live: postgresql / slot-fills: reports a growing inactive slot with the time until it reaches its limit or fills the disk", async () => {
     const first = await wellPrimary();
     await sql(first, "select pg_create_physical_replication_slot('abandoned', true)");
     mend.push(() => sql(first, "select pg_drop_replication_slot('abandoned')"));
@@ -912,11 +921,12 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
         .find(({ name }) => name === "postgresql/table.slots")
         ?.rows.find(({ subject }) => subject === `${first} / abandoned`)?.cells[4]?.state;
     await console.until(has("postgresql/SlotInactive"));
-    // A burst between two looks is not a rate.
+    // A single burst between two polls does not count as a growth rate.
     await write();
     expect(own(await console.read())).not.toContain("degraded postgresql/SlotSoonLost");
     await console.until((seen) => growth(seen) === "known", 150_000);
-    // What was written is seen as growth until the look of a minute ago is a new one, and then again half a minute later.
+    // A write counts as growth only until the one-minute-old baseline is replaced, and then again 30 seconds later, so
+    // the test keeps writing.
     const writingOn = async (wanted: (seen: Assessment) => boolean): Promise<Assessment> => {
       for (let times = 0; times < 8; times += 1) {
         await write();
@@ -951,7 +961,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     );
   });
 
-  it("live: postgresql / restart-storm: a server that ends again and again is named", async () => {
+  it("live: postgresql / restart-storm: reports a server that crashes repeatedly", async () => {
     const [storm = ""] = others(await wellPrimary());
     const configure = (lines: string): Promise<string> =>
       lab.run(
@@ -979,12 +989,12 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     );
   });
 
-  it("live: postgresql / commit-prepared: what its manager decided to commit is committed by hand", async () => {
+  it("live: postgresql / commit-prepared: manually commits a prepared transaction that its transaction manager decided to commit", async () => {
     const first = await wellPrimary();
     await sql(first, "create table orders (id int)");
     await sql(first, "begin; insert into orders values (17); prepare transaction 'order''17 \\\\x'");
     const gid = "order'17 \\x";
-    // Its manager may be about to settle it.
+    // The transaction manager may be about to resolve a transaction this recent.
     expect(await console.plan("postgresql/commit-prepared", gid)).toMatchObject({
       state: "refused",
       objections: [{ code: "postgresql/prepared-young" }],
@@ -999,7 +1009,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(await sql(first, "select id from orders")).toBe("17\n");
   });
 
-  it("live: postgresql / roll-back-prepared: what its manager gave up is rolled back by hand, in its own database", async () => {
+  it("live: postgresql / roll-back-prepared: manually rolls back an abandoned prepared transaction in its own database", async () => {
     const first = await wellPrimary();
     await sql(first, "create database elsewhere");
     await lab.run(
@@ -1012,7 +1022,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     await sql(first, "drop database elsewhere");
   });
 
-  it("live: postgresql / roll-back-prepared: whatever a transaction is called, what was shown is what the server got, byte for byte", async () => {
+  it("live: postgresql / roll-back-prepared: the server receives exactly the displayed statement, whatever characters the transaction ID contains", async () => {
     const first = await wellPrimary();
     const names = ["it's; drop table kept_by_name; --", "\\' or \\\\'", "{{gid}} $1 $$ %s", "two\nlines", "预备'事务"];
     const input = (text: string): Promise<string> =>
@@ -1043,10 +1053,11 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(await sql(first, "select count(*) from pg_prepared_xacts")).toBe("0\n");
   });
 
-  it("live: postgresql / rebuild-from-primary: a server with a damaged page is named, and all of its data are copied anew", async () => {
+  it("live: postgresql / rebuild-from-primary: reports a server with a corrupt page and rebuilds it from the primary", async () => {
     const first = await wellPrimary();
     const [damaged = ""] = others(first);
-    // Frozen and left alone by autovacuum: a hint that the primary set later would be sent as a whole page, over the damaged one.
+    // The table is frozen and excluded from autovacuum. Otherwise a later hint bit update on the primary would send a
+    // full page and overwrite the corrupt one.
     await sql(first, "create table pages with (autovacuum_enabled = off) as select generate_series(1, 1000) as n");
     await sql(first, "vacuum (freeze) pages");
     const file = (await sql(first, "select pg_relation_filepath('pages')")).trim();
@@ -1054,7 +1065,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     const upTo = (await sql(first, "select pg_current_wal_lsn()")).trim();
     await console.until(isWell);
     await replayed(damaged, upTo);
-    // A standby starts at the last checkpoint of its primary that it replayed, and writes the pages changed since then anew.
+    // A standby restarts from the last primary checkpoint that it replayed, and rewrites the pages changed since then.
     await sql(damaged, "checkpoint");
     mend.push(() => lab.attempt(damaged, `systemctl start ${unit}`));
     await lab.run(
@@ -1070,7 +1081,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(own(seen)).toEqual(["critical postgresql/ChecksumFailures"]);
     await lab.run(damaged, `systemctl stop ${unit}`);
     await console.until(has("postgresql/ServerStopped"));
-    // Two copies are all that the disk holds.
+    // The disk has space for only two copies of the data directory.
     mend.push(() => lab.run(damaged, "rm -rf /var/lib/postgresql/15/main.before-timeline-*"));
     expect(outcome(await console.recover("postgresql/rebuild-from-primary", damaged))).toBe("done");
     expect(await sql(damaged, "select count(*) from pages")).toBe("1000\n");
@@ -1101,18 +1112,18 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(kept).toEqual([expect.stringMatching(/-\d+$/), `${kept[0] ?? ""}-2`]);
   });
 
-  it("live: postgresql / G: tells from the logs which server was promoted and which started after a crash", async () => {
+  it("live: postgresql / G: the logs explain which server was promoted and which started after a crash", async () => {
     const { clusterId } = await console.read();
     const { lines, sources } = await console.ask("logs:read", { clusterId, mostLines: 3000 });
     expect(sources.map(({ reason }) => reason)).toEqual([null, null, null]);
-    // Its file has a new name each day.
+    // This server's log file has a new name each day.
     expect(sources.find(({ member }) => member === "p3")?.ask).toContain("current_logfiles");
     expect(lines.some(({ member, explanation }) => member === "p3" && explanation !== null)).toBe(true);
     const explained = new Set(lines.map(({ explanation }) => explanation?.code));
     expect([...explained]).toEqual(expect.arrayContaining(["postgresql/log.ready", "postgresql/log.interrupted"]));
   });
 
-  it("live: postgresql / disk-full: the full disk of a standby is named, and the primary is not called down", async () => {
+  it("live: postgresql / disk-full: reports a standby's full disk, and does not report the primary as down", async () => {
     const first = await wellPrimary();
     const [full = ""] = others(first);
     await lab.faults.fillDisk(full);

@@ -3,12 +3,12 @@ import { isWanted, openRecorder, type RecordOptions } from "../../tools/record/r
 import type { Lab } from "../../tools/lab/start-lab";
 import type { Console } from "../../tools/lab/console";
 
-/** Records what a cluster of the lab answers now as the case of that name, where `npm run record` wants it. */
+/** Saves a lab cluster's current responses as a named test case, if `npm run record` requests that case. */
 export type RecordCase = (
   name: string,
-  /** What was done to the cluster, in a sentence. */
+  /** A sentence that describes what was done to the cluster. */
   what: string,
-  /** Looks twice, with this in between. */
+  /** If set, the cluster is polled twice and this function runs between the polls. */
   betweenLooks?: () => Promise<void>,
 ) => Promise<void>;
 

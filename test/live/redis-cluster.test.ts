@@ -24,7 +24,8 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
       console = openConsole(lab.sshConfigPath);
       for (const host of all) ids.set(host, (await cli(host, "cluster myid")).trim());
       await lab.run("r1", "for i in $(seq 500); do echo set key:$i $i; done | redis-cli -c >/dev/null");
-      // Slow calls are read every half minute. A key of another master's slots would be answered with MOVED, and not be a call.
+      // The slow log is read every 30 seconds. A key in another master's slots would get a MOVED reply and not count as
+      // a call.
       await cli("r1", "config set slowlog-log-slower-than 0");
       await cli("r1", "echo secret-of-a-customer");
       await cli("r1", "config set slowlog-log-slower-than 10000");
@@ -59,13 +60,13 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     all.filter((one) => roleOf(seen, one) === "redis-cluster/role.master");
   const copyOf = (seen: Assessment, master: string): string =>
     all.find((one) => figure(seen, one, "master") === master) ?? "";
-  /** A master and its replica as they are now. */
+  /** Returns a current master and its replica. */
   async function pair(): Promise<{ master: string; replica: string; seen: Assessment }> {
     const seen = await console.until((now) => isWell(now) && masters(now).length === 3);
     const [master = ""] = masters(seen);
     return { master, replica: copyOf(seen, master), seen };
   }
-  /** Until the replica may be made a master: votes are refused for twice the node timeout after a failover. */
+  /** Waits until the replica can be promoted. After a failover, votes are refused for twice the node timeout. */
   const settled = (action: string, target: string): Promise<Assessment> =>
     console.until(
       (now) =>
@@ -102,13 +103,13 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     await console.keep(cluster!, "shop");
   });
 
-  it("live: redis-cluster / B: a healthy cluster has nothing to say", async () => {
+  it("live: redis-cluster / B: a healthy cluster has no findings", async () => {
     const seen = await console.until(isWell);
     expect([seen.level, seen.unknowns]).toEqual(["ok", 0]);
     expect(masters(seen)).toEqual(["r1", "r2", "r3"]);
   });
 
-  it("live: redis-cluster / C: shares of slots, data, keys, commands and clients are known of every master", async () => {
+  it("live: redis-cluster / C: shows each master's share of slots, data, keys, commands and clients", async () => {
     await console.read();
     const { balances } = await console.read();
     expect(balances.map(({ measure, verdict: said }) => [measure.split(".")[1], said])).toContainEqual([
@@ -118,7 +119,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(balances.flatMap(({ shares }) => shares).every(({ amount }) => amount.state === "known")).toBe(true);
   });
 
-  it("live: redis-cluster / D: every server tells the same owners, epoch and members, and the slot map is whole", async () => {
+  it("live: redis-cluster / D: all servers agree on slot owners, epoch and members, and the slot map is complete", async () => {
     const { consistency } = await console.read();
     expect(new Set(consistency.witnesses.map(({ verdict: said }) => said))).toEqual(new Set(["holds"]));
     const [map] = consistency.maps;
@@ -129,7 +130,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(map?.whatIf[0]?.slotCount).toBe(4_096);
   });
 
-  it("live: redis-cluster / E: one vote, one copy of a shard and any one host may fail", async () => {
+  it("live: redis-cluster / E: one voting master, one server of each shard and any one host may fail", async () => {
     expect((await console.read()).tolerances.map(({ has: there, tolerates }) => [there, tolerates])).toEqual([
       [3, 1],
       [2, 1],
@@ -147,12 +148,12 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
       expect(figure(seen, "r1", name)).not.toBeNull();
   });
 
-  it("live: redis-cluster / failover: a replica becomes the master, no acknowledged write is lost, and a second one at once is refused", async () => {
+  it("live: redis-cluster / failover: promotes a replica without losing acknowledged writes, and refuses an immediate second failover", async () => {
     const { master, replica } = await pair();
     await settled("failover", replica);
     const writer = await writeTo(lab, master);
     expect(outcome(await console.recover("redis-cluster/failover", replica))).toBe("done");
-    // Only for some seconds.
+    // The refusal lasts only a few seconds.
     expect(JSON.stringify(await console.plan("redis-cluster/failover", master))).toContain(
       "redis-cluster/linked-lately",
     );
@@ -163,7 +164,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect([roleOf(seen, replica), figure(seen, master, "master")]).toEqual(["redis-cluster/role.master", replica]);
   });
 
-  it("live: redis-cluster / leader-killed: the shard is named, and its replica takes over by the others' vote", async () => {
+  it("live: redis-cluster / leader-killed: reports the affected shard, and the other masters elect its replica", async () => {
     const { master, replica } = await pair();
     await keepFailoverOff();
     await killed(master);
@@ -175,7 +176,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(roleOf(await console.read(), replica)).toBe("redis-cluster/role.master");
   });
 
-  it("live: redis-cluster / forced-failover: a crashed master whose unit would start it again stays down, beyond that time", async () => {
+  it("live: redis-cluster / forced-failover: a crashed master stays fenced beyond its unit's restart delay", async () => {
     const { master, replica } = await pair();
     await keepFailoverOff();
     expect(await console.plan("redis-cluster/forced-failover", replica)).toMatchObject({ state: "refused" });
@@ -193,7 +194,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect([masters(seen).length, roleOf(seen, master)]).toEqual([3, "redis-cluster/role.stopped"]);
   });
 
-  it("live: redis-cluster / leader-restarts: a crashed master that its unit starts again after 0.1, 5 or 30 seconds leaves one master, which has every acknowledged write", async () => {
+  it("live: redis-cluster / leader-restarts: if a crashed master restarts after 0.1, 5 or 30 seconds, one master remains with all acknowledged writes", async () => {
     for (const delaySeconds of [0.1, 5, 30]) {
       const { master, replica } = await pair();
       const countOn = await writeMany(lab, master);
@@ -209,10 +210,10 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     }
   });
 
-  it("live: redis-cluster / leader-slow: a master that keeps its clients waiting works, and is not given up", async () => {
+  it("live: redis-cluster / leader-slow: a master that has paused its clients is not reported as down or replaced", async () => {
     const { master, replica } = await pair();
     await keepFailoverOff();
-    // Clients wait; its replica is fed, and the other servers hear it. It ends by itself.
+    // The pause blocks clients, but replication and cluster heartbeats continue. It expires automatically.
     await cli(master, "client pause 25000 all");
     const reasons: unknown[] = [];
     for (let look = 0; look < 3; look += 1) {
@@ -225,7 +226,10 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(await console.plan("redis-cluster/restart-node", master)).toMatchObject({ state: "refused" });
   });
 
-  /** For a while nothing says that the master is gone, and nothing that would end it or promote its replica can be begun. */
+  /**
+   * Expects, for `forMs`, that the master is not reported as down, and that no recovery can kill it or promote its
+   * replica.
+   */
   async function expectNotGivenUp(master: string, replica: string, forMs: number): Promise<void> {
     for (const end = Date.now() + forMs; Date.now() < end;) {
       const seen = await console.read();
@@ -238,7 +242,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect((await cli(master, "role")).startsWith("master")).toBe(true);
   }
 
-  it("live: redis-cluster / leader-unseen: a master that this desktop alone cannot reach is not given up", async () => {
+  it("live: redis-cluster / leader-unseen: a master that only Evenkeel cannot reach is not reported as down or replaced", async () => {
     const { master, replica } = await pair();
     await lab.faults.partition(["desktop"], [master]);
     mend.push(() => lab.faults.healPartitions());
@@ -246,7 +250,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     await expectNotGivenUp(master, replica, 25_000);
   });
 
-  it("live: redis-cluster / leader-alone: a master that its replica alone cannot reach is not given up", async () => {
+  it("live: redis-cluster / leader-alone: a master that only its replica cannot reach is not reported as down or replaced", async () => {
     const { master, replica } = await pair();
     await lab.faults.partition([replica], [master]);
     mend.push(() => lab.faults.healPartitions());
@@ -254,7 +258,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     await expectNotGivenUp(master, replica, 15_000);
   });
 
-  it("live: redis-cluster / leader-hung: a hung master is ended before its replica takes over", async () => {
+  it("live: redis-cluster / leader-hung: a hung master is killed before its replica takes over", async () => {
     const { master, replica } = await pair();
     await keepFailoverOff();
     await lab.faults.hang(master, redis);
@@ -278,7 +282,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     await expectTold(master);
     const { lines, sources } = await console.ask("logs:read", { clusterId: before.clusterId, mostLines: 3_000 });
     expect(new Set(sources.map(({ reason }) => reason))).toEqual(new Set([null]));
-    // Those of this failover, and not of one before: by the lines of the one that took over, and of the others that voted.
+    // Keeps only the lines of this failover, from both the promoted replica and the voting masters.
     const since = lines.filter(({ at }) => at !== null && at >= before.takenAt);
     const told = (members: readonly string[]): ReadonlySet<string | undefined> =>
       new Set(since.filter(({ member }) => members.includes(member)).map(({ explanation }) => explanation?.code));
@@ -287,7 +291,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     for (const code of ["peer-failed", "vote-granted"]) expect(others).toContain(`redis-cluster/log.${code}`);
   });
 
-  it("live: redis-cluster / takeover: where no majority is left a replica takes over without a vote, on a typed line", async () => {
+  it("live: redis-cluster / takeover: without a majority, a replica takes over without a vote after a typed confirmation", async () => {
     const { master, replica, seen } = await pair();
     const [second = ""] = masters(seen).filter((one) => one !== master);
     await keepFailoverOff();
@@ -298,7 +302,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("redis-cluster/takeover", replica))).toBe("done");
   });
 
-  it("live: redis-cluster / split-view: two masters of the same slots are named within one cycle", async () => {
+  it("live: redis-cluster / split-view: reports two masters for the same slots within one poll", async () => {
     const { master, replica } = await pair();
     await lab.faults.partition(
       [master],
@@ -312,7 +316,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(seen.consistency.maps[0]?.marks[0]?.state).toBe("contested");
   });
 
-  it("live: redis-cluster / minority-partition: a member that is cut off is told from one that is gone", async () => {
+  it("live: redis-cluster / minority-partition: distinguishes an isolated member from a stopped one", async () => {
     const { master, replica } = await pair();
     await lab.faults.partition(
       [replica],
@@ -326,7 +330,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(roleOf(seen, master)).toBe("redis-cluster/role.master");
   });
 
-  it("live: redis-cluster / majority-partition: from the small side of a cut nothing is called down, only not seen", async () => {
+  it("live: redis-cluster / majority-partition: from the minority side, servers are reported as unreachable, not down", async () => {
     const { replica } = await pair();
     const rest = all.filter((one) => one !== replica);
     await lab.faults.partition(["desktop", replica], rest);
@@ -349,7 +353,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(offered.filter((target) => rest.includes(target))).toEqual([]);
   });
 
-  it("live: redis-cluster / disk-full: a master that cannot write its file is named, and well once the disk is free", async () => {
+  it("live: redis-cluster / disk-full: reports a master that cannot persist its data, until disk space is freed", async () => {
     const { master } = await pair();
     await lab.faults.fillDisk(master, "/var/lib/redis");
     mend.push(async () => {
@@ -361,7 +365,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(verdict(seen)).toContain("critical redis-cluster/PersistenceFails");
   });
 
-  it("live: redis-cluster / restart-storm: a server that ends again and again is named each time", async () => {
+  it("live: redis-cluster / restart-storm: reports each restart of a server that crashes repeatedly", async () => {
     const { replica } = await pair();
     const process = (): Promise<string> =>
       lab.attempt(replica, "redis-cli info server | grep run_id").then(({ stdout }) => stdout);
@@ -369,13 +373,13 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
       const before = await process();
       await console.read();
       await lab.faults.kill(replica, redis, { restarts: true });
-      // A look that falls between the two processes sees neither.
+      // A poll between the old process's exit and the new process's start would see neither process.
       await waitFor(async () => ![before, ""].includes(await process()), 30_000);
       expect(has("Restarted")(await console.read())).toBe(true);
     }
   });
 
-  it("live: redis-cluster / replica-lag: a replica behind its master is told with bytes and backlog", async () => {
+  it("live: redis-cluster / replica-lag: reports a lagging replica with its lag in bytes and the backlog size", async () => {
     const { master, replica } = await pair();
     await lab.faults.limitRate(replica, 300);
     mend.push(() => lab.faults.limitNoRate(replica));
@@ -388,12 +392,13 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(seen.findings.find(({ code }) => code === "redis-cluster/ReplicaLagging")?.facts.member).toBe(replica);
   });
 
-  it("live: redis-cluster / no-auth: a server that wants a password is not read, and not called down", async () => {
+  it("live: redis-cluster / no-auth: a server that requires a password is reported as unreadable, not down", async () => {
     const { replica } = await pair();
     await cli(replica, "config set requirepass hidden");
     await cli(replica, "-a hidden client kill type normal skipme yes 2>/dev/null");
     mend.push(() => cli(replica, '-a hidden config set requirepass ""'));
-    // A connection of before may still be refused what it asks; the next one wants the password from the start.
+    // An existing connection may only have its commands rejected. The next connection needs the password from the
+    // start.
     const seen = await console.until((now) =>
       now.findings.some(
         ({ code, reason }) => code === "redis-cluster/NodeNotRead" && reason?.code === "wire/password-missing",
@@ -403,7 +408,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(seen.findings.map(({ code }) => code)).not.toContain("redis-cluster/NodeStopped");
   });
 
-  it("live: redis-cluster / wrong-port: a server asked at a port where nobody listens is not read, and never stopped", async () => {
+  it("live: redis-cluster / wrong-port: a server configured with a closed port is reported as unreadable, not stopped", async () => {
     const { replica } = await pair();
     await console.change(replica, { port: 7999 });
     mend.push(() => console.change(replica, { port: 6379 }));
@@ -412,14 +417,14 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(seen.findings.map(({ code }) => code)).not.toContain("redis-cluster/NodeStopped");
   });
 
-  it("live: redis-cluster / move-replica: a replica of the wrong master is moved to the one that has none", async () => {
+  it("live: redis-cluster / move-replica: moves a spare replica to a master that has none", async () => {
     const { master, replica, seen } = await pair();
     const [second = ""] = masters(seen).filter((one) => one !== master);
     await onAll("config set cluster-allow-replica-migration no");
     mend.push(() => onAll("config set cluster-allow-replica-migration yes"));
     await cli(replica, `cluster replicate ${ids.get(second) ?? ""}`);
     mend.push(() => cli(replica, `cluster replicate ${ids.get(master) ?? ""}`));
-    // The other master has one to spare only when the replica has its copy, and the others have heard of it.
+    // The other master has a spare replica only after the replica has synced and the other servers have learned of it.
     await console.until(({ findings }) =>
       findings.some(
         ({ code, facts }) =>
@@ -430,7 +435,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(figure(await console.read(), replica, "master")).toBe(master);
   });
 
-  it("live: redis-cluster / assign-slots: slots without an owner are named, drawn and given to a master", async () => {
+  it("live: redis-cluster / assign-slots: reports unassigned slots, shows them on the slot map and assigns them to a master", async () => {
     const { master, seen } = await pair();
     const from = seen.consistency.maps[0]?.owners.find(({ owner }) => owner === master)?.ranges[0]?.from ?? 0;
     await onAll(`cluster delslots ${from} ${from + 1}`);
@@ -442,9 +447,9 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("redis-cluster/assign-slots", master))).toBe("done");
   });
 
-  it("live: redis-cluster / finish-open-slots: a move of a slot with keys in it, left open, is brought to its end", async () => {
+  it("live: redis-cluster / finish-open-slots: completes an interrupted migration of a slot that contains keys", async () => {
     const { seen } = await pair();
-    // redis-cli is run beside the first master that serves: here the one that receives the keys.
+    // redis-cli runs on the host of the first serving master, which in this test receives the keys.
     const [receiver = "", sender = ""] = masters(seen);
     const keys = (await cli(sender, "--scan")).split("\n").filter((key) => key !== "");
     const slot = (await cli(sender, `cluster keyslot ${keys[0] ?? ""}`)).trim();
@@ -470,7 +475,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect((await console.read()).balances[0]?.verdict).toBe("balanced");
   });
 
-  it("live: redis-cluster / rebalance-stopped: stopped between two chunks, what was moved stays, the rest says it was not sent, and no slot is left open", async () => {
+  it("live: redis-cluster / rebalance-stopped: stopping between chunks keeps the moved slots, marks the rest as not sent and leaves no slot open", async () => {
     const { master, seen } = await pair();
     const [second = ""] = masters(seen).filter((one) => one !== master);
     await moveSlots(master, second, 2_400);
@@ -503,7 +508,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("redis-cluster/start-node", replica))).toBe("done");
   });
 
-  it("live: redis-cluster / forget-node: a dead replica is taken out of every list", async () => {
+  it("live: redis-cluster / forget-node: removes a dead replica from every server's node list", async () => {
     const { replica } = await pair();
     await killed(replica);
     await console.until((now) => has("PeerFailed")(now) && has("NodeStopped")(now));
@@ -521,27 +526,28 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     );
   });
 
-  it("live: redis-cluster / rebalance-by-bytes: slots are moved by the data in them", async () => {
+  it("live: redis-cluster / rebalance-by-bytes: moves slots according to their data size", async () => {
     const { master, seen } = await pair();
     const ranges = seen.consistency.maps[0]?.owners.find(({ owner }) => owner === master)?.ranges ?? [];
     expect(ranges.length).toBeGreaterThan(0);
-    // The third of these keys that is its own makes 5 MB: more than an empty server holds, and than what scenarios before left on any.
+    // This master owns a third of these keys, or 5 MB. That is more than an empty server holds or than earlier tests
+    // left on any server.
     await lab.run(master, "for i in $(seq 4000); do echo setrange data:$i 4000 x; done | redis-cli >/dev/null");
     const skewed = await console.until((now) => now.balances[1]?.verdict === "skewed");
     const before = Number(skewed.balances[1]?.skew.state === "known" ? skewed.balances[1].skew.value : 0);
-    // Bytes differ from one look to the next; a plan that changed before it was approved is refused, and made anew.
+    // Sizes vary between polls. A plan that changes before approval is refused, so it is created again.
     const balance = (): Promise<RunRecord> => console.recover("redis-cluster/rebalance-by-bytes", "all masters");
     expect(outcome(await balance().catch(balance).catch(balance))).toBe("done");
     const { skew } = (await console.read()).balances[1]!;
     expect(skew.state === "known" ? Number(skew.value) : Infinity).toBeLessThan(before);
   });
 
-  it("live: redis-cluster / give-up-lost-slots: a shard that is gone with its copies is given up on a typed line", async () => {
+  it("live: redis-cluster / give-up-lost-slots: reassigns the slots of a shard that lost all its servers, after a typed confirmation", async () => {
     const { master, replica, seen } = await pair();
     await Promise.all([killed(master), killed(replica)]);
     await console.until((now) => has("ShardWithoutMaster")(now) && has("PeerFailed")(now));
     expect(outcome(await console.recover("redis-cluster/give-up-lost-slots", master))).toBe("done");
-    // All that the others owned is theirs still, and the lost slots are shared out among them.
+    // The other masters keep all their slots, and the lost slots are divided among them.
     const owned = (now: Assessment, owner: string): readonly number[] =>
       (now.consistency.maps[0]?.owners.find((one) => one.owner === owner)?.ranges ?? []).flatMap(({ from, to }) =>
         Array.from({ length: to - from + 1 }, (_, at) => from + at),

@@ -218,7 +218,7 @@ redis-server /tmp/late.conf --sentinel --daemonize yes --dir /tmp >/dev/null`,
     expect(await console.explained()).toEqual(expect.arrayContaining(["log.promoted", "log.started"].map(qualify)));
   });
 
-  it("live: redis-replication / leader-unseen: does not fail over while replicas still hear the master", async () => {
+  it("live: redis-replication / leader-unseen: does not fail over while replicas are still connected to the master", async () => {
     const { master, first } = await findRoles();
     await lab.faults.partition(["desktop"], [master]);
     cleanUps.push(() => lab.faults.healPartitions());

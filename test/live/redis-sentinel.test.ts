@@ -18,7 +18,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   let lab: Lab;
   let console: Console;
   const mend: (() => Promise<unknown>)[] = [];
-  /** Members by host: the data server and the sentinel of each. */
+  /** These maps give the data server and the sentinel on each host. */
   const data = new Map<string, string>();
   const sentinels = new Map<string, string>();
 
@@ -52,7 +52,9 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   };
   const at = (members: ReadonlyMap<string, string>, host: string): string => members.get(host) ?? "";
   const cli = (host: string, words: string): Promise<string> => lab.run(host, `redis-cli ${words}`);
-  /** A sentinel asks servers every two seconds instead of ten, and a busy machine does not put it into tilt. */
+  /**
+   * Makes a sentinel poll servers every two seconds instead of ten, and keeps a busy machine from triggering TILT mode.
+   */
   const quicken = (host: string): Promise<string> =>
     cli(host, "-p 26379 sentinel debug info-period 2000 tilt-trigger 600000 tilt-period 10000");
   const killed = async (host: string, service: string): Promise<void> => {
@@ -120,7 +122,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await console.keep(cluster!, "shop");
   });
 
-  it("live: redis-sentinel / B: a healthy set has nothing to say", async () => {
+  it("live: redis-sentinel / B: a healthy set has no findings", async () => {
     const seen = await console.until(isWell, 60_000);
     expect([seen.level, seen.unknowns]).toEqual(["ok", 0]);
     expect(masterHost(seen)).toBe("s1");
@@ -138,13 +140,13 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     );
   });
 
-  it("live: redis-sentinel / C: shares of clients and commands are known of every data server", async () => {
+  it("live: redis-sentinel / C: shows each data server's share of clients and commands", async () => {
     await console.read();
     const { balances } = await console.read();
     expect(balances.flatMap(({ shares }) => shares).every(({ amount }) => amount.state === "known")).toBe(true);
   });
 
-  it("live: redis-sentinel / D: sentinels and servers tell the same master, failover, quorum and counts", async () => {
+  it("live: redis-sentinel / D: sentinels and servers agree on the master, failover, quorum and counts", async () => {
     const { consistency } = await console.read();
     expect(new Set(consistency.witnesses.map(({ verdict: said }) => said))).toEqual(new Set(["holds"]));
   });
@@ -166,7 +168,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(figure(seen, at(sentinels, "s1"), "usable")).toBe(3);
   });
 
-  it("live: redis-sentinel / failover: the role moves, every sentinel tells so, and no acknowledged write is lost", async () => {
+  it("live: redis-sentinel / failover: promotes a replica, all sentinels confirm it, and no acknowledged write is lost", async () => {
     const { master } = await well();
     expect(JSON.stringify(await console.plan("redis-sentinel/restart-member", at(data, master)))).toContain(
       "redis-sentinel/fail-over-first",
@@ -180,14 +182,14 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(missing).toEqual([]);
   });
 
-  it("live: redis-sentinel / failover: where it cannot go on midway the writes it held back go on at once", async () => {
+  it("live: redis-sentinel / failover: if the run cannot continue midway, paused writes resume immediately", async () => {
     const { master, replica } = await well();
     const runId = await console.begin("redis-sentinel/failover", at(data, master));
     const readHold = async () =>
       (await console.run(runId)).steps.find(({ step }) => step.title.code === "redis-sentinel/step.hold");
     while ((await readHold())?.startedAt === null) await pause(10);
     while ((await readHold())?.state === "checking") await pause(10);
-    // A server that may be promoted is no longer seen from here; the sentinels notice nothing.
+    // Evenkeel loses access to a promotable replica, while the sentinels are unaffected.
     await lab.faults.stopSshd(replica);
     mend.push(() => lab.faults.startSshd(replica));
     const run = await console.ended(runId);
@@ -199,7 +201,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(await lab.run(master, "timeout 2 redis-cli set after-the-pause 1")).toBe("OK\n");
   });
 
-  it("live: redis-sentinel / leader-killed: no master is said at once, and once the sentinels have acted what is left to mend", async () => {
+  it("live: redis-sentinel / leader-killed: reports the missing master immediately, and the stopped server after the sentinels fail over", async () => {
     const { master } = await well();
     await killed(master, redis);
     const lost = await console.read();
@@ -211,16 +213,16 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(masterHost(seen)).not.toBe(master);
     await recordCase("after-master-killed", "kill -9 of the master, which the sentinels have replaced.");
     expect(has("SplitView")(seen)).toBe(false);
-    // It would come back as a master, beside the new one.
+    // A plain start would bring the server back as a second master.
     expect(outcome(await console.recover("redis-sentinel/start-member", at(data, master)))).toBe("done");
     expect(await cli(master, "role")).toMatch(/^slave/);
   });
 
-  it("live: redis-sentinel / G: the logs of all sentinels explain who called the master down, and who was promoted", async () => {
+  it("live: redis-sentinel / G: the sentinels' logs explain which of them marked the master as down and which replica was promoted", async () => {
     const { master, seen: before } = await well();
     const expectTold = await watchTakeover(lab, console, mend);
     await killed(master, redis);
-    /** What each sentinel's own log explains of this failover, and not of one before. */
+    /** Returns the events in each sentinel's log that belong to this failover and not to an earlier one. */
     const told = async (): Promise<readonly ReadonlySet<string | undefined>[]> => {
       const { lines, sources } = await console.ask("logs:read", { clusterId: before.clusterId, mostLines: 3_000 });
       expect(new Set(sources.map(({ reason }) => reason))).toEqual(new Set([null]));
@@ -240,7 +242,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
       expect(once).toContain(`redis-sentinel/log.${code}`);
   });
 
-  it("live: redis-sentinel / leader-hung: a master that answers nobody is hung, not stopped", async () => {
+  it("live: redis-sentinel / leader-hung: an unresponsive master is reported as hung, not stopped", async () => {
     const { master } = await well();
     await lab.faults.hang(master, redis);
     mend.push(() => lab.faults.resume(master, redis));
@@ -250,7 +252,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await console.until((now) => masterHost(now) !== "", 60_000);
   });
 
-  /** For a while nothing says that the master is gone, and nothing that would end it or promote another can be begun. */
+  /** Expects, for `forMs`, that the master is not reported as down, and that no recovery can kill or replace it. */
   async function expectNotGivenUp(master: string, forMs: number): Promise<void> {
     for (const end = Date.now() + forMs; Date.now() < end;) {
       const seen = await console.read();
@@ -261,11 +263,11 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect((await cli(master, "role")).startsWith("master")).toBe(true);
   }
 
-  it("live: redis-sentinel / leader-slow: a master that keeps its clients waiting works, and is not given up", async () => {
+  it("live: redis-sentinel / leader-slow: a master that has paused its clients is not reported as down or replaced", async () => {
     const { master } = await well();
     const patience = (ms: number): Promise<unknown> =>
       Promise.all(hosts.map((host) => cli(host, `-p 26379 sentinel set mymaster down-after-milliseconds ${ms}`)));
-    // Or the sentinels would replace it by themselves.
+    // Otherwise the sentinels would replace the master automatically.
     await patience(60_000);
     mend.push(() => patience(3_000));
     await cli(master, "client pause 25000 all");
@@ -273,7 +275,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await expectNotGivenUp(master, 10_000);
   });
 
-  it("live: redis-sentinel / leader-unseen: a master that this desktop alone cannot reach is not given up", async () => {
+  it("live: redis-sentinel / leader-unseen: a master that only Evenkeel cannot reach is not reported as down or replaced", async () => {
     const { master } = await well();
     await lab.faults.partition(["desktop"], [master]);
     mend.push(() => lab.faults.healPartitions());
@@ -281,9 +283,10 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await expectNotGivenUp(master, 25_000);
   });
 
-  it("live: redis-sentinel / leader-alone: a master that its replicas alone cannot reach is not given up, and they catch up", async () => {
+  it("live: redis-sentinel / leader-alone: a master that only its replicas cannot reach is not replaced, and the replicas catch up later", async () => {
     const { master, replica } = await well();
-    // Its own link alone: nobody answers to this address, and the sentinel beside it still reaches the master.
+    // Breaks only the replication link: this address never responds, and the sentinel on the same host still reaches
+    // the master.
     const unanswered = "192.0.2.1";
     for (const host of others(master)) {
       mend.push(async () => {
@@ -302,14 +305,15 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await expect.poll(() => countOn(replica), { timeout: 30_000 }).toBe(500);
   });
 
-  /** No sentinel calls the master down or replaces it. */
+  /** Returns true if no sentinel marks the master as down or replaces it. */
   async function isLeftAlone(): Promise<boolean> {
     const told = await Promise.all(hosts.map((host) => cli(host, "-p 26379 sentinel master mymaster")));
     return told.every((one) => /^flags\nmaster$/m.test(one));
   }
 
-  it("live: redis-sentinel / leader-restarts: a crashed master that its unit starts again after 0.1, 5 or 30 seconds leaves one master, which has every acknowledged write", async () => {
-    // Or one that is back before the sentinels act would have lost what it had not saved yet, and its replicas with it.
+  it("live: redis-sentinel / leader-restarts: if a crashed master restarts after 0.1, 5 or 30 seconds, one master remains with all acknowledged writes", async () => {
+    // Without AOF, a master that restarts before the sentinels react would lose its unsaved writes, and so would its
+    // replicas.
     const keepLog = (yesOrNo: string): Promise<unknown> =>
       Promise.all(
         hosts.map((host) => lab.run(host, `redis-cli config set appendonly ${yesOrNo} && redis-cli config rewrite`)),
@@ -332,7 +336,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     }
   });
 
-  it("live: redis-sentinel / failover-after-loss: with no quorum left one sentinel promotes a replica of a master proven gone", async () => {
+  it("live: redis-sentinel / failover-after-loss: without a quorum, one sentinel promotes a replica once the master is confirmed down", async () => {
     const { master } = await well();
     const [first = "", second = ""] = others(master);
     await Promise.all([killed(master, sentinel), killed(first, sentinel)]);
@@ -366,7 +370,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     const run = await console.recover("redis-sentinel/failover-after-loss", at(data, master));
     expect(outcome(run)).toBe("done");
     expect(run.steps[0]?.step.title.code).toBe("redis-sentinel/step.keepDown");
-    // Its unit would have started it, and it would have taken writes beside the new master.
+    // Without fencing, the unit would have restarted the old master by now, and two masters would accept writes.
     await pause(Math.max(0, restartsAt - Date.now()) + 2_000);
     const after = await console.read();
     expect([masterHost(after), roleOf(after, at(data, master))]).toEqual([
@@ -375,7 +379,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     ]);
   });
 
-  it("live: redis-sentinel / nobody-watches: without a sentinel the master serves, and nobody would replace it; one is started", async () => {
+  it("live: redis-sentinel / nobody-watches: reports that automatic failover is impossible when all sentinels are down, and starts one", async () => {
     await well();
     await Promise.all(hosts.map((host) => killed(host, sentinel)));
     const seen = await console.until(has("NobodyWatches"));
@@ -385,7 +389,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("redis-sentinel/start-member", at(sentinels, "s1")))).toBe("done");
   });
 
-  it("live: redis-sentinel / split-view: two masters under one name are named within one cycle", async () => {
+  it("live: redis-sentinel / split-view: reports two masters with the same name within one poll", async () => {
     const { master } = await well();
     await lab.faults.partition([master], others(master));
     mend.push(() => lab.faults.healPartitions());
@@ -412,7 +416,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     );
   });
 
-  it("live: redis-sentinel / minority-partition: a replica that is cut off is told from one that is gone", async () => {
+  it("live: redis-sentinel / minority-partition: distinguishes an isolated replica from a stopped one", async () => {
     const { replica } = await well();
     await lab.faults.partition([replica], others(replica));
     mend.push(() => lab.faults.healPartitions());
@@ -420,7 +424,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     for (const code of ["NodeStopped", "NodeHung", "SplitView", "NoMaster"]) expect(has(code)(seen)).toBe(false);
   });
 
-  it("live: redis-sentinel / majority-partition: from the small side of a cut nothing is called down, only not seen", async () => {
+  it("live: redis-sentinel / majority-partition: from the minority side, servers are reported as unreachable, not down", async () => {
     const { replica } = await well();
     await lab.faults.partition(["desktop", replica], others(replica));
     mend.push(() => lab.faults.healPartitions());
@@ -436,7 +440,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await recordCase("desktop-with-minority", "This desktop and one host are on the small side of a cut.");
   });
 
-  it("live: redis-sentinel / host-silent: a host that says nothing is not read, and not called down", async () => {
+  it("live: redis-sentinel / host-silent: an unresponsive host is reported as unreadable, not down", async () => {
     const { replica } = await well();
     lab.faults.freeze(replica);
     mend.push(() => Promise.resolve(lab.faults.thaw(replica)));
@@ -445,7 +449,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await recordCase("one-node-silent", "Every process of one host is stopped: its network answers, and nobody on it.");
   });
 
-  it("live: redis-sentinel / wrong-port: a server asked at a port where nobody listens is not read, and never stopped", async () => {
+  it("live: redis-sentinel / wrong-port: a server configured with a closed port is reported as unreadable, not stopped", async () => {
     const { replica } = await well();
     await console.change(at(data, replica), { port: 7999 });
     mend.push(() => console.change(at(data, replica), { port: 6379 }));
@@ -454,11 +458,11 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(seen.findings.map(({ code }) => code)).not.toContain("redis-sentinel/NodeStopped");
   });
 
-  it("live: redis-sentinel / repoint-replica: a replica that copies another replica is pointed at the master", async () => {
+  it("live: redis-sentinel / repoint-replica: points a replica that follows another replica at the master", async () => {
     const { master } = await well();
     const [first = "", second = ""] = others(master);
     const { address } = lab.host(second);
-    // The sentinels would put it right by themselves after a while, and that must not be what is seen.
+    // The sentinels are paused, because they would eventually repoint the replica themselves and mask the result.
     await Promise.all(hosts.map((host) => lab.run(host, "kill -STOP $(pgrep -x redis-sentinel)")));
     await cli(first, `replicaof ${address} 6379`);
     await waitFor(async () => (await cli(first, "info replication")).includes("master_link_status:up"), 20_000);
@@ -473,7 +477,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("redis-sentinel/repoint-replica", at(data, first)))).toBe("done");
   });
 
-  it("live: redis-sentinel / tilt: a sentinel that was stopped for a while says that it does nothing", async () => {
+  it("live: redis-sentinel / tilt: reports TILT mode on a sentinel that was suspended for a while", async () => {
     await well();
     await cli("s2", "-p 26379 sentinel debug tilt-trigger 2000");
     mend.push(() => quicken("s2"));
@@ -483,7 +487,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await recordCase("tilt", "One sentinel was stopped for four seconds.");
   });
 
-  it("live: redis-sentinel / no-good-replica: replicas that may not be promoted are no replicas to fail over to", async () => {
+  it("live: redis-sentinel / no-good-replica: replicas that cannot be promoted do not count as failover candidates", async () => {
     const { master } = await well();
     for (const host of others(master)) {
       await cli(host, "config set replica-priority 0");
@@ -495,7 +499,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await recordCase("no-good-replica", "Both replicas have priority 0.");
   });
 
-  it("live: redis-sentinel / disk-full: a master that cannot save refuses writes, and is named", async () => {
+  it("live: redis-sentinel / disk-full: reports a master that rejects writes because it cannot save", async () => {
     const { master } = await well();
     await lab.faults.fillDisk(master, "/var/lib/redis");
     mend.push(async () => {
@@ -509,7 +513,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await recordCase("disk-full", "The data disk of the master is full and a save failed.");
   });
 
-  it("live: redis-sentinel / restart-storm: a server that ends again and again is named each time", async () => {
+  it("live: redis-sentinel / restart-storm: reports each restart of a server that crashes repeatedly", async () => {
     const { replica } = await well();
     const process = (): Promise<string> =>
       lab.attempt(replica, "redis-cli info server | grep run_id").then(({ stdout }) => stdout);
@@ -517,13 +521,13 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
       const before = await process();
       await console.read();
       await lab.faults.kill(replica, redis, { restarts: true });
-      // A look that falls between the two processes sees neither.
+      // A poll between the old process's exit and the new process's start would see neither process.
       await waitFor(async () => ![before, ""].includes(await process()), 30_000);
       expect(has("Restarted")(await console.read())).toBe(true);
     }
   });
 
-  it("live: redis-sentinel / restart-member: a sentinel and a replica are restarted while the rest has the votes", async () => {
+  it("live: redis-sentinel / restart-member: restarts a sentinel and a replica while the other sentinels keep the quorum", async () => {
     const { replica } = await well();
     mend.push(() => quicken(replica));
     expect(outcome(await console.recover("redis-sentinel/restart-member", at(sentinels, replica)))).toBe("done");
@@ -531,7 +535,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("redis-sentinel/restart-member", at(data, replica)))).toBe("done");
   });
 
-  it("live: redis-sentinel / start-member: a stopped replica is started and copies its master again", async () => {
+  it("live: redis-sentinel / start-member: starts a stopped replica, which resumes replication", async () => {
     const { replica } = await well();
     await lab.run(replica, `systemctl stop ${redis}`);
     await console.until(has("NodeStopped"));
@@ -539,7 +543,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("redis-sentinel/start-member", at(data, replica)))).toBe("done");
   });
 
-  it("live: redis-sentinel / forget-dead: a dead sentinel is forgotten by the others, one after the other", async () => {
+  it("live: redis-sentinel / forget-dead: removes a dead sentinel from the other sentinels, one at a time", async () => {
     const { replica } = await well();
     await killed(replica, sentinel);
     await console.until(has("GhostCounted"), 60_000);

@@ -7,7 +7,7 @@ const why = checkLabRequirements();
 
 const sets = [
   { recipe: "redis-tls", hosts: ["c1", "c2", "c3"], members: ["c1", "c2", "c3"], services: ["Redis"] },
-  // A sentinel has a certificate and a password of its own, whatever the server beside it has.
+  // A sentinel has its own certificate and password, independent of the data server on the same host.
   {
     recipe: "sentinel-tls",
     hosts: ["u1", "u1", "u2", "u2", "u3", "u3"],
@@ -16,7 +16,7 @@ const sets = [
   },
 ];
 
-describe.skipIf(why !== null).each(sets)(`$recipe on the lab, over TLS alone ${why ?? ""}`, (set) => {
+describe.skipIf(why !== null).each(sets)(`$recipe on the lab, with TLS only ${why ?? ""}`, (set) => {
   let lab: Lab;
   let console: Console;
 
@@ -36,10 +36,10 @@ describe.skipIf(why !== null).each(sets)(`$recipe on the lab, over TLS alone ${w
       service: { user, certFile: "", keyFile: "" },
     });
 
-  it("is found whole from one host by its user, with one question for all its servers, and is read", async () => {
+  it("discovers and reads the whole cluster from one host with its ACL user and a single password prompt", async () => {
     const found = await find(redisTlsLogin.user);
     expect(found.problems).toEqual([]);
-    // Each server's certificate is named when it is seen for the first time.
+    // Each server's certificate is reported the first time it is seen.
     expect(found.notes.map(({ code }) => code)).toEqual(set.hosts.map(() => "discover/certificate"));
     const [cluster] = found.clusters;
     if (cluster === undefined) throw new Error("no cluster was found");
@@ -53,7 +53,7 @@ describe.skipIf(why !== null).each(sets)(`$recipe on the lab, over TLS alone ${w
     expect([console.asked.length, asked.sort()]).toEqual([set.services.length, set.services]);
   });
 
-  it("says what is missing where the wrong user asks", async () => {
+  it("reports what is missing if discovery uses the wrong user", async () => {
     const found = await find("");
     expect(found.clusters).toEqual([]);
     expect([...new Set(found.problems.map(({ code }) => code))]).toEqual(["wire/login-refused"]);

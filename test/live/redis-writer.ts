@@ -1,12 +1,15 @@
 import type { Lab } from "../../tools/lab/start-lab";
 
-/** A client of one Redis server that writes key after key, whatever becomes of the server, and remembers what was acknowledged. */
+/**
+ * A client that keeps writing keys to one Redis server, even through failures, and records which writes were
+ * acknowledged.
+ */
 export interface RedisWriter {
-  /** Ends it. Yields how many writes were acknowledged, and those of them that another server does not have. */
+  /** Stops the writer. Returns the number of acknowledged writes, and those that are missing on `host`. */
   missingOn(host: string): Promise<{ readonly acknowledged: number; readonly missing: readonly string[] }>;
 }
 
-/** Of a cluster's keys some that this server takes. */
+/** Finds a hash tag whose keys this cluster node accepts. */
 const tagScript = 'for t in $(seq 99); do redis-cli set "{$t}tag" x 2>/dev/null | grep -q OK && break; done; echo $t';
 let writers = 0;
 
@@ -33,7 +36,7 @@ export async function writeTo(lab: Lab, host: string): Promise<RedisWriter> {
   };
 }
 
-/** Has a server acknowledge 500 writes. Yields how many of them another one has. */
+/** Makes 500 acknowledged writes to a server. Returns a function that counts how many of them another server has. */
 export async function writeMany(lab: Lab, host: string): Promise<(other: string) => Promise<number>> {
   writers += 1;
   const key = `{${(await lab.run(host, tagScript)).trim()}}many${writers}:`;

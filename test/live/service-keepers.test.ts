@@ -6,8 +6,11 @@ import { openConsole, outcome, verdict, type Console } from "../../tools/lab/con
 const why = checkLabRequirements();
 const all = ["e1", "e2", "e3"];
 
-/** What keeps services alive where it is not systemd, shown on etcd: e1 under supervisor, e2 under runit, e3 started by hand. */
-describe.skipIf(why !== null)(`services kept by others than systemd ${why ?? ""}`, () => {
+/**
+ * Tests service managers other than systemd, using etcd: e1 runs under supervisor, e2 under runit, and e3 is started
+ * manually.
+ */
+describe.skipIf(why !== null)(`services that systemd does not manage ${why ?? ""}`, () => {
   let lab: Lab;
   let console: Console;
 
@@ -57,7 +60,7 @@ systemd-run --unit=runit -p KillMode=mixed /usr/bin/runsvdir -P /etc/service`,
   const isWell = (seen: Assessment): boolean => verdict(seen).every((one) => !one.includes(" etcd/"));
   const pidOn = (host: string): Promise<string> => lab.run(host, "pgrep -x etcd");
 
-  /** Restarts the running member, then starts it where it is stopped. */
+  /** Restarts the running member, then stops it and starts it through a recovery. */
   async function restart(host: string, stop: string): Promise<void> {
     await console.until(isWell, 60_000);
     const before = await pidOn(host);
@@ -71,19 +74,19 @@ systemd-run --unit=runit -p KillMode=mixed /usr/bin/runsvdir -P /etc/service`,
     expect((await pidOn(host)).trim().split("\n")).toHaveLength(1);
   }
 
-  it("live: etcd / restart-under-supervisor: supervisorctl stops and starts a member that supervisor keeps", async () => {
+  it("live: etcd / restart-under-supervisor: stops and starts a supervisor-managed member with supervisorctl", async () => {
     expect(controlOf("e1")).toBe("supervisor:etcd");
     await restart("e1", "supervisorctl stop etcd");
     expect(await lab.run("e1", "supervisorctl status etcd")).toContain("RUNNING");
   });
 
-  it("live: etcd / restart-under-runit: sv stops and starts a member that runit keeps", async () => {
+  it("live: etcd / restart-under-runit: stops and starts a runit-managed member with sv", async () => {
     expect(controlOf("e2")).toBe("runit:/etc/sv/etcd");
     await restart("e2", "sv stop etcd");
     expect(await lab.run("e2", "sv status etcd")).toMatch(/^run: /);
   });
 
-  it("live: etcd / restart-by-command: a member nobody keeps is started again with the words it ran with, and outlives the login", async () => {
+  it("live: etcd / restart-by-command: restarts an unmanaged member with its original arguments, and the process outlives the SSH session", async () => {
     expect(controlOf("e3")).toMatch(/^plain:\["\/usr\/bin\/etcd","--name","e3",/);
     const words = await lab.run("e3", "tr '\\0' ' ' </proc/$(pgrep -x etcd)/cmdline");
     await restart("e3", "pkill -TERM -x etcd; while pgrep -x etcd; do sleep 0.1; done");

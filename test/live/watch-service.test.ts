@@ -45,7 +45,7 @@ const readMailScript = `python3 -c 'import mailbox
 for key, mail in sorted(mailbox.Maildir("/tmp/mail").items()): print(mail.get_payload(decode=True).decode())'`;
 
 describe.skipIf(why !== null)(`evenkeel watch as a systemd unit ${why ?? ""}`, () => {
-  it("alerts Alertmanager and a mailbox of a killed PostgreSQL primary, its automatic failover and the resolution", async () => {
+  it("notifies Alertmanager and a mailbox about a killed PostgreSQL primary, the automatic failover and the resolution", async () => {
     const lab = await startLab(["postgresql", "monitoring"]);
     onTestFinished(() => lab.stop());
     const run = (script: string): Promise<string> => lab.run("watcher", script);

@@ -8,8 +8,8 @@ import { openConsole, type Console } from "../../tools/lab/console";
 const clockPlayMs = 1_500;
 
 /**
- * Opens a desktop that keeps the past, as the app does. What it gives is called once another has taken over from `old`, and holds that desktop's
- * answer to "why did it fail over" against it.
+ * Opens an Evenkeel instance that records event history, as the app does. Call the returned function after a member has
+ * taken over from `old`. It checks that instance's explanation of the failover.
  */
 export async function watchTakeover(
   lab: Lab,
@@ -32,12 +32,12 @@ export async function watchTakeover(
     const [evidenceId = ""] = found.finding.evidence;
     return {
       led: takeover.before?.member,
-      // Not by a line of the scenario before.
+      // The time must not come from a log line of the previous test.
       isNoticed: noticed !== null && noticed.fromMs >= openedAt,
       hasEvidence: (await desk.ask("evidence:read", { clusterId, evidenceId, atMs: found.fromMs })) !== null,
     };
   };
-  // The clocks of hosts are known no better, and a line must not seem older than the first reading.
+  // Host clocks are known only to within this margin, and no log line may appear older than the first reading.
   await pause(clockPlayMs);
   return (old) =>
     expect.poll(told, { timeout: 30_000, interval: 500 }).toEqual({ led: old, isNoticed: true, hasEvidence: true });

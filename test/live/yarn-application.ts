@@ -1,6 +1,6 @@
 import type { Lab } from "../../tools/lab/start-lab";
 
-/** What an application of the lab asks for; its containers sleep. */
+/** The resources that a test application requests. Its containers only sleep. */
 export interface Wanted {
   readonly name: string;
   readonly queue: string;
@@ -11,17 +11,17 @@ export interface Wanted {
 
 const shell = "org.apache.hadoop.yarn.applications.distributedshell.ApplicationMaster";
 
-/** Submits an application to the active ResourceManager as any client without a JVM does; yields its id. */
+/** Submits an application to the active ResourceManager over REST, without a JVM, and returns the application ID. */
 export async function submit(lab: Lab, active: string, wanted: Wanted): Promise<string> {
   const { name, queue, containers, containerMb, masterMb } = wanted;
   const web = `http://${active}:8088/ws/v1/cluster`;
   const created = await lab.run(active, `curl -sf -X POST ${web}/apps/new-application`);
   const id = /application_\d+_\d+/.exec(created)?.[0] ?? "";
-  // The archive of loaded classes halves its start.
+  // The class data sharing archive halves the JVM's startup time.
   const home = "/opt/hadoop-3.4.3";
   const options = `-Xmx48m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:SharedArchiveFile=${home}/classes.jsa`;
   const java = `java ${options} -cp ${home}/lib/*:/etc/hadoop/conf`;
-  // As Java's readUTF takes it: two bytes of length come first.
+  // Java's readUTF expects a two-byte length before the string.
   const sleep = String.raw`printf '\000\011sleep 900' > shellCommands`;
   const words = `--container_memory ${containerMb} --num_containers ${containers} --priority 0`;
   const body = {
@@ -42,7 +42,7 @@ export async function submit(lab: Lab, active: string, wanted: Wanted): Promise<
   return id;
 }
 
-/** Ends every application that runs or waits. */
+/** Kills every running or pending application. */
 export async function endAll(lab: Lab, active: string): Promise<void> {
   const web = `http://${active}:8088/ws/v1/cluster/apps`;
   const told = await lab.run(active, `curl -sf '${web}?states=NEW,NEW_SAVING,SUBMITTED,ACCEPTED,RUNNING'`);

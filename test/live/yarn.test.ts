@@ -13,7 +13,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
   let lab: Lab;
   let console: Console;
   const mend: (() => Promise<unknown>)[] = [];
-  /** The host whose NodeManager one scenario empties and the next one takes back. */
+  /** The host whose NodeManager one test decommissions and the next test recommissions. */
   let emptied = "";
 
   shareCluster({
@@ -33,7 +33,9 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     (said: string) =>
     (seen: Assessment): boolean =>
       verdict(seen).includes(said);
-  /** Where nothing else is said: what a busy machine lets wait is looked at again. */
+  /**
+   * Matches an assessment with exactly these findings, so a transient finding on a busy machine causes another poll.
+   */
   const only =
     (...said: readonly string[]) =>
     (seen: Assessment): boolean =>
@@ -42,29 +44,29 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     seen.members.flatMap(({ member, role }) =>
       role.state === "known" && role.value === `yarn/role.${wanted}` ? [member] : [],
     );
-  /** The host of the active ResourceManager; empty where there is none. */
+  /** Returns the host of the active ResourceManager, or an empty string if there is none. */
   const active = (seen: Assessment): string => inRole(seen, "active").join().replace(":resourcemanager", "");
   const wellActive = async (): Promise<string> => active(await console.until(isWell));
   const otherThan = (host: string): string => (host === "y1" ? "y2" : "y1");
-  /** What a table of the page on consistency says of a row in its first columns. */
+  /** Returns the first columns of one row in a table on the consistency page. */
   const rowOf = ({ consistency }: Assessment, table: string, subject: string): readonly unknown[] =>
     (consistency.tables.find(({ name }) => name === `yarn/table.${table}`)?.rows ?? [])
       .filter((row) => row.subject === subject)
       .flatMap(({ cells }) => cells.map((cell) => (cell.state === "known" ? cell.value : null)));
   const recordCase = recordCaseOf(yarn, "3.4.3", () => ({ lab, console }));
-  /** What `yarn` itself says, asked on a host without a ResourceManager. */
+  /** Runs the `yarn` command on a host without a ResourceManager and returns its output. */
   const tool = (words: string): Promise<string> => lab.run("y3", `runuser -u yarn -- yarn ${words} 2>&1`);
   async function kill(host: string, daemon: string): Promise<void> {
     await lab.faults.kill(host, `hadoop-yarn-${daemon}`);
     mend.push(() => lab.faults.revive(host, `hadoop-yarn-${daemon}`));
   }
-  /** Of one NodeManager, as the active ResourceManager tells it. */
+  /** Returns a NodeManager's state as the active ResourceManager reports it. */
   const stateOf = (seen: Assessment, host: string): unknown => rowOf(seen, "nodeManagers", `${host}:nodemanager`)[0];
   const containersOn = (seen: Assessment, host: string): number =>
     Number(rowOf(seen, "nodeManagers", `${host}:nodemanager`)[2] ?? 0);
   const containersOf = (seen: Assessment): number =>
     ["y1", "y2", "y3"].reduce((sum, host) => sum + containersOn(seen, host), 0);
-  /** Waits until one application runs in three containers; the same one serves several scenarios. */
+  /** Waits until an application is running in three containers. Several tests reuse the same application. */
   async function running(): Promise<Assessment> {
     const before = await console.until(isWell);
     if (containersOf(before) === 0)
@@ -77,7 +79,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
       });
     return console.until((now) => containersOf(now) === 3 && isWell(now));
   }
-  /** Ends every application and waits for their containers. */
+  /** Kills every application and waits for its containers to exit. */
   async function idle(): Promise<void> {
     await endAll(lab, active(await console.until((now) => active(now) !== "")));
     await console.until((now) => containersOf(now) === 0 && active(now) !== "");
@@ -104,7 +106,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     await console.keep(cluster!, "yarn");
   });
 
-  it("live: yarn / B: a healthy cluster has nothing to say, and its ResourceManagers are what `yarn rmadmin` tells", async () => {
+  it("live: yarn / B: a healthy cluster has no findings, and the ResourceManager roles match `yarn rmadmin`", async () => {
     const seen = await console.until(isWell);
     expect([seen.level, seen.unknowns]).toEqual(["ok", 0]);
     const told = await tool("rmadmin -getAllServiceState");
@@ -115,7 +117,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("healthy", "Nothing; looked at twice.");
   });
 
-  it("live: yarn / C: shows how much memory is given out on each NodeManager, as `yarn node` does", async () => {
+  it("live: yarn / C: shows the allocated memory of each NodeManager, as `yarn node` does", async () => {
     const seen = await running();
     const report = await tool("node -list -showDetails");
     for (const host of ["y1", "y2", "y3"]) {
@@ -126,12 +128,12 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     }
   });
 
-  it("live: yarn / D: the ResourceManager that says it is active is the one that every NodeManager is connected to", async () => {
+  it("live: yarn / D: every NodeManager is connected to the ResourceManager that reports itself as active", async () => {
     const { consistency } = await console.until((now) => now.consistency.witnesses[0]?.verdict === "holds");
     expect(consistency.witnesses[0]?.witnesses).toHaveLength(4);
   });
 
-  it("live: yarn / E: one ResourceManager may fail, and two NodeManagers before what runs has no room left", async () => {
+  it("live: yarn / E: one ResourceManager may fail, and two NodeManagers may fail before running applications lack capacity", async () => {
     const { tolerances } = await console.until(isWell);
     expect(tolerances.map(({ needs, has: there, tolerates }) => [needs, there, tolerates])).toEqual([
       [1, 2, 1],
@@ -139,7 +141,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     ]);
   });
 
-  it("live: yarn / H: shows calls that wait, how long they take, connections and heap", async () => {
+  it("live: yarn / H: shows queued calls, call latency, connections and heap usage", async () => {
     const seen = await console.until(isWell);
     const figures = seen.members.find(({ member }) => member === `${active(seen)}:resourcemanager`)?.figures ?? [];
     const names = figures.filter(({ figure }) => figure.state === "known").map(({ name }) => name);
@@ -147,7 +149,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
       expect(names).toContain(`yarn/figure.${name}`);
   });
 
-  it("live: yarn / failover: another ResourceManager takes over, and an application that runs goes on", async () => {
+  it("live: yarn / failover: the other ResourceManager takes over, and a running application continues", async () => {
     const old = active(await running());
     expect(outcome(await console.recover("yarn/failover", `${old}:resourcemanager`))).toBe("done");
     expect(await tool("rmadmin -getAllServiceState")).toMatch(new RegExp(`^${otherThan(old)}:8033\\s+active`, "m"));
@@ -158,7 +160,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     );
   });
 
-  it("live: yarn / empty-nodemanager: is given no more containers, and ends when the last one has ended", async () => {
+  it("live: yarn / empty-nodemanager: the NodeManager gets no new containers and exits after its last container finishes", async () => {
     const before = await running();
     emptied = ["y3", "y2", "y1"].find((host) => containersOn(before, host) > 0) ?? "";
     const member = `${emptied}:nodemanager`;
@@ -172,12 +174,12 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     await idle();
     await console.until((now) => isWell(now) && stateOf(now, emptied) === "DECOMMISSIONED");
     expect(await tool("node -list -states DECOMMISSIONED")).toMatch(new RegExp(`${emptied}:8041\\s+DECOMMISSIONED`));
-    // It ends itself a moment later.
+    // The NodeManager exits shortly afterwards.
     await console.until((now) => inRole(now, "stopped").includes(member));
     await recordCase("after-emptying", "One of three NodeManagers was emptied.");
   });
 
-  it("live: yarn / return-nodemanager: one that was emptied is started and takes containers again, by the command line as with Kerberos", async () => {
+  it("live: yarn / return-nodemanager: recommissions and starts a decommissioned NodeManager through the command line, as on a Kerberos cluster", async () => {
     const member = `${await wellActive()}:resourcemanager`;
     await console.change(member, { kerberos: true });
     mend.push(() => console.change(member, { kerberos: false }));
@@ -185,7 +187,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     expect(await tool("node -list")).toMatch(new RegExp(`${emptied}:8041\\s+RUNNING`));
   });
 
-  it("live: yarn / refresh-nodes: lists that were changed by hand take effect, and are refused while they differ", async () => {
+  it("live: yarn / refresh-nodes: applies manually edited host lists, and is refused while the ResourceManagers' lists differ", async () => {
     const member = `${await wellActive()}:resourcemanager`;
     const exclude = (host: string) => lab.run(host, "echo y3 >/etc/hadoop/conf/yarn.exclude");
     await exclude("y1");
@@ -200,7 +202,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("yarn/return-nodemanager", "y3:nodemanager"))).toBe("done");
   });
 
-  it("live: yarn / restart-daemon: a NodeManager is restarted while no container runs there, and no active ResourceManager is", async () => {
+  it("live: yarn / restart-daemon: restarts an idle NodeManager, and refuses to restart the active ResourceManager", async () => {
     const old = await wellActive();
     expect(await console.plan("yarn/restart-daemon", `${old}:resourcemanager`)).toMatchObject({ state: "refused" });
     expect(outcome(await console.recover("yarn/restart-daemon", "y3:nodemanager"))).toBe("done");
@@ -217,7 +219,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     expect(await wellActive()).toBe(otherThan(old));
   });
 
-  it("live: yarn / leader-killed: the other ResourceManager takes over with the application that runs, the dead one is named, and its button starts it as the standby", async () => {
+  it("live: yarn / leader-killed: the standby takes over the running application, and the dead ResourceManager is reported and restarted as standby", async () => {
     const old = active(await running());
     await kill(old, "resourcemanager");
     const seen = await console.until(
@@ -230,11 +232,11 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     expect(inRole(await console.until(isWell), "standby")).toEqual([`${old}:resourcemanager`]);
   });
 
-  it("live: yarn / G: the logs explain who became active", async () => {
+  it("live: yarn / G: the logs explain which ResourceManager became active", async () => {
     expect(await console.explained()).toContain("yarn/log.became-active");
   });
 
-  it("live: yarn / leader-hung: the other ResourceManager takes over from one that answers nobody, which is hung, not down, and can be ended and started", async () => {
+  it("live: yarn / leader-hung: the standby replaces an unresponsive ResourceManager, which is reported as hung and can be killed and started", async () => {
     await idle();
     const old = await wellActive();
     await lab.faults.hang(old, "hadoop-yarn-resourcemanager");
@@ -244,7 +246,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     expect(outcome(await console.recover("yarn/restart-daemon", `${old}:resourcemanager`))).toBe("done");
   });
 
-  it("live: yarn / split-view: a ResourceManager that wakes without ZooKeeper says that it is active beside the one in its place, and both are named", async () => {
+  it("live: yarn / split-view: reports two active ResourceManagers when a replaced one resumes without access to ZooKeeper", async () => {
     const old = await wellActive();
     await lab.faults.hang(old, "hadoop-yarn-resourcemanager");
     mend.push(() => lab.faults.resume(old, "hadoop-yarn-resourcemanager"));
@@ -263,7 +265,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     );
   });
 
-  it("live: yarn / minority-partition: a NodeManager that is cut off from the others is lost to them and not called stopped, and YARN goes on", async () => {
+  it("live: yarn / minority-partition: an isolated NodeManager is reported as lost, not stopped, and YARN keeps running", async () => {
     await lab.faults.partition(["y3"], ["y1", "y2"]);
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(only("degraded yarn/NodeManagerLost"));
@@ -272,7 +274,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("minority-partition", "The host without a ResourceManager was cut off from the two others.");
   });
 
-  it("live: yarn / majority-partition: a desktop that reaches neither ResourceManager says that it cannot see, and offers nothing against them", async () => {
+  it("live: yarn / majority-partition: if Evenkeel reaches neither ResourceManager, it reports the state as unknown and offers no recovery for them", async () => {
     await lab.faults.partition(["desktop", "y3"], ["y1", "y2"]);
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("unknown yarn/NoActiveResourceManager"));
@@ -283,7 +285,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     );
   });
 
-  it("live: yarn / restart-storm: a NodeManager that ends again and again is named", async () => {
+  it("live: yarn / restart-storm: reports a NodeManager that crashes repeatedly", async () => {
     await lab.faults.crash("y3", "hadoop-yarn-nodemanager", 0);
     mend.push(() => lab.faults.revive("y3", "hadoop-yarn-nodemanager"));
     const kills = setInterval(() => void lab.attempt("y3", "systemctl kill -s KILL hadoop-yarn-nodemanager"), 1_000);
@@ -292,7 +294,7 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     expect(findings.find(({ code }) => code === "yarn/KeepsRestarting")?.facts).toEqual({ member: "y3:nodemanager" });
   });
 
-  it("live: yarn / disk-full: a NodeManager whose disk is full is unhealthy, with what it says, and takes containers again when there is room", async () => {
+  it("live: yarn / disk-full: a NodeManager with a full disk is unhealthy, with its health report, and recovers once space is freed", async () => {
     await lab.faults.fillDisk("y3");
     mend.push(() => console.change("y3:nodemanager", {}));
     mend.push(() => lab.attempt("y3", "rm -f /data/1/.lab-fills-the-disk"));
@@ -302,21 +304,21 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("disk-full", "The disk of one NodeManager was filled.");
   });
 
-  it("live: yarn / wrong-port: a port where nobody listens is not read, and never called stopped", async () => {
+  it("live: yarn / wrong-port: a daemon configured with a closed port is reported as unreadable, not stopped", async () => {
     await console.change("y2:nodemanager", { httpPort: 9999 });
     mend.push(() => console.change("y2:nodemanager", { httpPort: 8042 }));
     await console.until(only("unknown yarn/DaemonNotRead"));
     await recordCase("refused", "The port of one NodeManager's web server is wrong.");
   });
 
-  it("live: yarn / garbled: another service on the port is not taken for YARN's", async () => {
+  it("live: yarn / garbled: another service on the port is not mistaken for YARN", async () => {
     await console.change("y2:nodemanager", { httpPort: 22 });
     mend.push(() => console.change("y2:nodemanager", { httpPort: 8042 }));
     await console.until(only("unknown yarn/DaemonNotRead"));
     await recordCase("garbled", "The port of one NodeManager's web server is that of its host's SSH service.");
   });
 
-  it("live: yarn / host-gone: a host that this desktop alone cannot reach is not called down, and its ResourceManager is not given up", async () => {
+  it("live: yarn / host-gone: a host that only Evenkeel cannot reach is not reported as down, and its ResourceManager is not replaced", async () => {
     const old = await wellActive();
     await lab.faults.partition(["desktop"], [old]);
     mend.push(() => lab.faults.healPartitions());

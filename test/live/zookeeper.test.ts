@@ -57,14 +57,14 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await console.keep(cluster!, "zookeeper");
   });
 
-  it("live: zookeeper / B: a healthy ensemble has nothing to say", async () => {
+  it("live: zookeeper / B: a healthy ensemble has no findings", async () => {
     const seen = await console.until(isWell);
     expect([seen.level, seen.unknowns]).toEqual(["ok", 0]);
     expect(leader(seen)).not.toBe("");
     await recordCase("healthy", "Nothing; looked at twice.");
   });
 
-  it("live: zookeeper / C: shares connections, watches and requests out over the servers", async () => {
+  it("live: zookeeper / C: shows each server's share of connections, watches and requests", async () => {
     await console.read();
     const { balances } = await console.read();
     expect(balances.map(({ measure }) => measure)).toEqual([
@@ -75,7 +75,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(balances.every(({ shares }) => shares.every(({ amount }) => amount.state === "known"))).toBe(true);
   });
 
-  it("live: zookeeper / D: every server tells the same leader, epoch and list", async () => {
+  it("live: zookeeper / D: all servers agree on the leader, epoch and server list", async () => {
     const { consistency } = await console.read();
     expect(consistency.witnesses.map(({ verdict: said }) => said)).toEqual([
       "holds",
@@ -95,14 +95,14 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     ]);
   });
 
-  it("live: zookeeper / H: shows connections, waiting requests, latency and the cache of answers", async () => {
+  it("live: zookeeper / H: shows connections, outstanding requests, latency and the response cache", async () => {
     const { members } = await console.read();
     const names = members[0]?.figures.filter(({ figure }) => figure.state === "known").map(({ name }) => name);
     for (const name of ["connections", "waiting", "latencySinceStart", "longest", "watches", "throttled"])
       expect(names).toContain(`zookeeper/figure.${name}`);
   });
 
-  it("live: zookeeper / leader-killed: the others elect one, and the dead one is named; its button starts it", async () => {
+  it("live: zookeeper / leader-killed: the other servers elect a leader, and the dead server is reported and can be started", async () => {
     const old = await wellLeader();
     const expectTold = await watchTakeover(lab, console, mend);
     await lab.faults.kill(old, "zookeeper");
@@ -118,7 +118,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("zookeeper/restart-server", old))).toBe("done");
   });
 
-  it("live: zookeeper / by-itself: a leader that crashed is started by itself where that was allowed, and one that was stopped is known from it", async () => {
+  it("live: zookeeper / by-itself: a crashed leader is started automatically if allowed, and a deliberate stop is distinguished from a crash", async () => {
     const [stopped = ""] = others(await wellLeader());
     const ended = async (host: string): Promise<string> => {
       const { argv } = buildExitReasonCommand("systemd:zookeeper.service")!;
@@ -156,11 +156,12 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(records.map(({ what }) => what)).toEqual(expect.arrayContaining(["announced", "began"]));
   });
 
-  it("live: zookeeper / leader-hung: a process that answers nobody is hung, not down, and can be ended and started", async () => {
+  it("live: zookeeper / leader-hung: an unresponsive process is reported as hung, not down, and can be killed and started", async () => {
     const old = await wellLeader();
     await lab.faults.hang(old, "zookeeper");
     mend.push(() => lab.faults.resume(old, "zookeeper"));
-    // Until the others have elected one, and two looks have seen it stand still, it may be at work.
+    // The old leader may still be working until the others have elected a new one and two polls have seen it make no
+    // progress.
     const seen = await console.until((now) => ![old, ""].includes(leader(now)) && has("zookeeper/ServerHung")(now));
     expect(verdict(seen)).toEqual(["degraded zookeeper/FollowersNotSynced", "degraded zookeeper/ServerHung"]);
     await recordCase("leader-hung", "The leader was stopped by SIGSTOP, and the others had elected another.", () =>
@@ -169,13 +170,13 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("zookeeper/restart-server", old))).toBe("done");
   });
 
-  it("live: zookeeper / leader-silent: a leader that is slow, or that only this desktop cannot reach, is not called down, and nothing is offered against it", async () => {
+  it("live: zookeeper / leader-silent: a leader that is slow or unreachable only from Evenkeel is not reported as down, and no recovery targets it", async () => {
     const old = await wellLeader();
     mend.push(() => lab.attempt(old, "systemctl kill -s CONT zookeeper"));
     const accused = ({ findings }: Assessment): readonly string[] =>
       findings.map(({ code }) => code).filter((code) => /Stopped|Hung/.test(code));
     const over = new AbortController();
-    // It works for half a second between two pauses that are longer than anybody waits for its answer.
+    // The leader runs for half a second between pauses that are longer than any request timeout.
     const slow = lab
       .run(
         old,
@@ -193,18 +194,18 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(await console.plan("zookeeper/restart-server", cut)).toMatchObject({ state: "refused" });
   });
 
-  it("live: zookeeper / restart-server: restarts a follower while the others make a majority", async () => {
+  it("live: zookeeper / restart-server: restarts a follower while the other servers form a majority", async () => {
     const [follower = ""] = others(await wellLeader());
     expect(outcome(await console.recover("zookeeper/restart-server", follower))).toBe("done");
   });
 
-  it("live: zookeeper / move-leadership: the leader is restarted and another leads", async () => {
+  it("live: zookeeper / move-leadership: restarts the leader, and another server becomes the leader", async () => {
     const old = await wellLeader();
     expect(outcome(await console.recover("zookeeper/move-leadership", old))).toBe("done");
     expect(leader(await console.read())).not.toBe(old);
   });
 
-  it("live: zookeeper / rolling-restart: every server is restarted, the leader last, all in sync between, and each is upgraded on the way", async () => {
+  it("live: zookeeper / rolling-restart: upgrades and restarts each server, the leader last, and waits for sync between servers", async () => {
     const old = await wellLeader();
     const upgrade = "pgrep -u zookeeper java && exit 9; echo new >>/root/upgraded";
     const run = await console.recover("zookeeper/rolling-restart", "all", upgrade);
@@ -213,7 +214,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     for (const host of all) expect(await lab.run(host, "cat /root/upgraded")).toBe("new\n");
   });
 
-  it("live: zookeeper / upgrade-fails: where a person's own command fails, its server is started again and the others are left alone", async () => {
+  it("live: zookeeper / upgrade-fails: if the operator's custom command fails, that server is started again and the others are not touched", async () => {
     await wellLeader();
     const run = await console.recover("zookeeper/rolling-restart", "all", "echo no such package; exit 3");
     expect(run.state).toBe("failed");
@@ -224,7 +225,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await console.until(isWell, 60_000);
   });
 
-  it("live: zookeeper / resync-server: a follower takes the leader's data anew and its own are kept aside", async () => {
+  it("live: zookeeper / resync-server: moves a follower's data aside and resyncs the follower from the leader", async () => {
     const [follower = ""] = others(await wellLeader());
     expect(outcome(await console.recover("zookeeper/resync-server", follower))).toBe("done");
     expect(await lab.run(follower, "ls /var/lib/zookeeper")).toContain("version-2.kept-epoch-");
@@ -235,7 +236,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     for (const code of ["zookeeper/log.election", "zookeeper/log.leader-lost"]) expect(explained).toContain(code);
   });
 
-  it("live: zookeeper / minority-partition: the cut server is cut off, the ensemble is not lost", async () => {
+  it("live: zookeeper / minority-partition: reports the isolated server, and does not report the ensemble as down", async () => {
     const [cut = ""] = others(await wellLeader());
     await lab.faults.partition([cut], others(cut));
     mend.push(() => lab.faults.healPartitions());
@@ -245,7 +246,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await recordCase("minority-partition", "One follower was cut off from the two others.");
   });
 
-  it("live: zookeeper / majority-partition: from the minority's side it says that it cannot see, never that it is down", async () => {
+  it("live: zookeeper / majority-partition: from the minority side, reports the ensemble's state as unknown, not down", async () => {
     const [near = ""] = others(await wellLeader());
     await lab.faults.partition([near, "desktop"], others(near));
     mend.push(() => lab.faults.healPartitions());
@@ -259,8 +260,8 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await recordCase("majority-partition", "The desktop and one server were cut off from the two others.");
   });
 
-  it("live: zookeeper / split-view: two that say they lead are named within one look", async () => {
-    // A leader goes on leading for syncLimit ticks of its own; one that is set apart from the others is seen long enough.
+  it("live: zookeeper / split-view: reports two servers that both claim to be the leader within one poll", async () => {
+    // An isolated leader keeps its role for its own syncLimit ticks, so a high syncLimit leaves time to observe it.
     const patient = (ticks: number): Promise<string> =>
       lab.run(
         "z3",
@@ -277,7 +278,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await recordCase("split-view", "The leader, with a syncLimit of 60, was cut off; the others elected another.");
   });
 
-  it("live: zookeeper / quorum-lost: no majority is said though the last one answers imok; only starting the others is offered", async () => {
+  it("live: zookeeper / quorum-lost: reports the lost quorum although the last server responds imok, and offers only to start the others", async () => {
     const last = await wellLeader();
     for (const one of others(last)) {
       await lab.faults.kill(one, "zookeeper");
@@ -296,7 +297,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(outcome(await console.recover("zookeeper/restart-server", others(last)[0] ?? ""))).toBe("done");
   });
 
-  it("live: zookeeper / disk-full: the full disk is named, and the server that still serves is not called down", async () => {
+  it("live: zookeeper / disk-full: reports the full disk, and does not report the still-serving server as down", async () => {
     await lab.faults.fillDisk("z1");
     mend.push(() => console.change("z1", {}));
     mend.push(() => lab.faults.freeDisk("z1"));
@@ -305,7 +306,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(verdict(seen)).toEqual(["critical linux/DiskFull"]);
   });
 
-  it("live: zookeeper / restart-storm: a server that ends again and again is named", async () => {
+  it("live: zookeeper / restart-storm: reports a server that crashes repeatedly", async () => {
     const [one = ""] = others(await wellLeader());
     await lab.run(
       one,
@@ -324,7 +325,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(seen.level).toBe("degraded");
   });
 
-  it("live: zookeeper / clock-skew: a host whose clock is off is named, the ensemble is not", async () => {
+  it("live: zookeeper / clock-skew: reports clock skew on the host, not on the ensemble", async () => {
     await lab.faults.skewClock("z1", 120);
     mend.push(() => console.change("z1", {}));
     mend.push(() => lab.faults.restoreClock("z1"));
@@ -333,7 +334,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     expect(verdict(seen)).toEqual(["degraded linux/ClockOff"]);
   });
 
-  it("live: zookeeper / words-refused: where the words are refused the AdminServer is read, and the ensemble is healthy", async () => {
+  it("live: zookeeper / words-refused: reads the AdminServer if four-letter commands are disabled, and the ensemble is healthy", async () => {
     const [one = ""] = others(await wellLeader());
     const set = (words: string): Promise<string> =>
       lab.run(
@@ -348,7 +349,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await recordCase("healthy-words-refused", "One server allows no four-letter word but srvr.");
   });
 
-  it("live: zookeeper / wrong-port: a port where nobody listens is not read, and never stopped", async () => {
+  it("live: zookeeper / wrong-port: a server configured with a closed port is reported as unreadable, not stopped", async () => {
     await console.change("z3", { port: 2999, adminPort: 2998 });
     mend.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
     const seen = await console.read();
@@ -357,7 +358,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await recordCase("refused", "The port and the admin port of one server are wrong.");
   });
 
-  it("live: zookeeper / garbled: another service on the port is not taken for ZooKeeper", async () => {
+  it("live: zookeeper / garbled: another service on the port is not mistaken for ZooKeeper", async () => {
     await console.change("z3", { port: 22, adminPort: 22 });
     mend.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
     const seen = await console.read();
@@ -365,7 +366,10 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await recordCase("garbled", "The port of one server is that of its SSH service.");
   });
 
-  /** Sessions of clients that send so many pings each; a new session is a write, which waits for the leader. */
+  /**
+   * Opens `count` client sessions that each send `pings` pings. Creating a session is a write, so it waits for the
+   * leader.
+   */
   const sessions = (host: string, count: number, pings: number): Promise<string> =>
     lab.run(
       host,
@@ -375,7 +379,7 @@ head -c 41 <&3 >/dev/null
 for ping in $(seq ${pings}); do printf "\\0\\0\\0\\10\\377\\377\\377\\376\\0\\0\\0\\13"; done >&3
 head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     );
-  /** New sessions that wait until a leader, stopped before, goes on. */
+  /** Pauses the leader and opens sessions that must wait until the leader resumes. */
   async function stall(leading: string, follower: string): Promise<void> {
     await lab.faults.hang(leading, "zookeeper");
     const asked = sessions(follower, 3, 0);
@@ -384,7 +388,7 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     await asked;
   }
 
-  it("live: zookeeper / slow-answers: a stall is named by what was answered since the reading before, whatever the mean of the server's life", async () => {
+  it("live: zookeeper / slow-answers: detects a stall from the latency since the previous reading, regardless of the lifetime average", async () => {
     const leading = await wellLeader();
     const [follower = ""] = others(leading);
     mend.push(() => lab.faults.resume(leading, "zookeeper"));
@@ -402,7 +406,7 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     );
   });
 
-  /** Stops all servers, changes the files of their configuration and starts them; what was changed is put back afterwards. */
+  /** Stops all servers, edits their configuration files and starts them. The files are restored after the test. */
   async function configureAll(script: string): Promise<void> {
     const onAll = (words: string): Promise<string[]> => Promise.all(all.map((host) => lab.run(host, words)));
     mend.push(async () => {
@@ -417,7 +421,7 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     await onAll("systemctl start zookeeper");
   }
 
-  it("live: zookeeper / observers: with the words refused observers are neither changed nor removed; of two voters none is stopped", async () => {
+  it("live: zookeeper / observers: with four-letter commands disabled, observers are neither changed nor removed, and neither of two voters is stopped", async () => {
     await configureAll(
       "sed -i 's/^4lw.*/4lw.commands.whitelist=srvr/; s/^\\(server.3=[^;]*:3888\\)[^;]*/\\1:observer/' zoo.cfg*",
     );
@@ -436,7 +440,7 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     expect(outcome(await console.recover("zookeeper/restart-server", "z3"))).toBe("done");
   });
 
-  it("live: zookeeper / weights: how many may fail is not told by heads where votes have weights", async () => {
+  it("live: zookeeper / weights: does not derive failure tolerance from the server count if votes are weighted", async () => {
     await configureAll(
       "for file in $(grep -l ^server.1 zoo.cfg*); do printf '\\ngroup.1=1:2:3\\nweight.1=3\\nweight.2=1\\nweight.3=1\\n' >>$file; done",
     );
@@ -451,7 +455,7 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     await recordCase("weights", "The first server has three votes, the others one each.");
   });
 
-  it("live: zookeeper / serves-alone: a server whose configuration lost its list takes writes by itself, and is named", async () => {
+  it("live: zookeeper / serves-alone: reports a server that lost its server list and accepts writes in standalone mode", async () => {
     const inFolder = (script: string): Promise<string> =>
       lab.run("z1", `cd $(readlink -f /etc/zookeeper/conf); ${script}; systemctl restart zookeeper`);
     await inFolder(
@@ -466,7 +470,7 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     await recordCase("serves-alone", "One server was started with a configuration that lists no servers.");
   });
 
-  it("live: zookeeper / lists-differ: a changed server list is named before a restart makes it count", async () => {
+  it("live: zookeeper / lists-differ: reports a changed server list before a restart applies it", async () => {
     await lab.run("z1", "sed -i.kept '/^server.3/d' $(readlink -f /etc/zookeeper/conf)/zoo.cfg*");
     mend.push(() => lab.run("z1", "cd $(readlink -f /etc/zookeeper/conf); for f in *.kept; do mv $f ${f%.kept}; done"));
     const seen = await console.until(has("zookeeper/ConfigurationChanged"));
@@ -485,11 +489,11 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     );
   });
 
-  it("live: zookeeper / host-gone: a host without power cannot be seen, and is not called stopped", async () => {
+  it("live: zookeeper / host-gone: a powered-off host is reported as unreachable, not stopped", async () => {
     const [one = ""] = others(await wellLeader());
     await lab.faults.switchOff(one);
     mend.push(() => lab.faults.switchOn(one));
-    // The leader notices the loss after its own time, syncLimit, and the desktop after its; both are waited for.
+    // Waits for both the leader, which notices the loss after syncLimit, and Evenkeel, which has its own timeout.
     const seen = await console.until(
       (now) => has("zookeeper/ServerNotRead")(now) && has("zookeeper/FollowersNotSynced")(now),
       60_000,

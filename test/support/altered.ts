@@ -5,14 +5,17 @@ import type { Reading } from "../../main/probe/probe";
 import { replay, type Alter } from "../../tools/record/case";
 import { assessCase, assessMembers } from "../../tools/record/judged";
 
-/** What is said of a recording of that engine whose answers are changed. */
+/** Assesses a recorded case of this engine after modifying its responses. */
 export function assessAltered(engineId: string, name: string, alter: Alter): Assessment {
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
   return engine.open((opened) => assessCase(opened, name, alter));
 }
 
-/** The same where one member refuses whatever its service is asked over a wire of its own; its host goes on to answer. */
+/**
+ * Assesses a recorded case in which one member's service rejects every direct network request. The member's host still
+ * responds.
+ */
 export function assessRefusing(
   engineId: string,
   name: string,
@@ -37,7 +40,7 @@ export function assessRefusing(
   });
 }
 
-/** `action target` of all that could be planned now. */
+/** Lists every action that can currently be planned, as `action target`. */
 export const offered = ({ recoveries }: Assessment): readonly string[] =>
   recoveries.flatMap(({ action, objections, targets }) =>
     objections.length > 0

@@ -1,11 +1,13 @@
-/** A trouble that the lab cannot show on demand, as one figure changed in a recording of a real cluster. */
+/**
+ * Simulates a problem that the lab cannot produce on demand, by changing one value in a recording of a real cluster.
+ */
 export interface Changed {
   readonly finding: string;
   readonly recording: string;
   readonly probe: string;
-  /** Every answer of that probe has it; the first part is what is there. */
+  /** The pattern to find and its replacement, applied to every response of the probe. */
   readonly figure: readonly [RegExp, string];
-  /** Only this one answers so. */
+  /** If set, only this member's response is changed. */
   readonly member?: string;
 }
 

@@ -1,10 +1,10 @@
 import type { Clock } from "../../main/clock";
 
-/** A clock that stands until it is moved; a pause moves it. */
+/** A clock that advances only when the test advances it or calls `pause`. */
 export interface FakeClock extends Clock {
-  /** Both clocks, as time passes. */
+  /** Advances both the wall clock and the monotonic clock. */
   pass(ms: number): void;
-  /** Only the wall clock, as somebody sets it. */
+  /** Shifts only the wall clock, as when the system time is changed. */
   set(byMs: number): void;
   pause(ms: number): Promise<void>;
 }

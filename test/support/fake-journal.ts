@@ -3,16 +3,16 @@ import { createMessage } from "../../contract/i18n/message";
 import type { Journal } from "../../main/recovery/journal/journal";
 import { RecoveryError } from "../../main/recovery/recovery-error";
 
-/** The process died here, as kill -9 does: nothing after it runs in the process that threw it. */
+/** Simulates `kill -9`: the simulated process runs nothing after this error is thrown. */
 export class Killed extends Error {}
 
-/** A journal in memory that outlives its "process"; its disk can be full, and its process killed, at any write. */
+/** An in-memory journal that survives a simulated crash. It can simulate a full disk or a crash at any write. */
 export interface FakeJournal extends Journal {
   /** Every record ever written, in order. */
   readonly lines: readonly RunRecord[];
-  /** From this write on, counted from 1, nothing fits any more. */
+  /** The number of the first write, counted from 1, that fails because the disk is full. */
   fullFrom: number;
-  /** `before`: the line is not there when the process dies at that write; `after`: it is. */
+  /** The write at which the process crashes, and whether the crash happens `before` or `after` the line is stored. */
   killAt: { readonly write: number; readonly when: "before" | "after" } | null;
 }
 
@@ -37,7 +37,7 @@ export function fakeJournal(lines: RunRecord[] = []): FakeJournal {
           "journal",
           createMessage("recovery/journal-unwritable", { path: "journal", problem: "no space left on device" }),
         );
-      // What is read back is what a disk would give: plain data.
+      // Stores a JSON copy, so that reads return plain data as they would from a disk.
       lines.push(JSON.parse(JSON.stringify(run)) as RunRecord);
       if (dies) {
         isDead = true;

@@ -2,7 +2,7 @@ import { createCipheriv, createDecipheriv, createHash, randomBytes } from "node:
 import type { KeyStorageState } from "../../contract/model/secrets";
 import type { KeyStorage } from "../../main/store/secrets";
 
-/** A key storage of a machine and person of the given name: what one of them sealed, none of another name opens. */
+/** Creates a key storage for the named owner. A storage with a different owner cannot decrypt its data. */
 export function fakeKeyStorage(owner: string): KeyStorage & { is: KeyStorageState } {
   const key = createHash("sha256").update(owner).digest();
   return {

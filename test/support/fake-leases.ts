@@ -9,7 +9,7 @@ export const fakeLease: Lease = {
   release: () => Promise.resolve(),
 };
 
-/** Hosts that no other desktop ever comes to. */
+/** Leases that no other Evenkeel instance ever competes for. */
 export const fakeLeases: LeaseManager = {
   rival: () => Promise.resolve(null),
   resume: () => Promise.resolve(null),

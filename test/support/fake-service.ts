@@ -14,40 +14,42 @@ import type { ClusterObserver, StepOutcome, StepPerformer } from "../../main/rec
 import type { FakeClock } from "./fake-clock";
 import { readsNothing } from "./reads-nothing";
 
-/** What a fake cluster is: named switches. */
+/** The state of a fake cluster, as named boolean switches. */
 export type Switches = Record<string, boolean>;
 
 export interface FakeStep {
   readonly name: string;
-  /** `by`: turned off again; the other two as an engine says them. */
+  /**
+   * How the step is undone. `by` turns its switch off again; `needless` and `none` mean the same as in a real engine.
+   */
   readonly undo: "by" | "needless" | "none";
-  /** Nothing shows whether it was turned off again. */
+  /** The undo has no postconditions, so its result cannot be observed. */
   readonly isUnseen?: true;
-  /** Switches that must be as named just before the step is sent. */
+  /** Switch values that are required just before the step is sent. */
   readonly needs?: Readonly<Record<string, boolean>>;
-  /** The same, but waited for. */
+  /** Switch values that the step waits for before it is sent. */
   readonly awaits?: Readonly<Record<string, boolean>>;
-  /** Switches that must be as named before it is turned off again. */
+  /** Switch values that are required before the undo. */
   readonly undoNeeds?: Readonly<Record<string, boolean>>;
-  /** Those that do where it is turned off at once, or on a person's word. */
+  /** Replaces `undoNeeds` for an immediate rollback, or for an undo with operator attestation. */
   readonly undoAtOnce?: Readonly<Record<string, boolean>>;
-  /** What is waited for before it is turned off again, however long it takes. */
+  /** Switch values that the undo waits for, with no time limit. */
   readonly undoAwaits?: Readonly<Record<string, boolean>>;
-  /** What shows that it was turned off again, where that is more than its own switch. */
+  /** Switch values that verify the undo, if the step's own switch is not enough. */
   readonly undoShows?: Readonly<Record<string, boolean>>;
-  /** What, seen once, keeps it from being turned off again. */
+  /** Switch values that permanently prevent the undo once they have been observed. */
   readonly undoEndedBy?: Readonly<Record<string, boolean>>;
-  /** Turns nothing on: only its node tells whether it was done. */
+  /** The step turns on no switch, so only its node can report whether it completed. */
   readonly waits?: true;
-  /** What such a step waits for, up to an hour. */
+  /** Switch values that a `waits` step waits for, for up to an hour. */
   readonly until?: Readonly<Record<string, boolean>>;
-  /** It may take up to an hour. */
+  /** The step may take up to an hour. */
   readonly isLong?: true;
-  /** Where what it needs is not so, the steps before it are taken back. */
+  /** If the step's preconditions fail, the earlier steps are rolled back. */
   readonly takesBack?: true;
-  /** It must leave so soon after the step before it. */
+  /** The step must be sent within this time after the previous step. */
   readonly withinMs?: number;
-  /** An answer that proves that it did nothing, of one that is final. */
+  /** For an irreversible step, the response text that proves that it changed nothing. */
   readonly unlessSaid?: string;
   readonly turnOf?: string;
 }
@@ -70,7 +72,7 @@ const judge = createConditionEvaluator<Switches>({
     now[String(name)] === value ? null : createMessage("fake/other", { name: String(name), value: !value }),
 });
 
-/** An engine whose one recovery turns switches on, one a step. */
+/** Creates an engine with a single recovery that turns on one switch per step. */
 export function fakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Record<string, boolean>> = {}): AnyEngine {
   const areSet = (switches: Readonly<Record<string, boolean>> = {}): Condition[] =>
     Object.entries(switches).map(([name, value]) => isSet(name, value));
@@ -144,7 +146,7 @@ function turn(name: string, on: boolean): StepEffect {
   return { kind: "run", command: { argv: ["turn", on ? "on" : "off", name] } };
 }
 
-/** What befalls one send. `effect` says whether the node carried it out all the same. */
+/** A fault injected into one command. `effect` states whether the node executed the command anyway. */
 export type Fault =
   | "none"
   | "not-sent"
@@ -165,24 +167,24 @@ export const faults: readonly Fault[] = [
   "throws-with-effect",
 ];
 
-/** A cluster of switches behind a performer and an observer that fail as they are told. */
+/** A fake cluster of switches, with a performer and an observer that fail on demand. */
 export interface FakeService {
   readonly switches: Switches;
-  /** Every command that left, whatever became of it. */
+  /** Every command that was sent, regardless of its outcome. */
   readonly sends: string[];
-  /** By command. */
+  /** The faults to inject, by command. */
   readonly faults: Map<string, Fault>;
-  /** What the node tells later, by the id of the step. */
+  /** The result that the node reports when it is queried later, by step ID. */
   readonly memories: Map<string, StepOutcome>;
-  /** The node has no room for records. */
+  /** The node has no disk space for command records. */
   isFull: boolean;
-  /** What is not sent is so because its node refuses it. */
+  /** Unsent commands are reported as refused by the node. */
   refuses: boolean;
-  /** What the node says when it carried something out. */
+  /** The node's output for a successful command. */
   output: string;
   /** Called before a send takes effect. */
   onSend: (line: string) => void;
-  /** Called before each look; may change the cluster or throw. */
+  /** Called before each poll. May change the cluster or throw. */
   onLook: (look: number) => void;
   readonly observer: ClusterObserver;
   readonly performer: StepPerformer;

@@ -10,7 +10,10 @@ import { assessMembers } from "../../tools/record/judged";
 /** Parsed JSON, or the readings of an engine whose types the test does not know. */
 export type Parsed = ReturnType<typeof JSON.parse>;
 
-/** A recorded cluster whose members, settings and readings can be changed to an installation that the lab does not have. */
+/**
+ * Loads a recorded cluster whose members, settings and readings can be edited to simulate an installation that the lab
+ * does not have.
+ */
 export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) => raw) {
   return engine.open((opened: Parsed) => {
     let members: Parsed[] = [
@@ -31,7 +34,7 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
       },
       set: (who: RegExp, settings: object) =>
         change(who, ({ memberConfig }) => ({ memberConfig: { ...memberConfig, settings: { ...memberConfig.settings, ...settings } } })),
-      /** Drops the readings that the member's present settings do not ask for. */
+      /** Drops the readings that the member's current settings do not require. */
       forget: (who: RegExp) =>
         change(who, ({ memberConfig, readings }) => ({
           readings: Object.fromEntries(Object.entries(readings).filter(([probe]) => probe in opened.probes(memberConfig))),
@@ -53,7 +56,7 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
           );
           return { readings: { ...one.readings, ...failed }, previous: one.previous && { ...one.previous, ...failed } };
         }),
-      /** The member's process is gone and its ports refuse connections. */
+      /** Simulates a member whose process has exited and whose ports refuse connections. */
       kill: (who: RegExp) => {
         for (const { memberConfig } of members.filter((one) => who.test(one.memberConfig.member))) {
           const own = new RegExp(`^${memberConfig.member}$`);
@@ -92,7 +95,7 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
 
 export const listLevels = ({ findings }: Assessment): string[] => findings.map(({ level, code }) => `${level} ${code}`);
 
-/** Everything that the findings say to the operator, in English. */
+/** Returns the complete English text of all findings. */
 export const readAdvice = ({ findings }: Assessment): string =>
   findings
     .flatMap(({ code, facts }) =>

@@ -1,4 +1,4 @@
-/** What a fake engine has that reads nothing and finds nothing: it is there for its recoveries. */
+/** Defaults for a fake engine with no probes and no findings, for tests that need only its recoveries. */
 export const readsNothing = {
   id: "fake",
   settings: {},

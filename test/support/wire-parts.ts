@@ -16,7 +16,7 @@ import type { Prompter } from "../../main/ssh/prompter";
 import { openAuditLog } from "../../main/store/audit-log";
 import { openDocument } from "../../main/store/durable-file";
 
-/** Passwords from a list, by user; `told` hears whether each was right. */
+/** Supplies passwords by user from a list. `told` receives whether each password was accepted. */
 export function passwordsOf(
   secretOf: (login: ServiceLogin) => string | null = () => null,
   told: (user: string, isRight: boolean | null) => void = () => undefined,
@@ -27,10 +27,10 @@ export function passwordsOf(
   };
 }
 
-/** For services whose certificates are not what is looked at. */
+/** Accepts any certificate, for tests that are not about certificates. */
 export const everyCertificate: KnownCertificates = { check: () => null };
 
-/** As the core puts it together for one kept cluster, over files that outlive it. */
+/** Creates the service client as the core does for a saved cluster, backed by files that outlive the client. */
 export function openWire(
   directory: string,
   prompter: Prompter,

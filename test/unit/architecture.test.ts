@@ -2,7 +2,10 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, posix, relative, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 
-/** Who may import whom. The longest matching prefix decides; `self` is the file's own folder of that prefix. */
+/**
+ * The imports that each path prefix may use. The longest matching prefix applies; `self` means the file's own folder
+ * under that prefix.
+ */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   "contract/": ["contract/", "intl-messageformat", "zod"],
   "preload/": ["contract/ipc/channel-names", "electron"],
@@ -21,7 +24,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "recharts",
     "zustand",
   ],
-  // Reading what somebody else named, or may have written, without waiting for it for ever.
+  // This folder reads files that users name or can modify, without blocking indefinitely.
   "main/files/": ["main/files/", "node:"],
   "main/ssh/": [
     "contract/",
@@ -114,7 +117,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "main/recovery/",
     "node:",
   ],
-  // Sending what changes a cluster: the only files of the runner that know a node.
+  // These files send the commands that change a cluster. They are the only files of the runner that access a node.
   "main/recovery/execute/perform": [
     "contract/",
     "main/engine/shared/control/",
@@ -170,7 +173,7 @@ function sources(directory: string): readonly string[] {
   });
 }
 
-/** Every import of a source that the table does not allow. */
+/** Returns the imports of a source file that the table does not allow. */
 function breaches(file: string, text: string): readonly string[] {
   const prefix = Object.keys(mayImport)
     .filter((one) => file.startsWith(one))
@@ -190,14 +193,14 @@ function breaches(file: string, text: string): readonly string[] {
     .map((to) => `${file} must not import ${to}`);
 }
 
-/** The project's own files that a file imports, types included. */
+/** Returns the project files that a file imports, including type-only imports. */
 function importedBy(file: string, files: readonly string[]): readonly string[] {
   return [...readFileSync(join(root, file), "utf8").matchAll(/from\s+"(\.[^"]+)"/g)]
     .map((found) => posix.normalize(posix.join(dirname(file), found[1] ?? "")))
     .flatMap((to) => [`${to}.ts`, `${to}.tsx`].filter((path) => files.includes(path)));
 }
 
-/** Files that lead back to themselves: what is left when everything that imports nothing of the rest has been taken away. */
+/** Finds files in import cycles by repeatedly removing files that import none of the remaining files. */
 function circles(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
   let left = [...imports.keys()];
   for (;;) {
@@ -207,20 +210,20 @@ function circles(imports: ReadonlyMap<string, readonly string[]>): readonly stri
   }
 }
 
-describe("imports run one way", () => {
-  it("in every file", () => {
+describe("import rules", () => {
+  it("every file imports only from the layers that it may use", () => {
     const found = ["contract", "main", "preload", "renderer"]
       .flatMap((top) => sources(join(root, top)))
       .flatMap((file) => breaches(file, readFileSync(join(root, file), "utf8")));
     expect(found).toEqual([]);
   });
 
-  it("and in no circle", () => {
+  it("there are no import cycles", () => {
     const files = ["contract", "main", "preload", "renderer"].flatMap((top) => sources(join(root, top)));
     expect(circles(new Map(files.map((file) => [file, importedBy(file, files)])))).toEqual([]);
   });
 
-  it("and the table notices what breaks it", () => {
+  it("the check detects a forbidden import", () => {
     expect(breaches("main/engine/linux/health.ts", 'import { x } from "../postgresql/health";')).toHaveLength(1);
     expect(breaches("main/engine/linux/health.ts", 'import { readFile } from "node:fs";')).toHaveLength(1);
     expect(breaches("renderer/app.tsx", 'import { x } from "../../main/core/core";')).toHaveLength(1);

@@ -23,7 +23,7 @@ function texts(directory: string): string {
 }
 
 const source = texts("main") + texts("renderer");
-/** Whose codes they are: folders that raise sentences, and every engine. */
+/** The prefixes of message codes: the folders that create messages, and every engine. */
 const owners = [
   ...[
     "ssh",
@@ -43,7 +43,7 @@ const owners = [
   ],
   ...[hostEngine, ...engines].map(({ id }) => id),
 ];
-/** Codes that stand whole in the source. */
+/** Codes that appear as complete literals in the source. */
 const written = new Set(
   [...source.matchAll(new RegExp(`["\`]((?:${owners.join("|")})/[A-Za-z0-9.-]+)["\`]`, "g"))].map(
     (found) => found[1] ?? "",
@@ -55,7 +55,7 @@ const placeholders = (template: string): readonly string[] =>
   [...template.matchAll(/\{\{\s*(\w+)/g)].map((found) => found[1] ?? "").sort();
 
 describe("the message catalogue", () => {
-  it("has every code in both languages, with the same facts", () => {
+  it("has every code in both languages, with the same parameters", () => {
     expect(Object.keys(chinese).sort()).toEqual(Object.keys(english).sort());
     for (const [code, template] of Object.entries(english)) {
       const translated = chinese[code] ?? "";
@@ -63,7 +63,7 @@ describe("the message catalogue", () => {
     }
   });
 
-  it("has words that can be read for any number of things", () => {
+  it("has messages that read correctly for any count", () => {
     const left = (language: Language, words: Catalogue): readonly string[] =>
       Object.entries(words).flatMap(([code, template]) => {
         const said = [0, 1, 2, 12_345].map((number) => {
@@ -75,7 +75,7 @@ describe("the message catalogue", () => {
     expect([left("en", english), left("zh-CN", chinese)]).toEqual([[], []]);
   });
 
-  it("has words for every code the source raises", () => {
+  it("has a message for every code that the source uses", () => {
     const files = new Set(["linux/title"]);
     const missing = [...written].filter(
       (code) => english[code] === undefined && !files.has(code) && !/\.(en|zh-CN)$/.test(code),
@@ -83,17 +83,18 @@ describe("the message catalogue", () => {
     expect(missing).toEqual([]);
   });
 
-  it("has the words of every fact that is said of ssh and of an import, so that none is English in another language", () => {
+  it("translates every message parameter used by the SSH and import code", () => {
     const own = texts("main/ssh") + texts("main/import") + texts("main/files");
     const facts = own.matchAll(/\b(?:problem|what|why|stage): ("[^"]*"|`[^`]*`)/g);
     const errors = own.matchAll(/new (?:Error|RangeError|ChannelRefused|ProxyGone)\(("[^"]*")\)/g);
     const said = [...facts, ...errors].map((found) => (found[1] ?? "").slice(1, -1));
-    // What begins with another's words is theirs; an argument that no shell can be given is a fault of the caller, and reaches no person.
+    // Skips text that starts with external output. Also skips the error for an invalid shell argument, which is a
+    // programming error that users never see.
     const others = /^(?:\$\{|an argument holds)/;
     expect(said.filter((text) => english[text] === undefined && !others.test(text))).toEqual([]);
   });
 
-  it("has words for every kind of error, finding and recovery", () => {
+  it("has messages for every kind of error, finding and recovery", () => {
     const codes = [
       ...sshErrorKinds.map((kind) => `ssh/${kind}`),
       ...wireErrorKinds.map((kind) => `wire/${kind}`),
@@ -106,7 +107,7 @@ describe("the message catalogue", () => {
     expect(codes.filter((code) => english[code] === undefined)).toEqual([]);
   });
 
-  it("says Chinese in Chinese", () => {
+  it("has Chinese text in every Chinese message", () => {
     const names = new Set([
       "postgresql/title",
       "postgresql/column.walStatus",

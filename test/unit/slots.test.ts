@@ -7,13 +7,19 @@ import en from "../../renderer/i18n/en.json";
 const root = resolve(import.meta.dirname, "../..");
 const english: Readonly<Record<string, string>> = { ...catalogues.en, ...en };
 
-/** `sentence("a/b", { node })`, `word("ui/x")`, `new WireError("silent", { ...about })`, `new SshError("closed", host)`. */
+/**
+ * Matches calls that create a message from a literal code, including `new WireError("silent", { ...about })` and `new
+ * SshError("closed", host)`.
+ */
 const made = /\b(sentence|word|new WireError|new SshError)\(\s*"([\w/.-]+)"\s*(\)|,\s*)(?:([\w.]+)\s*(\)|,\s*))?(\{)?/g;
 const prefixes: Readonly<Record<string, string>> = { "new WireError": "wire/", "new SshError": "ssh/" };
-/** What an error of SSH is given later, where it is known: by which hop it was refused. */
+/** Parameters that are added to an SSH error later, once known: the hop that refused the connection. */
 const addedLater: readonly string[] = ["hop"];
 
-/** The names an object literal gives, or null where some come from another one. `at` is its opening brace. */
+/**
+ * Returns the keys of an object literal, or null if it spreads another object. `at` is the position of its opening
+ * brace.
+ */
 function namesIn(text: string, at: number): readonly string[] | null {
   const names: string[] = [];
   let depth = 0;
@@ -37,7 +43,7 @@ function namesIn(text: string, at: number): readonly string[] | null {
   return names;
 }
 
-it("every sentence that is made in one piece has all the facts its words name", () => {
+it("every message created from a literal supplies all the parameters that its text uses", () => {
   const files = ["main", "renderer"].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)),
   );

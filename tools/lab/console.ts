@@ -10,48 +10,48 @@ import type { PlanResponse, RunRecord } from "../../contract/model/recovery";
 import { createCore } from "../../main/core/core";
 import { noKeyStorage } from "../../main/store/secrets";
 
-/** The app's core without a window, on one cluster of the lab, as a person at the desktop uses it. */
+/** Drives the app's core without a window against one lab cluster, as an operator would. */
 export interface Console {
   readonly directory: string;
-  /** What the person was asked so far. */
+  /** The prompts shown to the user so far. */
   readonly asked: readonly UserPrompt[];
   ask<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>>;
-  /** Finds clusters from one host. */
+  /** Discovers clusters from one host. */
   discover(host: string): Promise<RequestOutput<"discovery:start">>;
-  /** Keeps a cluster that was found; everything below is about it. */
+  /** Saves a discovered cluster. All methods below operate on that cluster. */
   keep(cluster: DiscoveredCluster, name: string): Promise<{ readonly clusterId: string }>;
-  /** Both for the cluster of one engine. */
+  /** Discovers and saves the cluster of one engine. */
   findAndKeep(host: string, engine: string, name?: string): Promise<{ readonly clusterId: string }>;
   hasCluster(): boolean;
   name(): string;
-  /** What is kept of it. */
+  /** Returns the saved cluster. */
   cluster(): DiscoveredCluster;
-  /** Corrects the settings of one member by hand; nothing read before is kept. */
+  /** Overrides the settings of one member and discards all previous readings. */
   change(member: string, settings: Readonly<Record<string, SettingValue>>): Promise<void>;
-  /** Reads once and judges. */
+  /** Polls once and returns the assessment. */
   read(): Promise<Assessment>;
-  /** Reads until the assessment is as wanted; after the deadline an error shows what was read last. */
+  /** Polls until the assessment satisfies the predicate. On timeout, throws an error that shows the last assessment. */
   until(wanted: (assessment: Assessment) => boolean | Promise<boolean>, withinMs?: number): Promise<Assessment>;
-  /** The codes of the log lines of all members that are explained, each once. */
+  /** Returns the distinct codes of the recognized log lines of all members. */
   explained(): Promise<readonly string[]>;
-  /** `command`: the person's own, for while each server is stopped. */
+  /** Plans a recovery. `command` is a custom command that runs while each server is stopped. */
   plan(action: string, target: string, command?: string): Promise<PlanResponse>;
-  /** Plans and approves; yields the run's id. */
+  /** Plans and approves a recovery, and returns the run ID. */
   begin(action: string, target: string, command?: string): Promise<string>;
-  /** Approves what was planned; yields the run's id. */
+  /** Approves a plan and returns the run ID. */
   approve(answer: PlanResponse): Promise<string>;
-  /** The run as it is now. */
+  /** Returns the current record of a run. */
   run(runId: string): Promise<RunRecord>;
-  /** Waits for the end of a run and acknowledges it. */
+  /** Waits for a run to finish and acknowledges it. */
   ended(runId: string): Promise<RunRecord>;
-  /** Plans, approves, waits for the end and acknowledges it. */
+  /** Plans and approves a recovery, waits for it to finish and acknowledges it. */
   recover(action: string, target: string, command?: string): Promise<RunRecord>;
   close(): Promise<void>;
 }
 
 /**
- * `databasePassword` is what the person at this desktop types when asked for one; without it nobody is there to be asked. `watch`: it reads all the
- * time, as the app does, and not only when asked.
+ * `databasePassword` is the response to password prompts; without it, the core is non-interactive. With `watch`, the
+ * core polls continuously as in the app, instead of only on request.
  */
 export function openConsole(sshConfigPath: string, databasePassword?: string, watch = false): Console {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-live-"));
@@ -79,7 +79,7 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
       question.kind === "engine-password"
         ? { kind: "secret", secret: databasePassword ?? "", keep: false }
         : { kind: "refuse" };
-    // After the core has finished raising it.
+    // Responds only after the core has finished raising the prompt.
     setImmediate(() => void ask("question:answer", { questionId: question.questionId, answer }));
   });
   let clusterId = "";
@@ -114,7 +114,10 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
     return againAfterStandstill(() => ask("recovery:plan", planRequest));
   }
 
-  /** On a busy machine this process stands still for seconds, and refuses; the app then reads anew by itself. */
+  /**
+   * On a busy machine this process can stall for seconds, and the core then refuses the request. Retries, because the
+   * app would poll again automatically.
+   */
   function againAfterStandstill<T>(asking: () => Promise<T>): Promise<T> {
     return asking().catch(async (error: unknown) => {
       if (!String(error).includes("recovery/tilt.stood-still")) throw error;
@@ -176,10 +179,10 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
     },
     read,
     until: async (wanted, withinMs = 90_000) => {
-      // Ever more seldom: what takes long takes longer while readings take the processor from it.
+      // Polls with increasing intervals, because polling takes CPU time away from the slow operation being awaited.
       for (let looks = 0, end = Date.now() + withinMs; ; await pause(Math.min(200 + 25 * looks++, 700))) {
         const assessment = await read();
-        // What newly turns critical is a doubt until a second look confirms it, and a scenario asks for the verdict.
+        // A new critical finding is unconfirmed until a second poll, and scenarios need the confirmed result.
         if (!assessment.findings.some(isSeenOnce) && (await wanted(assessment))) return assessment;
         if (Date.now() > end) throw new Error(`not so within ${withinMs} ms; last:\n${told(assessment)}`);
       }
@@ -201,7 +204,10 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
   };
 }
 
-/** Takes back what a scenario did, the last first, and leaves the list empty; what fails keeps nothing else from being taken back. */
+/**
+ * Runs a scenario's cleanup functions in reverse order and empties the list. A failing cleanup does not prevent the
+ * others from running.
+ */
 export async function mendAll(mends: (() => Promise<unknown>)[]): Promise<void> {
   const failures: unknown[] = [];
   for (const mend of mends.splice(0).reverse()) await mend().catch((error: unknown) => failures.push(error));
@@ -209,27 +215,27 @@ export async function mendAll(mends: (() => Promise<unknown>)[]): Promise<void> 
 }
 
 /**
- * The codes of findings with their level, without those folded under another. A member that is not read since its host is not reached is
- * told all the same: which of both the desktop notices first is chance.
+ * Returns the level and code of each finding that is not nested under another. A member that is unreadable because its
+ * host is unreachable is included anyway, because either may be detected first.
  */
 export function verdict(assessment: Assessment): readonly string[] {
   return (
     assessment.findings
       .filter(({ explainedBy }) => explainedBy === null || explainedBy.startsWith("linux/"))
-      // The lab's hosts share one machine with everything else that runs; what was slow once is said for a quarter of an hour.
+      // The lab's hosts share one machine with other work, and one slow period is reported for 15 minutes.
       .filter(({ code }) => code !== "etcd/PeersSlow")
       .map(({ code, level }) => `${level} ${code}`)
       .sort()
   );
 }
 
-/** Whom a recovery could act on now. */
+/** Returns the targets that the action can currently be run on. */
 export function targetsOf({ recoveries }: Assessment, action: string): readonly string[] {
   const offer = recoveries.find((one) => one.action === action && one.objections.length === 0);
   return (offer?.targets ?? []).filter(({ objections }) => objections.length === 0).map(({ target }) => target);
 }
 
-/** What became of a run: its state, and where it stopped when it did not end well. */
+/** Returns a run's state and, if it did not succeed, where it stopped. */
 export function outcome(run: RunRecord): unknown {
   if (run.state === "done") return "done";
   return {

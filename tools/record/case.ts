@@ -16,7 +16,7 @@ import { caseExtension, casesRoot, readSections, writeSections } from "./case-fi
 /** One recorded poll of a cluster. The recorder writes it from a real cluster; nobody edits it by hand. */
 export const caseSchema = z.object({
   engine: z.string(),
-  /** What was done to the cluster, in a sentence. */
+  /** A one-sentence description of what was done to the cluster. */
   what: z.string(),
   /** The engine's own version string and where the recording was made. */
   version: z.string(),
@@ -98,7 +98,7 @@ export function writeCase(engine: string, name: string, poll: RecordedPoll, prev
   writeSections(engine, name, sections);
 }
 
-/** Where this checkout stands, and what this machine is reached at, is no part of what a cluster answered. */
+/** Returns a function that removes the checkout path and this machine's addresses from a recorded response. */
 function neutralizer(): (text: string) => string {
   const own = new Set(execFileSync("/bin/sh", ["-c", addressesScript], { encoding: "utf8" }).split("\n"));
   return (text) =>
@@ -107,19 +107,19 @@ function neutralizer(): (text: string) => string {
       .replace(/^address .*\n?/gm, (line) => (own.has(line.trimEnd()) ? "" : line));
 }
 
-/** What stands in recordings for the folder they were made in. */
+/** Replaces the checkout path in recordings. */
 export const neutralRoot = "/opt/evenkeel";
 
-/** Gives a raw answer another text: what no cluster of the lab can be brought to say. */
+/** Modifies a raw response, to simulate output that the lab clusters cannot produce. */
 export type Alter = (raw: string, probe: string, member: string) => string;
 
 const asRecorded: Alter = (raw) => raw;
 
-/** The readings of a case as the monitor would hand them to the engine, parsed anew from the raw answers. */
+/** Parses the raw responses of a case and returns the readings as the monitor would pass them to the engine. */
 export function replay<F extends SettingFields, P extends Probes>(
   engine: Engine<F, P, unknown>,
   name: string,
-  /** Of the look itself, and not of the one before. */
+  /** Applies only to the current poll, not to the previous one. */
   alter: Alter = asRecorded,
 ): readonly MemberReadings<F, P>[] {
   const hasPrevious = readSections(engine.id, name).has(`${previousPrefix}case`);
@@ -166,7 +166,10 @@ function replayPoll<F extends SettingFields, P extends Probes>(
   });
 }
 
-/** A recording older than the probe does not tell, as a host that does not answer does not: missing, with a reason, and never a value. */
+/**
+ * Returns a failed reading for a probe that was added after the case was recorded. Like a timeout, it has a reason and
+ * no value.
+ */
 function notAsked(node: string, member: string, probe: string): Reading<unknown> {
   const id = buildEvidenceId(node, member, probe);
   return {

@@ -1,5 +1,5 @@
-// `npm run compare [COMMIT]`: what the engines make of the recorded cases now and made of them at a commit (else at the last one), apart from what
-// is only worded anew. Ends with 1 where a verdict, a plan or an objection differs.
+// `npm run compare [COMMIT]` compares the engines' current results for the recorded cases with those at a commit (by
+// default the last one), ignoring changes of wording. Exits with 1 if a verdict, plan or blocker differs.
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { caseExtension, parseSections } from "./case-file";
@@ -8,7 +8,7 @@ const [commit = "HEAD"] = process.argv.slice(2);
 const git = (...words: readonly string[]): string =>
   execFileSync("git", words, { encoding: "utf8", maxBuffer: 2 ** 28, stdio: ["ignore", "pipe", "pipe"] });
 
-/** Every leaf of a JSON text by its path; none where the file is not there. */
+/** Returns every leaf value of a JSON text by its path. The result is empty if the file does not exist. */
 function leaves(text: string | null): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   const walk = (value: unknown, path: readonly string[]): void => {

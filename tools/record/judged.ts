@@ -7,7 +7,7 @@ import { hostEngine } from "../../main/engine/registry";
 import type { Probes } from "../../main/probe/probe";
 import { replay, type Alter } from "./case";
 
-/** What an engine makes of a case, without the parts that only repeat the recording. */
+/** An engine's result for a recorded case, without the data that only repeats the recording. */
 export interface Judged {
   readonly level: string;
   readonly roles: Readonly<Record<string, string>>;
@@ -27,13 +27,13 @@ export interface Judged {
     readonly has: number | null;
     readonly tolerates: number | null;
   }[];
-  /** `target: objection codes`, by action; an empty list means it is offered. */
+  /** The blocker codes by action and target. An empty list means that the action is offered. */
   readonly recoveries: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 }
 
 const codes = (sentences: readonly Message[]): readonly string[] => sentences.map(({ code }) => code);
 
-/** Pure over the recording. */
+/** Assesses a recorded case. The result depends only on the recording. */
 export function assessCase<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   name: string,

@@ -3,7 +3,7 @@ import { linuxEngine } from "../../main/engine/linux";
 import { startLab } from "../lab/start-lab";
 import { openRecorder, type RecordOptions } from "./recorder";
 
-/** Records the cases of the hosts themselves from a lab; `npm run record linux CASE...` runs it. */
+/** Records the host-level cases from a lab. Run with `npm run record linux CASE...`. */
 const wanted = process.argv.slice(2);
 const lab = await startLab("etcd");
 try {

@@ -7,7 +7,10 @@ import { openCore } from "../../test/integration/core/open-core";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../lab/embedded/embedded-cluster";
 import { openRecorder, type RecordOptions } from "./recorder";
 
-/** Records the PostgreSQL cases from real clusters: `npm run record postgresql CASE...` runs it. Each group of cases has a cluster of its own. */
+/**
+ * Records the PostgreSQL cases from real clusters, with a separate cluster for each group of cases. Run with `npm run
+ * record postgresql CASE...`.
+ */
 interface Bench {
   readonly lab: EmbeddedCluster;
   readonly cluster: Cluster;
@@ -53,7 +56,7 @@ async function onCluster(names: readonly string[], record: (bench: Bench) => Pro
   }
 }
 
-/** Nodes' own sshd, found by the configuration file it was started with. */
+/** Finds a node's sshd process by the configuration file that it was started with. */
 function sshdOf(lab: EmbeddedCluster, node: string): number {
   const file = join(lab.directory, node, "ssh", "sshd_config");
   for (const entry of readdirSync("/proc").filter((name) => /^\d+$/.test(name))) {
@@ -63,7 +66,7 @@ function sshdOf(lab: EmbeddedCluster, node: string): number {
   throw new Error(`no sshd of ${node}`);
 }
 
-/** Empty for a process that ended since it was listed. */
+/** Returns an empty string if the process has exited since it was listed. */
 function commandLineOf(pid: string): string {
   try {
     return readFileSync(join("/proc", pid, "cmdline"), "utf8");

@@ -13,7 +13,10 @@ import { startLab, type Lab } from "../lab/start-lab";
 import { openConsole, type Console } from "../lab/console";
 import { openRecorder } from "./recorder";
 
-/** Records the cases of Redis Cluster from real ones: `npx tsx tools/record/record-redis-cluster.ts [members|replica-hung|script-runs|node-reset|troubles|limits|aged|refusals|one-host]`. */
+/**
+ * Records the Redis Cluster cases from real clusters: `npx tsx test/engine/record-redis-cluster.ts
+ * [members|replica-hung|script-runs|node-reset|troubles|limits|aged|refusals|one-host]`.
+ */
 const wanted = process.argv.slice(2);
 const redis = "redis-server";
 
@@ -74,7 +77,7 @@ interface Hands {
   readonly all: readonly string[];
   cli(host: string, words: string): Promise<string>;
   idOf(host: string): string;
-  /** Until the app calls the cluster well again. */
+  /** Waits until the app reports the cluster as healthy again. */
   well(): Promise<Assessment>;
   copyOf(master: string): Promise<string>;
 }
@@ -136,7 +139,7 @@ async function resettingReplica(lab: Lab, bench: Bench): Promise<void> {
   await bench.keep("node-reset", `CLUSTER RESET on the replica ${copy}`);
 }
 
-/** Members that are silent, hung or gone. */
+/** Records cases with unresponsive, hung or stopped members. */
 async function losingMembers(lab: Lab, bench: Bench): Promise<void> {
   const { cluster, console: seat, keep } = bench;
   const { all, cli, well, copyOf } = handsOn(lab, bench);
@@ -186,13 +189,14 @@ async function losingMembers(lab: Lab, bench: Bench): Promise<void> {
   await well();
 }
 
-/** Cuts, slots, disks and limits. */
+/** Records cases with network partitions and with slot, disk and limit problems. */
 async function troublingAll(lab: Lab, bench: Bench): Promise<void> {
   const { console: seat, keep } = bench;
   const { all, cli, idOf, well, copyOf } = handsOn(lab, bench);
   const copy3 = await copyOf("r3");
 
-  // A cut says nothing: without a shorter timeout the replica waits a minute before it calls the link down.
+  // A partition drops packets silently. Without a shorter timeout, the replica takes a minute to report the link as
+  // down.
   await cli(copy3, "config set repl-timeout 12");
   await lab.faults.partition([copy3], ["r3"]);
   await seat.until(says("ReplicaLinkDown"), 60_000);
@@ -274,7 +278,7 @@ async function troublingAll(lab: Lab, bench: Bench): Promise<void> {
   await seat.until((now) => !says("PersistenceFails")(now), 30_000);
 }
 
-/** Limits reached, restarts and lag: what takes two looks to see. */
+/** Records cases that take two polls to detect: reached limits, restarts and lag. */
 async function limitingAll(lab: Lab, bench: Bench): Promise<void> {
   const { keep } = bench;
   const { cli, well, copyOf } = handsOn(lab, bench);
@@ -312,7 +316,7 @@ async function limitingAll(lab: Lab, bench: Bench): Promise<void> {
   await lab.faults.limitNoRate(lagging);
 }
 
-/** Replicas that should not take over: one whose link was lost long ago, and one that was never linked. */
+/** Records replicas that should not be promoted: one whose link was lost long ago, and one that never connected. */
 async function agingAll(lab: Lab, bench: Bench): Promise<void> {
   const { console: seat, keep } = bench;
   const { all, cli, well, copyOf } = handsOn(lab, bench);
@@ -351,7 +355,10 @@ async function agingAll(lab: Lab, bench: Bench): Promise<void> {
   await well();
 }
 
-/** Servers that answer and refuse: writes for want of replicas or memory, and all slots of a master that is cut off. */
+/**
+ * Records servers that respond but refuse requests: writes because of too few replicas or no memory, and all slots on a
+ * partitioned master.
+ */
 async function refusingAll(lab: Lab, bench: Bench): Promise<void> {
   const { console: seat, keep } = bench;
   const { all, cli, idOf, well } = handsOn(lab, bench);
@@ -415,7 +422,7 @@ async function refusingAll(lab: Lab, bench: Bench): Promise<void> {
   await well();
 }
 
-/** Writes values of 1 kB into one slot of the host's own. */
+/** Writes 1 kB values into one slot that the host owns. */
 async function fill(lab: Lab, host: string, count: number): Promise<void> {
   const script = "for i=1,tonumber(ARGV[1]) do redis.call('set', KEYS[1]..i, string.rep(tostring(i % 10), 1000)) end";
   await lab.run(
@@ -458,7 +465,7 @@ if (isWanted("one-host")) {
     authorizedKeys: [readFileSync(`${key}.pub`, "utf8").trim()],
   });
   const ports: number[] = [];
-  // The cluster bus takes the port above by 10000, which must exist.
+  // The cluster bus uses the port plus 10000, which must also be a valid port number.
   while (ports.length < 6) ports.push(20_000 + Math.floor(Math.random() * 20_000));
   const servers = await Promise.all(
     ports.map((one) =>

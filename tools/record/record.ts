@@ -9,8 +9,9 @@ import { casesOf } from "./case";
 import { scenariosIn, type Scenario } from "./scenarios";
 
 /**
- * `npm run record ENGINE [CASE...]` records cases from the scenarios of `test/live/ENGINE.test.ts` and, of another version, `ENGINE-4.test.ts`, writes what is expected of them, and brings
- * docs/engines.md up to what was shown. Without a name it records every case that is missing. What was expected before is kept until it differs.
+ * `npm run record ENGINE [CASE...]` records cases from the scenarios in `test/live/ENGINE.test.ts` and, for another
+ * version, `ENGINE-4.test.ts`. It then writes the expected results and updates docs/engines.md. Without case names it
+ * records every missing case. Existing expected results are rewritten only if they differ.
  */
 const page = "docs/engines.md";
 const [id = "", ...named] = process.argv.slice(2);
@@ -45,7 +46,7 @@ writeDepthOfRecordings();
 console.log(`\nRead what changed before you keep it: git diff test/recordings/${id} ${page}`);
 process.exitCode = ended.every((code) => code === 0) ? 0 : 1;
 
-/** The first scenario finds the cluster that the others are about. */
+/** The first scenario always runs, because it discovers the cluster that the others use. */
 function patternOf(all: readonly Scenario[], names: readonly string[]): string {
   return all
     .filter(({ cases }, at) => at === 0 || cases.some((name) => names.includes(name)))
@@ -62,7 +63,7 @@ function run(program: string, words: readonly string[], environment: Readonly<Re
   return spawnSync("npx", [program, ...words], { stdio: "inherit", env }).status ?? 1;
 }
 
-/** The page tells of recordings too. */
+/** Updates the page's information about recordings. */
 function writeDepthOfRecordings(): void {
   const recordings = engines.map((engine) => readRecordedCoverage(engine.id, engine.recoveries));
   writeRecordings(recordings);

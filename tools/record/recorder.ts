@@ -16,23 +16,26 @@ import { resolveLogin } from "../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../main/ssh/config/ssh-config";
 import { casesOf, writeCase, type RecordedCase, type RecordedPoll } from "./case";
 
-/** Whether this run is to record the case: `npm run record` names those it wants, or wants all that are missing. */
+/**
+ * Returns whether this run should record the case. `npm run record` requests either the named cases or all missing
+ * ones.
+ */
 export function isWanted(engine: string, name: string): boolean {
   const wanted = process.env.EVENKEEL_RECORD ?? "";
   return wanted === "missing" ? !casesOf(engine).includes(name) : wanted.split(",").includes(name);
 }
 
 export interface RecordOptions extends Pick<RecordedCase, "what" | "version" | "origin"> {
-  /** Looks twice, so that rates can be made. */
+  /** Polls twice, so that rates can be computed. */
   readonly withPrevious?: boolean;
-  /** `recovery` also records the probes that only recoveries ask. */
+  /** `recovery` also records the probes that only recoveries run. */
   readonly purpose?: ProbePurpose;
-  /** What happens between the two looks; two seconds pass when left out. */
+  /** Runs between the two polls. The default is a two-second pause. */
   readonly betweenLooks?: () => Promise<void>;
 }
 
 export interface Recorder {
-  /** Looks at the cluster and writes the case `<engine>/<name>`. */
+  /** Polls the cluster and writes the case `<engine>/<name>`. */
   record(
     engine: AnyEngine,
     cluster: Pick<Cluster, "nodes" | "members">,
@@ -41,7 +44,10 @@ export interface Recorder {
   ): Promise<void>;
 }
 
-/** Records what a real cluster answers, through the very same access and probes as the app; each look has connections of its own. */
+/**
+ * Creates a recorder that captures a real cluster's responses with the same access layer and probes as the app. Each
+ * recording opens its own connections.
+ */
 export function openRecorder(sshConfigPath: string, databasePassword: string | null = null): Recorder {
   return {
     record: async (engine, cluster, name, { withPrevious, betweenLooks, ...about }) => {

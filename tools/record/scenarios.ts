@@ -1,10 +1,10 @@
-/** One `it` of a live test file, with the cases that it records. */
+/** One `it` block of a live test file, with the cases that it records. */
 export interface Scenario {
   readonly title: string;
   readonly cases: readonly string[];
 }
 
-/** Pure. Read off the source, so that a case is found by its name without running anything. */
+/** Parses the scenarios from a test file's source, so that a case can be found by name without running any test. */
 export function scenariosIn(source: string): readonly Scenario[] {
   return source
     .split(/^ {2}it\(\s*(?=")/m)

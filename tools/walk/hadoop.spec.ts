@@ -43,7 +43,7 @@ test("HDFS, YARN and ZooKeeper are found from one host", async () => {
   await picture(page, "hadoop-2-healthy");
 });
 
-test("the active NameNode is killed: who took over, and why", async () => {
+test("after the active NameNode is killed, shows which NameNode took over and why", async () => {
   const { page } = launched;
   await lab.faults.kill("n1", "hadoop-hdfs-namenode");
   await expect(page.getByRole("row", { name: /n2:namenode active/ })).toBeVisible();
@@ -57,7 +57,7 @@ test("the active NameNode is killed: who took over, and why", async () => {
   await picture(page, "hadoop-4-why");
 });
 
-test("the button of the finding brings it back as the standby", async () => {
+test("the finding's recovery button restarts the killed NameNode as the standby", async () => {
   const { page } = launched;
   await page.getByRole("tab", { name: "Health" }).click();
   await recover(page, "Restart n1:namenode", "5-start");
@@ -65,7 +65,7 @@ test("the button of the finding brings it back as the standby", async () => {
   await expect(page.getByRole("row", { name: /n1:namenode standby/ })).toBeVisible();
 });
 
-test("a DataNode is emptied", async () => {
+test("a DataNode is decommissioned", async () => {
   const { page } = launched;
   await page.getByRole("tab", { name: "Recoveries" }).click();
   await picture(page, "hadoop-6-offers");
@@ -77,7 +77,7 @@ test("a DataNode is emptied", async () => {
   await picture(page, "hadoop-8-emptied");
 });
 
-test("the report tells all of it", async () => {
+test("the report includes all of these events", async () => {
   const { app, page } = launched;
   const path = test.info().outputPath("report.html");
   await app.evaluate(({ dialog }, chosen) => {

@@ -1,6 +1,6 @@
 import { defineConfig } from "@playwright/test";
 
-/** Walks through the window on labs that are too heavy to run beside others: `npm run walk`. */
+/** End-to-end UI tests on labs that are too heavy to run alongside other tests. Run them with `npm run walk`. */
 export default defineConfig({
   globalSetup: "../setup/display.ts",
   outputDir: "../../test-results",

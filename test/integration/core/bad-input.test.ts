@@ -25,19 +25,22 @@ import { makeTrouble, victim, type Trouble } from "./trouble";
 
 const cannotRun = (describeMissingPrerequisite() !== null || getSshdPath() === null) && process.env.CI !== "true";
 
-/** What is told of one trouble: in both languages, and as the view gets it. */
+/** How one fault is expected to be reported, in both languages and in the data sent to the UI. */
 interface Told {
   readonly en: RegExp;
   readonly zh: RegExp;
-  /** Of the reason, or of the finding where it is seen for certain. */
+  /** The code of the reason, or of the finding if the fault is confirmed. */
   readonly code: string;
   readonly level: HealthLevel;
-  /** Whether the node's host is read all the same. */
+  /** Whether the node's host can still be read. */
   readonly isHostRead: boolean;
 }
 
-/** One thing is wrong with one node of a real cluster; the command line and the view say what, and the rest stays readable. */
-describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
+/**
+ * Each test breaks one node of a real cluster. The command line and the UI must name the problem, and the other nodes
+ * must stay readable.
+ */
+describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   let lab: EmbeddedCluster;
   let directory: string;
   let data: string;
@@ -75,7 +78,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     return (JSON.parse(readFileSync(path, "utf8")) as { readonly report: Report }).report.assessment;
   }
 
-  /** The others are read whole, and nothing of the one that was not is green or has a value. */
+  /** Expects the other nodes to be read completely, and the unreadable node to show no healthy level and no values. */
   function expectRestReadable(assessment: Assessment, isHostRead: boolean): void {
     for (const { node, reachability, figures } of assessment.nodes) {
       const isRead = node !== victim || isHostRead;
@@ -89,7 +92,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
         continue;
       }
       expect(level).not.toBe("ok");
-      // What another member says of it may stand there; a zero of its own may not.
+      // Values that other members report about the node are allowed; values attributed to the node itself are not.
       const own = figures.filter(({ figure }) => figure.state === "known" && figure.evidence.startsWith(`${victim}/`));
       if (!isHostRead) expect(own).toEqual([]);
       expect(figures.some(({ figure }) => figure.state === "missing")).toBe(true);
@@ -104,11 +107,11 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     const [first = "", ...lines] = said.split("\n").filter((line) => /^(?:EVENKEEL|\[)/.test(line));
     expect(first).toMatch(/^EVENKEEL (?:WARNING|CRITICAL|UNKNOWN) - demo: /);
     expect(lines.filter((line) => line.startsWith(`[${told.level}] `)).join("\n")).toMatch(told.en);
-    // Other trouble of a test machine, such as a full disk, may be the worse.
+    // An unrelated problem on the test machine, such as a full disk, may have a worse level.
     const levels = assessment.findings.map(({ level }) => level);
     const expected = levels.includes("critical") ? 2 : levels.includes("degraded") ? 1 : 3;
     expect([code, first.split(" ")[1]]).toEqual([expected, ["", "WARNING", "CRITICAL", "UNKNOWN"][expected]]);
-    // A monitoring plugin shows the first line alone, and the window the level: they say the same.
+    // A monitoring plugin shows only the first line, so that line must agree with the level in the window.
     expect(assessment.level === "unknown").toBe(expected === 3);
     const doubts = levels.filter((level) => level === "unknown").length;
     expect(first.includes(`(${doubts} unknown)`)).toBe(doubts > 0);
@@ -130,7 +133,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
         (subject.kind === "node" && subject.node === victim),
     );
     expect(own.filter((one) => one.level === level).map((one) => one.reason?.code ?? one.code)).toContain(code);
-    // A host that is not reached is one trouble, not one of the host and another of the member on it.
+    // An unreachable host counts as one problem, not as one for the host and another for its member.
     const doubts = own.filter(({ reason, explainedBy }) => reason !== undefined && explainedBy === null);
     if (!isHostRead) expect(doubts.map(({ subject }) => subject.kind)).toEqual(["node"]);
     const reachability = assessment.nodes.find(({ node }) => node === victim)?.reachability;
@@ -140,14 +143,14 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     expectRestReadable(assessment, isHostRead);
   }
 
-  /** The same with a person at the desktop, who answers every question for a secret wrongly; nothing of that is kept. */
+  /** Polls interactively and answers every password prompt wrongly. Expects that no wrong secret is saved. */
   async function seenWithWrongAnswers(): Promise<Assessment> {
     const { assessment, kept } = await seenWithAnswers("wrong");
     expect(kept).toEqual([]);
     return assessment;
   }
 
-  /** What is seen, and what is kept of answers that are all to be kept. */
+  /** Answers every prompt with `secret` and asks to save it. Returns the assessment and the secrets that were saved. */
   async function seenWithAnswers(
     secret: string,
   ): Promise<{ readonly assessment: Assessment; readonly kept: readonly SecretName[] }> {
@@ -188,7 +191,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     }
   }
 
-  it("a host where nothing listens", async () => {
+  it("reports a host that refuses the connection", async () => {
     trouble.configure("Port 1");
     await expectTold({
       en: /127\.0\.0\.\d+ answers, but refuses connections on port 1\. Check that sshd runs on keel-3/,
@@ -201,12 +204,13 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     expect(await evenkeel("report", "demo", "--format", "html", "--out", path)).toMatchObject({ code: 0 });
     const html = readFileSync(path, "utf8");
     expect(html).not.toContain("{{");
-    // With the finding, below each of the two tables of figures, and by each witness; not in every cell.
+    // The reason appears with the finding, below both metric tables and next to each member view, but not in every
+    // cell.
     const told = html.slice(0, html.indexOf("<details>")).split("refuses connections on port 1").length - 1;
     expect(told).toBeLessThan(10);
   });
 
-  it("a host of a cluster that is added, where nothing listens: it is kept without it, and that is told", async () => {
+  it("saves a new cluster without a host that refuses the connection, and reports the omission", async () => {
     trouble.configure("Port 1");
     for (const [language, told] of [
       ["en", /Added part-en: keel-1, keel-2\n.*1 not read/],
@@ -217,7 +221,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     }
   });
 
-  it("a name that nobody knows", async () => {
+  it("reports a host name that does not resolve", async () => {
     trouble.configure("HostName keel-3.invalid");
     await expectTold({
       en: /The name keel-3\.invalid of keel-3 cannot be resolved.*Check HostName/,
@@ -228,7 +232,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     });
   });
 
-  it("a key that the host does not take", async () => {
+  it("reports an SSH key that the host rejects", async () => {
     trouble.useKey(trouble.strangerKey());
     await expectTold({
       en: /keel-3 refused every login of \S+ that was tried; it takes: publickey.*Check the user, the keys/,
@@ -239,7 +243,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     });
   });
 
-  it("a key whose passphrase nobody gives, and one whose passphrase is wrong", async () => {
+  it("reports a missing or wrong passphrase for an SSH key", async () => {
     trouble.useKey(trouble.lockedKey());
     await expectTold({
       en: /locked needs its passphrase and none was given\. keel-3 was not logged in to\. Choose Ask again .* or load the key/,
@@ -253,7 +257,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     expectSeen(await seenWithWrongAnswers(), { code: "ssh/passphrase-wrong", level: "unknown", isHostRead: false });
   });
 
-  it.skipIf(process.getuid?.() !== 0)("a password that the host does not take", async () => {
+  it.skipIf(process.getuid?.() !== 0)("reports a password that the host rejects", async () => {
     const { address } = lab.nodes[2];
     const account = await makeAccount("/bin/sh", "right");
     trouble.later(() => account.remove());
@@ -280,7 +284,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     expect(sshd.log().split("Failed password for").length - 1).toBe(2);
   });
 
-  it("a host whose key has changed", async () => {
+  it("reports a changed host key", async () => {
     const { key, knownHosts } = trouble.changeHostKey();
     await expectTold({
       en: /The host key of keel-3 has changed\..*No connection is made\. Find out why on the host itself/,
@@ -292,13 +296,13 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     expect(readFileSync(knownHosts, "utf8")).toContain(key);
   });
 
-  /** The server reads its rules when it comes to it. */
+  /** The server reloads its authentication rules asynchronously. */
   const untilSaid = (pattern: RegExp): Promise<void> =>
     expect
       .poll(async () => (await evenkeel("check", "demo")).said, { timeout: 60_000, interval: 500 })
       .toMatch(pattern);
 
-  it("a PostgreSQL that refuses the login", async () => {
+  it("reports a PostgreSQL server that rejects the login", async () => {
     trouble.useHostRules("local all all reject\nhost all all all reject\n");
     await untilSaid(/keel-3 refuses the login/);
     await expectTold({
@@ -310,7 +314,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     });
   });
 
-  it("a PostgreSQL whose password nobody gives, and one whose password is wrong", async () => {
+  it("reports a missing or wrong PostgreSQL password", async () => {
     trouble.useHostRules("local all all scram-sha-256\nhost all all all scram-sha-256\n");
     await untilSaid(/PostgreSQL on keel-3 wants a password/);
     await expectTold({
@@ -326,7 +330,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     expect(kept).toMatchObject([{ kind: "engine-password", node: victim }]);
   });
 
-  /** Gives the account that the servers are read as a password, until the trouble is taken back. */
+  /** Sets a password for the monitoring account until the fault is reverted. */
   async function passwordOfReader(): Promise<string> {
     const primary = (await lab.primary())?.name ?? "";
     const [row] = await lab.psql(primary, "SELECT rolname FROM pg_roles WHERE rolsuper AND rolname <> 'postgres'");
@@ -338,7 +342,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     return "right";
   }
 
-  it("a password to the primary, however it is written, stays on its server", async () => {
+  it("a password in primary_conninfo never leaves the server, in any syntax", async () => {
     const member = { member: "keel-1", node: "keel-1", settings: { host: "", dataDirectory: "", binDirectory: "" } };
     const statement = postgresql.open((opened) => {
       const ask = opened.probes(buildMemberConfig(opened, member))["state"]?.ask;
@@ -366,7 +370,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     }
   });
 
-  it("a server that is stopped in mid-air (SIGSTOP): looked at once more before it is called hung", async () => {
+  it("polls a server frozen by SIGSTOP a second time before reporting it as hung", async () => {
     trouble.hang();
     await expectTold({
       en: /The server on keel-3 is running \(PID \d+\) but does nothing at all\./,
@@ -377,7 +381,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     });
   });
 
-  it("a primary that is stopped in mid-air: one check ends with what is confirmed, not with a doubt", async () => {
+  it("a single check of a frozen primary returns a confirmed finding", async () => {
     lab.hang("keel-1");
     trouble.later(() => lab.resume("keel-1"));
     const { code, said } = await evenkeel("check", "demo");
@@ -385,16 +389,16 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
     expect(said).not.toContain("One unanswered look");
   });
 
-  describe.skipIf(process.getuid?.() !== 0)("by the account's login shell", () => {
+  describe.skipIf(process.getuid?.() !== 0)("faults in the account's login shell", () => {
     const noisy = "echo noise of a start file\n";
     const isMissing = (shell: string): boolean => !existsSync(shell) && process.env.CI !== "true";
-    // Neither is ended by an `exit` in its start file when it was given a command (fish 3.6, tcsh 6.24).
+    // When given a command, fish 3.6 and tcsh 6.24 continue after an `exit` in their startup file.
     it.for([
       ["bash", "/bin/bash", ".bashrc", noisy],
       ["fish", "/usr/bin/fish", ".config/fish/config.fish", `${noisy}exit 0\n`],
       ["tcsh", "/usr/bin/tcsh", ".tcshrc", `${noisy}exit 0\n`],
     ] as const)(
-      "%s, whose start file prints and exits: all is read as ever",
+      "reads a host normally under %s, whose startup file prints and exits",
       async ([, shell, file, text], { skip }) => {
         skip(isMissing(shell), `${shell} is not installed`);
         trouble.useShell(shell);
@@ -405,7 +409,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
       },
     );
 
-    it("a shell whose start file prints without end", async () => {
+    it("reports a shell whose startup file prints endlessly", async () => {
       trouble.useShell("/bin/bash");
       trouble.write(".bashrc", `[ "$(hostname)" = ${victim} ] && yes a start file that prints and prints\n`);
       await expectTold({
@@ -426,7 +430,7 @@ describe.skipIf(cannotRun)("one node's trouble, as it is told", () => {
         `if test (hostname) = ${victim}\n  exec /bin/false\nend\n`,
       ],
       ["tcsh, by exec", "/usr/bin/tcsh", ".tcshrc", `if (\`hostname\` == ${victim}) exec /bin/false\n`],
-    ] as const)("a shell that its start file ends: %s", async ([, shell, file, text], { skip }) => {
+    ] as const)("reports a shell that exits in its startup file: %s", async ([, shell, file, text], { skip }) => {
       skip(isMissing(shell), `${shell} is not installed`);
       trouble.useShell(shell);
       trouble.write(file, text);

@@ -11,8 +11,8 @@ import { openCore, type OpenCore } from "./open-core";
 
 const cannotRun = describeMissingPrerequisite() !== null && process.env.CI !== "true";
 
-/** As on a machine without OpenSSH's sshd: the cluster is as real, and only who takes the logins is another. */
-describe.skipIf(cannotRun)("the embedded cluster behind SSH servers inside this process", () => {
+/** Simulates a machine without OpenSSH's sshd. The cluster is still real; only the SSH servers are replaced. */
+describe.skipIf(cannotRun)("the embedded cluster with in-process SSH servers", () => {
   let lab: EmbeddedCluster;
   let core: OpenCore;
   let clusterId: string;
@@ -27,12 +27,12 @@ describe.skipIf(cannotRun)("the embedded cluster behind SSH servers inside this 
     await lab.stop();
   });
 
-  it("says in one line what stands in for what", () => {
+  it("prints one line that explains the substitution of the SSH servers", () => {
     expect([lab.sshServers, said.length]).toEqual(["in-process", 1]);
     expect(said[0]).toMatch(/ssh2.*stands in for OpenSSH's sshd/);
   });
 
-  it("is found from one host, and every node and member of it is read", async () => {
+  it("is discovered from one host, and all its nodes and members are read", async () => {
     ({ clusterId } = await core.add("keel-1", "postgresql", "demo"));
     const { nodes, members, findings } = await core.read(clusterId);
     expect(nodes.map(({ node, reachability }) => [node, reachability.state])).toEqual([
@@ -48,18 +48,18 @@ describe.skipIf(cannotRun)("the embedded cluster behind SSH servers inside this 
     expect(findings.filter(({ code }) => code.startsWith("postgresql/"))).toEqual([]);
   });
 
-  it("runs a command as the node's account, with input and with none, and tells how it ended", async () => {
+  it("runs a command as the node's account, with or without input, and returns its exit status", async () => {
     const [account, ...lines] = (await ssh("keel-2", "id -un; cat; exit 7", "one\ntwo\n")).stdout.split("\n");
     expect([account, lines]).toEqual([lab.nodes[1].account, ["one", "two", ""]]);
     expect((await ssh("keel-2", "cat; exit 7", "")).code).toBe(7);
   });
 
-  it("lets nobody in without the key", async () => {
+  it("rejects a login without the key", async () => {
     const refused = await ssh("keel-2", "true", "", "-o", "IdentityFile=none", "-o", "PubkeyAuthentication=no");
     expect([refused.code, refused.stderr]).toEqual([255, expect.stringContaining("Permission denied (publickey)")]);
   });
 
-  it("tells a member that was killed, and lets it join again by the app's own recovery", async () => {
+  it("reports a killed member and rejoins it with the app's recovery", async () => {
     lab.kill("keel-3");
     const stopped = async (): Promise<readonly string[]> =>
       (await core.read(clusterId)).findings
@@ -71,7 +71,7 @@ describe.skipIf(cannotRun)("the embedded cluster behind SSH servers inside this 
     expect(lab.isRunning("keel-3")).toBe(true);
   });
 
-  it("leaves no process, no file and no open port", async () => {
+  it("leaves no processes, files or open ports after it stops", async () => {
     await lab.stop();
     expect(existsSync(lab.directory)).toBe(false);
     const listing = execFileSync("ps", ["-A", "-o", "stat=,args="], { encoding: "utf8" });
@@ -79,7 +79,7 @@ describe.skipIf(cannotRun)("the embedded cluster behind SSH servers inside this 
     for (const { address, sshPort } of lab.nodes) expect(await accepts(address, sshPort)).toBe(false);
   });
 
-  /** The system's own client; not waited for in one piece, since its server is in this process. */
+  /** Runs the system's SSH client asynchronously, because the SSH server runs in this process. */
   function ssh(
     node: string,
     command: string,

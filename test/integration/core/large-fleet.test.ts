@@ -3,7 +3,7 @@ import type * as Pace from "../../../main/monitor/pace";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
 import { openCore, type OpenCore } from "./open-core";
 
-// Fakes the thousands of other hosts, for which a healthy cluster has to wait.
+// Simulates thousands of other hosts, which delay the polling of a healthy cluster.
 vi.mock("../../../main/monitor/pace", async (real) => ({
   ...(await real<typeof Pace>()),
   pausesMs: () => ({ close: 1_000, calm: 3_600_000 }),
@@ -21,9 +21,9 @@ afterEach(async () => {
   await lab.stop();
 });
 
-it("sees that a primary died on a living host, long before its cluster's turn", async () => {
+it("detects a dead primary on a running host long before its cluster's next scheduled poll", async () => {
   const { clusterId } = await core.add(lab.nodes[0].name, "postgresql", "one of many");
-  // By the fleet's rows: a cluster that is opened is read sooner anyway.
+  // Reads the fleet summary, because opening a cluster would make it poll sooner.
   const row = async () => (await core.ask("fleet:read", undefined))[0];
   const readNow = () => core.ask("cluster:refresh", { clusterId }).then(row);
   await expect.poll(async () => (await readNow())?.tolerates, { timeout: 60_000 }).toBe(2);

@@ -20,13 +20,13 @@ import {
 
 const missing = process.env.CI === "true" ? null : describeMissingPrerequisite();
 
-describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? ""}`, () => {
+describe.skipIf(missing !== null)(`the main workflow on a real cluster ${missing ?? ""}`, () => {
   let lab: EmbeddedCluster;
   let core: Core;
   let directory: string;
   let clusterId: string;
   let reportPath: string;
-  /** What goes on while the person chooses where a report goes. */
+  /** A hook that runs while the user is choosing where to save a report. */
   let whileChoosing: () => Promise<unknown> = () => Promise.resolve();
 
   beforeAll(async () => {
@@ -36,7 +36,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     core = open();
   });
 
-  /** A core on the one directory, as each start of the app makes it. */
+  /** Creates a core on the shared data directory, as the app does at each start. */
   function open(): Core {
     return createCore({
       userDataDirectory: directory,
@@ -106,7 +106,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
   const roles = (assessment: Assessment): readonly unknown[] =>
     assessment.members.map(({ member, role }) => [member, role.state === "known" ? role.value : "missing"]);
 
-  it("finds all three servers from one host", async () => {
+  it("discovers all three servers from one host", async () => {
     const found = await ask("discovery:start", { discoveryId: "one", login: { host: "keel-2" } });
     expect(found.problems).toEqual([]);
     expect(found.clusters.map(({ members }) => members.map(({ member }) => member))).toEqual([
@@ -117,9 +117,9 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     ({ clusterId } = await ask("discovery:keep", { name: "demo", cluster }));
   });
 
-  it("reads it as healthy, with every server's word on who the primary is", async () => {
+  it("reports the cluster as healthy and shows which primary each server reports", async () => {
     const assessment = await read();
-    // How busy the machine is that the test runs on is no fact of the cluster.
+    // Ignores high load, which depends on the test machine and not on the cluster.
     expect(codes(assessment).filter((code) => code !== "linux/LoadHigh")).toEqual([]);
     expect(["ok", "watch"]).toContain(assessment.level);
     expect(roles(assessment)).toEqual([
@@ -135,7 +135,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     expect(assessment.tolerances[0]).toMatchObject({ needs: 1, has: 3, tolerates: 2 });
   });
 
-  it("tells on the command line whether a host may be stopped, and what to do first", async () => {
+  it("reports on the command line whether a host may be stopped, and what to do first", async () => {
     const mayStop = (host: string): ReturnType<typeof evenkeel> => evenkeel("may-stop", host);
     expect(await mayStop("keel-1")).toEqual([
       1,
@@ -164,7 +164,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     expect(answer).toMatchObject({ state: "refused" });
   });
 
-  it("moves the primary to a named standby and back-checks it on fresh readings", async () => {
+  it("switches over to a named standby and verifies the result with fresh readings", async () => {
     const run = await recover("postgresql/switchover", "keel-2");
     expect(run.verdict).toEqual({ code: "recovery/verified", facts: {} });
     expect(run.state).toBe("done");
@@ -173,7 +173,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     expect((await read()).findings.filter(({ level }) => level === "critical")).toEqual([]);
   });
 
-  it("says after the maintenance what is not as it was, and how it becomes so again", async () => {
+  it("lists what changed during maintenance and how to restore it", async () => {
     const [work] = await ask("maintenance:list", undefined);
     const seen = await read();
     expect(listChangedMembers(work!, [seen])).toMatchObject([
@@ -187,9 +187,9 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     expect(codes(await read())).not.toContain("assess/InMaintenance");
   });
 
-  it("says critical once the primary is killed, fails over to exactly one standby and lets the old one rejoin", async () => {
+  it("reports critical when the primary is killed, promotes exactly one standby and rejoins the old primary", async () => {
     await lab.killPrimary();
-    // What a dead server leaves behind lives on for a moment, and one look of it is still a doubt.
+    // A killed server's child processes survive briefly, and the first poll gives only an unconfirmed finding.
     let lost = await read();
     while (lost.level !== "critical") lost = await read();
     expect(lost.findings.find(({ code }) => code === "postgresql/NoPrimary")?.facts).toMatchObject({ gone: "keel-2" });
@@ -208,7 +208,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     ]);
   });
 
-  it("runs nothing more within the hour unless someone has looked at the last run", async () => {
+  it("refuses another run within an hour unless the last run is acknowledged", async () => {
     const answer = await ask("recovery:plan", { clusterId, action: "postgresql/restart-server", target: "keel-1" });
     if (answer.state === "refused") throw new Error("refused");
     const { planId, fingerprint } = answer.plan;
@@ -216,7 +216,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     expect(reply).toMatchObject({ ok: false, sentence: { code: "recovery/cooldown" } });
   });
 
-  it("stops a switchover once the old primary is down, and takes it back after the app was started anew", async () => {
+  it("stops a switchover once the old primary is down, and rolls it back after an app restart", async () => {
     const last = (await ask("recovery:runs", { clusterId })).at(-1);
     await ask("recovery:acknowledge", { runId: last?.runId ?? "", note: "seen" });
     const unsubscribe = core.onEvent((name, payload) => {
@@ -244,7 +244,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     await ask("recovery:acknowledge", { runId, note: "seen" });
   });
 
-  it("points a standby at the primary, and back again", async () => {
+  it("points a standby at the primary and can undo the change", async () => {
     const connection = async (): Promise<string> =>
       String((await lab.psql("keel-1", "SHOW primary_conninfo"))[0]?.primary_conninfo);
     const nowhere = (await connection()).replace(/port=\d+/, "port=9");
@@ -265,7 +265,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     expect(codes(await read())).not.toContain("postgresql/StandbyNotStreaming");
   });
 
-  it("lets one process alone recover: a second one reads, and says who has the journal", async () => {
+  it("allows only one process to run recoveries; a second is read-only and names the journal's owner", async () => {
     const second = open();
     try {
       const reply = await second.handle("recovery:plan", {
@@ -284,24 +284,24 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     }
   });
 
-  it("tells a hung server from a stopped one", async () => {
+  it("distinguishes a hung server from a stopped one", async () => {
     lab.hang("keel-1");
     try {
-      // One unanswered look proves nothing: a reading that meets one looks again before it ends.
+      // One timeout is not proof, so the read polls the server again before it returns.
       expect(codes(await read())).toContain("postgresql/ServerHung");
     } finally {
       lab.resume("keel-1");
     }
   });
 
-  it("shows a prepared transaction in doubt with its age and holder", async () => {
+  it("shows an in-doubt prepared transaction with its age and owner", async () => {
     await lab.psql("keel-3", "BEGIN; CREATE TABLE doubt (id int); PREPARE TRANSACTION 'order-17'");
     const table = (await read()).consistency.tables.find(({ name }) => name === "postgresql/table.prepared");
     expect(table?.rows.map(({ subject }) => subject)).toEqual(["order-17"]);
     await lab.psql("keel-3", "ROLLBACK PREPARED 'order-17'");
   });
 
-  it("writes a report that tells the whole story", async () => {
+  it("writes a report with the complete timeline", async () => {
     await read();
     await ask("report:export", { clusterId, format: "html", language: "en" });
     const html = readFileSync(reportPath, "utf8");
@@ -310,7 +310,7 @@ describe.skipIf(missing !== null)(`the main job on a real cluster ${missing ?? "
     expect(html).not.toMatch(/<script|https?:\/\//);
   });
 
-  it("writes a report of one reading, however long its name is thought about", async () => {
+  it("bases a report on a single reading, however long the user takes to choose a file name", async () => {
     const before = await read();
     whileChoosing = read;
     await ask("report:export", { clusterId, format: "json", language: "en" });

@@ -9,18 +9,18 @@ import type { RunRecord } from "../../../contract/model/recovery";
 import { createCore } from "../../../main/core/core";
 import { noKeyStorage } from "../../../main/store/secrets";
 
-/** The whole core without a window, as tests use it: every request of the view, and the few walks they all take. */
+/** The complete core without a window, for tests. It exposes every UI request and helpers for common workflows. */
 export interface OpenCore {
   readonly directory: string;
-  /** Where reports are saved. */
+  /** The path where reports are saved. */
   readonly reportPath: string;
-  /** Throws the refusal of a request. */
+  /** Sends a request and throws if the core refuses it. */
   ask<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>>;
-  /** Discovers from one host, keeps the cluster of that engine under the name, and gives it. */
+  /** Discovers the cluster of this engine from one host, saves it under `name` and returns it. */
   add(host: string, engine: string, name: string): Promise<Cluster>;
-  /** Reads the cluster now. */
+  /** Polls the cluster immediately and returns its assessment. */
   read(clusterId: string): Promise<Assessment>;
-  /** Plans, approves as a person must, and waits until the run has ended. */
+  /** Plans a recovery, approves it as an operator would, and waits for the run to finish. */
   recover(clusterId: string, action: string, target: string): Promise<RunRecord>;
   close(): Promise<void>;
 }

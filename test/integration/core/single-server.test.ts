@@ -14,14 +14,15 @@ afterAll(async () => {
   await lab.stop();
 });
 
-it("starts a killed PostgreSQL server again that has no standby: there is nobody to fail over to", async () => {
+it("restarts a killed PostgreSQL server that has no standby to fail over to", async () => {
   const [{ name }, ...others] = lab.nodes;
   for (const other of others) lab.kill(other.name);
   const { clusterId, members } = await core.add(name, "postgresql", "alone");
   expect(members.map(({ member }) => member)).toEqual([name]);
   await core.read(clusterId);
   expect(await core.ask("fleet:read", undefined)).toMatchObject([{ withoutSuccessor: [name] }]);
-  // Whoever read them may have been promoted where nobody here sees it, and the plan would say so.
+  // Drops the replication slots. Otherwise the plan would warn that their former standbys may have been promoted
+  // elsewhere.
   await expect
     .poll(() => lab.psql(name, "SELECT count(*)::int AS readers FROM pg_replication_slots WHERE active"))
     .toEqual([{ readers: 0 }]);

@@ -15,7 +15,7 @@ import {
 const missing = process.env.CI === "true" ? null : describeMissingPrerequisite();
 const patiently = { timeout: 120_000, interval: 100 };
 
-// Each test goes on from the cluster that the one before it left, so none can be retried alone.
+// Each test continues with the cluster state left by the previous test, so tests cannot be retried individually.
 describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}`, { retry: 0 }, () => {
   let lab: EmbeddedCluster;
   let data: string;
@@ -37,7 +37,7 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
     return { code, ...JSON.parse(out) };
   };
 
-  /** The program in a process of its own. */
+  /** Starts the CLI in a separate process. */
   function start(line: string) {
     const entry = resolve(import.meta.dirname, "../../../main/cli/index.ts");
     const child = spawn(process.execPath, ["--import", "tsx", entry, ...withPaths(line.split(" "))]);
@@ -64,7 +64,7 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
     rmSync(data, { recursive: true, force: true });
   });
 
-  it("shows the status, and what can be done now", async () => {
+  it("shows the status and the available actions", async () => {
     const { out } = await evenkeel("status demo");
     expect(out).toMatch(
       /^CLUSTER +ENGINE +HEALTH +BALANCE +CONSISTENCY .*\ndemo +postgresql +(ok|watch) +\w+ +ok +3 +2 /,

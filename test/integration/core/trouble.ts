@@ -6,29 +6,31 @@ import { findServerProcesses } from "../../../tools/lab/embedded/postmaster";
 
 export const victim = "keel-3";
 
-/** What can be wrong with one node of a real cluster, made so and taken back. */
+/** Injects faults into one node of a real cluster and reverts them. */
 export interface Trouble {
-  /** An ssh_config of its own; whatever is wrong with the way to the node stands there. */
+  /** The path of a separate ssh_config that contains the injected connection faults. */
   readonly config: string;
-  /** Lines of the victim's own, which win. */
+  /** Adds ssh_config lines for the faulty node, which override its normal settings. */
   configure(...lines: string[]): void;
-  /** The victim is logged in to with this key and no other. */
+  /** Uses only this key to log in to the faulty node. */
   useKey(path: string): void;
-  /** A key that no node knows. */
+  /** Creates a key that no node accepts and returns its path. */
   strangerKey(): string;
-  /** The key that every node takes, under the passphrase "open sesame". */
+  /** Returns the path of a copy of the valid key, protected by the passphrase "open sesame". */
   lockedKey(): string;
-  /** The victim is known by another key than the one it shows; gives that key and the file that says so. */
+  /** Records a wrong host key for the faulty node. Returns that key and the path of the known_hosts file. */
   changeHostKey(): { readonly key: string; readonly knownHosts: string };
-  /** Whom the victim's PostgreSQL lets in. */
+  /** Replaces the pg_hba.conf rules of the faulty node. */
   useHostRules(text: string): void;
-  /** The victim's server is stopped in mid-air. */
+  /** Freezes the faulty node's server with SIGSTOP. */
   hang(): void;
-  /** The login shell of the nodes' account; as root only, where the account is the nodes' own. */
+  /**
+   * Sets the login shell of the nodes' account. Requires root, because only then do the nodes have a dedicated account.
+   */
   useShell(shell: string): void;
-  /** A file of the nodes' account. */
+  /** Writes a file in the home directory of the nodes' account. */
   write(file: string, text: string): void;
-  /** Taken back together with the rest. */
+  /** Registers a cleanup function that runs when the faults are reverted. */
   later(undo: () => void | Promise<void>): void;
   takeBack(): Promise<void>;
 }
@@ -56,7 +58,8 @@ export function makeTrouble(lab: EmbeddedCluster, directory: string): Trouble {
     config,
     configure,
     useKey: (path) => {
-      // ssh_config adds identity files up, so the right one is taken out of the victim's block, which stands last.
+      // IdentityFile entries in ssh_config accumulate, so remove the valid key from the faulty node's block, which is
+      // the last one.
       const text = readFileSync(config, "utf8");
       const from = text.lastIndexOf(`Host ${victim}\n`);
       const block = text.slice(from).replace(`IdentityFile ${lab.identityFile}\n`, `IdentityFile ${path}\n`);

@@ -20,8 +20,8 @@ interface Desk {
   readonly cluster: Cluster;
 }
 
-/** Two cores with journals of their own, as two people at two laptops have them. */
-describe.skipIf(missing !== null)(`two desktops on one real cluster ${missing ?? ""}`, () => {
+/** Runs two cores with separate journals, like two operators on two laptops. */
+describe.skipIf(missing !== null)(`two Evenkeel instances on one real cluster ${missing ?? ""}`, () => {
   let lab: EmbeddedCluster;
   let desks: readonly [Desk, Desk];
 
@@ -38,7 +38,10 @@ describe.skipIf(missing !== null)(`two desktops on one real cluster ${missing ??
     await lab.stop();
   });
 
-  /** What passes by itself: hosts are given back, and what a killed server leaves behind ends, a moment later. */
+  /**
+   * Transient blockers: leases are released shortly after a run, and a killed server's child processes exit shortly
+   * after the server.
+   */
   const passing = ["recovery/lease-held", "postgresql/primary-not-proven-gone"];
 
   async function plan({ core, cluster }: Desk, action: string, target: string): Promise<Plan> {
@@ -50,7 +53,10 @@ describe.skipIf(missing !== null)(`two desktops on one real cluster ${missing ??
     }
   }
 
-  /** How the run ended, or when it was refused without one; the next need not wait for an hour. */
+  /**
+   * Runs the plan and returns its final record, unless it is refused before a run starts. Acknowledges the run so that
+   * the next one need not wait an hour.
+   */
   async function carryOut(desk: Desk, plan: Plan): Promise<RunRecord | { readonly refusedAt: number }> {
     const { core, cluster } = desk;
     const { planId, fingerprint, confirmation } = plan;
@@ -69,12 +75,13 @@ describe.skipIf(missing !== null)(`two desktops on one real cluster ${missing ??
     }
   }
 
-  /** How often the two met on the hosts. */
+  /** Counts how often the two instances competed for the host leases. */
   let rivals = 0;
 
   /**
-   * Both have read the cluster and say yes at the same moment; gives what was carried out, the first one first. On a slow machine the second
-   * may come to the hosts when the first has ended: then it is no rival, and is judged by what the cluster has become.
+   * Both instances poll the cluster and approve a plan at the same time. Returns the runs that were executed, earliest
+   * first. On a slow machine the second may reach the hosts after the first has finished; it then does not compete and
+   * is checked against the new cluster state.
    */
   async function race(
     action: string,
@@ -107,7 +114,7 @@ describe.skipIf(missing !== null)(`two desktops on one real cluster ${missing ??
     return readFileSync(join(directory, "postmaster.pid"), "utf8").split("\n").slice(0, 3).join(" ");
   };
 
-  it("one that is closed the moment its run ends keeps nobody out", async () => {
+  it("an instance that is closed right after its run leaves no lease behind", async () => {
     const leaving = openCore(lab.sshConfigPath);
     const { clusterId } = await leaving.add("keel-1", "postgresql", "left at once");
     expect((await leaving.recover(clusterId, "postgresql/restart-server", "keel-2")).state).toBe("done");
@@ -117,7 +124,7 @@ describe.skipIf(missing !== null)(`two desktops on one real cluster ${missing ??
     expect(JSON.stringify(await core.ask("recovery:plan", planRequest))).not.toContain("recovery/lease-held");
   });
 
-  it(`${restarts} times at once: one restarts its server, the other restarts none and is told by whom`, async () => {
+  it(`in ${restarts} simultaneous restarts, one instance restarts its server and the other is refused with the lease holder's name`, async () => {
     const standbys = ["keel-2", "keel-3"] as const;
     for (let round = 0; round < restarts; round += 1) {
       const before = standbys.map(startedAs);
@@ -128,7 +135,7 @@ describe.skipIf(missing !== null)(`two desktops on one real cluster ${missing ??
     expect(rivals).toBeGreaterThan(0);
   }, 600_000);
 
-  it(`${failovers} times a primary dies and both fail over, each to another standby: one primary`, async () => {
+  it(`in ${failovers} simultaneous failovers to different standbys, exactly one primary results`, async () => {
     for (let round = 0; round < failovers; round += 1) {
       const { name: dead } = await lab.killPrimary();
       const [one = "", other = ""] = lab.nodes.map(({ name }) => name).filter((name) => name !== dead);

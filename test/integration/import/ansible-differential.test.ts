@@ -16,7 +16,7 @@ const hasAnsible = spawnSync("ansible-inventory", ["--version"]).status === 0;
 const count = Number(process.env.EVENKEEL_INVENTORIES ?? 500);
 
 interface Seen {
-  /** Null: refused. */
+  /** Null if the inventory was rejected. */
   readonly hosts: Readonly<
     Record<string, { readonly variables: Readonly<Record<string, unknown>>; readonly groups: readonly string[] }>
   > | null;
@@ -25,7 +25,7 @@ interface Seen {
 let ansible: ChildProcessWithoutNullStreams;
 let answers: AsyncIterator<string>;
 
-/** One Ansible for all inventories: it takes longer to start than to read any of them. */
+/** Starts one Ansible process for all inventories, because starting it takes longer than reading any of them. */
 function startAnsible(home: string): void {
   writeFileSync(join(home, "ansible.cfg"), "");
   const python = readFileSync(spawnSync("which", ["ansible-inventory"], { encoding: "utf8" }).stdout.trim(), "utf8");
@@ -42,7 +42,7 @@ function startAnsible(home: string): void {
   answers = createInterface({ input: ansible.stdout })[Symbol.asyncIterator]();
 }
 
-/** What the real `ansible-inventory` makes of a file, and for which hosts and groups. */
+/** Returns the hosts, with their variables and groups, that the real `ansible-inventory` reads from a file. */
 async function byAnsible(path: string): Promise<Seen> {
   ansible.stdin.write(`${path}\n`);
   const code = (await answers.next()).value as string | undefined;
@@ -80,7 +80,7 @@ function shown(value: AnsibleValue): unknown {
 }
 
 function byEvenkeel(inventory: AnsibleInventory, folders: FolderVariables): Seen {
-  // Of a section that a group cannot have Ansible warns, and reads on.
+  // Ansible only warns about an invalid group section and continues reading.
   if (inventory.problems.some(({ what }) => what.code !== "import/yaml-section")) return { hosts: null };
   const lookup = createInventoryLookup(inventory, folders);
   const hosts = [...inventory.hosts.keys()].map((host) => {
@@ -90,7 +90,7 @@ function byEvenkeel(inventory: AnsibleInventory, folders: FolderVariables): Seen
   return { hosts: Object.fromEntries(hosts) as NonNullable<Seen["hosts"]> };
 }
 
-/** Sealed values and structures are compared by being there. */
+/** Replaces vault values and nested structures with markers, so that only their presence is compared. */
 function levelled(seen: Seen): Seen {
   return JSON.parse(
     JSON.stringify(seen, (_name, value: unknown) => {
@@ -102,7 +102,7 @@ function levelled(seen: Seen): Seen {
 }
 
 const groupName = fc.constantFrom("db", "web", "zk", "prod", "east-1", "a", "b", "all", "ungrouped");
-/** `all` and `ungrouped` hold and are held by rules of their own; nobody writes them as children. */
+/** `all` and `ungrouped` have special membership rules and are never listed as children in practice. */
 const childName = fc.constantFrom("db", "web", "zk", "prod", "east-1", "a", "b");
 const hostName = fc.constantFrom(
   "db01",
@@ -127,7 +127,7 @@ const variableName = fc.constantFrom(
   "note",
   "rack",
 );
-/** What a group may say; a word is as bad a priority to Ansible as to us. */
+/** Generates group variables. A non-numeric priority is invalid in both Ansible and Evenkeel. */
 const groupVariable = fc.oneof(
   { weight: 20, arbitrary: variableName },
   { weight: 1, arbitrary: fc.constant("ansible_group_priority") },
@@ -160,7 +160,7 @@ const iniText = fc.constantFrom(
   "22 # z",
 );
 
-/** What a host line says of a value, in the quotation marks that a line of words needs. */
+/** Quotes a value as an INI host line requires. */
 function onHostLine(text: string): string {
   return /[\s#"']/.test(text) ? `"${text.replaceAll("\\", "\\\\").replaceAll('"', '\\"')}"` : text;
 }
@@ -183,7 +183,7 @@ const section = fc.oneof(
     .tuple(fc.oneof(childName, fc.constant("all")), fc.array(childName, { maxLength: 2 }))
     .map(([name, children]) => [`[${name}:children] # below`, ...children]),
 );
-/** So that most files have no undeclared group in them. */
+/** Declares the groups, so that most generated files contain no undeclared group. */
 const declarations = ["db", "web", "zk", "prod", "east-1", "a", "b"].map((name) => `[${name}]`);
 const iniFile = fc
   .tuple(fc.array(hostLine, { maxLength: 3 }), fc.array(section, { maxLength: 8 }), fc.boolean())
@@ -204,7 +204,7 @@ const yamlValue = fc.constantFrom<unknown>(
   "022",
   1.5,
 );
-/** Becomes `<<: *common`, which no value is written as. */
+/** A placeholder that is replaced by `<<: *common`, which cannot be serialized as a value. */
 const merge = "JOINS-COMMON";
 const mayMerge = <T>(variables: fc.Arbitrary<Record<string, T>>): fc.Arbitrary<Record<string, unknown>> =>
   fc.tuple(variables, fc.nat(5)).map(([own, at]) => (at === 0 ? { [merge]: 1, ...own } : own));
@@ -247,7 +247,7 @@ const folderFiles = fc.dictionary(
       weight: 6,
       arbitrary: fc.dictionary(variableName, yamlValue, { maxKeys: 3 }).map((variables) => JSON.stringify(variables)),
     },
-    // What holds no variables, as people leave it.
+    // Common forms of a variables file that contains no variables.
     {
       weight: 1,
       arbitrary: fc.constantFrom("---\n# none\n", "---\n...\n", "~", "null\n", "[]", "", "{}", "# none\n", "false"),
@@ -256,7 +256,10 @@ const folderFiles = fc.dictionary(
   { maxKeys: 4 },
 );
 
-/** A value no inventory would hold, for which PyYAML and JSON differ, is not made: what is left out here is named above. */
+/**
+ * Compares Evenkeel's result with Ansible's. The generators above omit unrealistic values that PyYAML and JSON treat
+ * differently.
+ */
 async function compare(
   file: string,
   text: string,
@@ -273,7 +276,7 @@ async function compare(
     const inventory = read(text, path);
     const { groups, hosts, budget } = inventory;
     const folders = await readVariableFolders(directory, [...groups.keys()], [...hosts.keys()], budget);
-    // An inventory without hosts is refused by Ansible here, and is an empty one to us.
+    // Ansible rejects an inventory without hosts here, while Evenkeel treats it as empty.
     if (inventory.hosts.size === 0 && byEvenkeel(inventory, folders.variables).hosts !== null) return false;
     const expected = levelled(await byAnsible(path));
     expect({ text, files, ...byEvenkeel(inventory, folders.variables) }).toEqual({ text, files, ...expected });
@@ -292,7 +295,7 @@ const insideAndBelowUngrouped = stringify({
   },
 });
 
-describe.skipIf(!hasAnsible)("inventories as ansible-inventory reads them", () => {
+describe.skipIf(!hasAnsible)("inventory parsing compared with ansible-inventory", () => {
   const known = { numRuns: count, endOnFailure: true };
   let home: string;
   beforeAll(() => {

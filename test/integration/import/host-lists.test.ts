@@ -49,7 +49,7 @@ function createWorkbook(sheets) {
 
 const one = ["pg1=dba@198.51.100.7:2200"];
 
-describe("a table", () => {
+describe("importing a table", () => {
   const row = "pg1,198.51.100.7,2200,dba";
   it.each([
     "Server Name,IP Address,SSH Port,Login",
@@ -59,7 +59,7 @@ describe("a table", () => {
     "服务器（必填）,ＩＰ地址,SSH端口,登录用户",
     "# name,address,port,user",
     "Database servers,,,\nUpdated in May,,,\n,,,\nname,address,port,user",
-  ])("has the headings %j", async (headings) => {
+  ])("recognises the headings %j", async (headings) => {
     expect(await read({ "list.txt": `${headings}\n${row}\n` })).toMatchObject({
       format: "csv",
       hosts: one,
@@ -68,7 +68,7 @@ describe("a table", () => {
     });
   });
 
-  it.each([";", "\t", " | ", "   ", ", "])("is separated by %j, whatever the file is called", async (separator) => {
+  it.each([";", "\t", " | ", "   ", ", "])("detects the separator %j regardless of the file name", async (separator) => {
     const text = `Host,IP,Port,User\n${row}\n`.replaceAll(",", separator);
     for (const name of ["hosts", "hosts.ini", "hosts.xls"])
       expect(await read({ [name]: text })).toMatchObject({ hosts: one, errors: [] });
@@ -83,7 +83,7 @@ describe("a table", () => {
     ],
     ["UTF-16BE", iconv.encode(`name,ip,port,user,group\n${row},Data Lake\n`, "utf16-be"), "Data Lake"],
     ["Windows-1252", iconv.encode(`name,ip,port,user,group\n${row},München Süd\n`, "win1252"), "München Süd"],
-  ])("is saved in %s", async (encoding, bytes, group) => {
+  ])("reads the encoding %s", async (encoding, bytes, group) => {
     expect(await read({ "list.csv": bytes })).toMatchObject({ encoding, hosts: [`${one[0]}[${group}]`], errors: [] });
   });
 
@@ -104,11 +104,11 @@ describe("a table", () => {
       "a b",
       "a,b",
     ].map((cell) => [cell, [], ["address-invalid"]]),
-  ])("has the address cell %j", async (cell, hosts, errors) => {
+  ])("parses the address cell %j", async (cell, hosts, errors) => {
     expect(await read({ "list.csv": `name,address\npg1,"${cell}"\n` })).toMatchObject({ hosts, errors });
   });
 
-  it("names each row that is no host by its cause, and never shows a password", async () => {
+  it("reports the reason for each invalid row, and never shows a password", async () => {
     const rows = [
       "a,a.test,22.0,,s3cret",
       ",b.test,,,",
@@ -126,13 +126,13 @@ describe("a table", () => {
     expect(JSON.stringify(result)).not.toContain("s3cret");
   });
 
-  it("takes hosts whose names begin like a total, and points out a name that may be a section title", async () => {
+  it("accepts hosts whose names start like a totals row, and flags a name that may be a section title", async () => {
     const result = await read({ "list.csv": "name,address\nProduction,\ncount01,c.test\ne,e:22:root:s3cret\n" });
     expect(result).toMatchObject({ hosts: ["Production=Production", "count01=c.test"], notes: ["row-name-only"] });
     expect(JSON.stringify(result.found.unreadable)).toContain("e:22:…");
   });
 
-  it("prefers the SSH port to another, and asks which of two addresses is meant", async () => {
+  it("prefers the SSH port column to other ports, and asks which of two address columns to use", async () => {
     const files = { "list.csv": "name,Private IP,Public IP,Port,SSH Port\npg1,198.51.100.7,203.0.113.7,5432,2200\n" };
     expect((await read(files)).found.unreadable[0].what.facts).toEqual({ columns: "Private IP, Public IP" });
     const columns = [{ column: "public ip", meaning: "address" }];
@@ -140,7 +140,7 @@ describe("a table", () => {
     expect((await read(files, { columns: [{ column: "9", meaning: "user" }] })).errors).toEqual(["column-unknown"]);
   });
 
-  it("without known headings is read only if its shape is beyond doubt, or with the operator's columns", async () => {
+  it("reads a table without known headings only if its layout is unambiguous or the operator maps the columns", async () => {
     expect((await read({ "a.csv": "198.51.100.7\n198.51.100.8\n" })).hosts).toHaveLength(2);
     expect((await read({ "a.txt": "pg1,198.51.100.7\npg2,198.51.100.8\n" })).hosts).toEqual([
       "pg1=198.51.100.7",
@@ -153,7 +153,7 @@ describe("a table", () => {
     }
   });
 
-  it("is in a workbook, behind a cover sheet", async () => {
+  it("finds the table in a workbook after a cover sheet", async () => {
     const table = [["Inventory"], [], ["主机名", "IP", "端口", "用户"], ["pg1", "198.51.100.7", 2200, "dba"]];
     const workbook = createWorkbook({ Cover: [["Read me"]], Production: table, Staging: table });
     expect(await read({ "list.xlsx": workbook })).toMatchObject({
@@ -168,7 +168,7 @@ describe("a table", () => {
     ["workbook-old", Buffer.from("d0cf11e0a1b11ae1", "hex")],
     ["workbook-broken", zipSync({ "content.xml": strToU8("<a/>") })],
     ["too-much", zipSync({ "xl/workbook.xml": new Uint8Array(65 * 2 ** 20) }, { level: 1 })],
-  ])("is refused as %s", async (code, bytes) => {
+  ])("rejects an unusable workbook with %s", async (code, bytes) => {
     expect((await read({ "list.xlsx": bytes })).errors).toEqual([code]);
   });
 });

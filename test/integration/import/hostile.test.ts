@@ -27,9 +27,9 @@ const codes = (found: ParsedHosts): readonly string[] => found.unreadable.map(({
 const lines = (count: number, line: (at: number) => string): string =>
   Array.from({ length: count }, (_, at) => line(at)).join("\n");
 
-/** What each of these took before was minutes, all memory, or the process. */
-describe("a file that means harm", () => {
-  it("is not waited for where it is a pipe or a device, by itself or among the variables", async () => {
+/** Without limits, each of these inputs would take minutes, exhaust memory or crash the process. */
+describe("a malicious import file", () => {
+  it("does not block the import if it, or a variables file, is a pipe or a device", async () => {
     const pipe = join(directory, "pipe");
     execFileSync("mkfifo", [pipe]);
     for (const path of ["/dev/zero", pipe])
@@ -44,7 +44,7 @@ describe("a file that means harm", () => {
     }
   });
 
-  it("takes no host from folders of variables whose links lead in a circle, or from one folder to very many", async () => {
+  it("yields no hosts if its variable folders contain symbolic link cycles or links to very many folders", async () => {
     const hosts = put("hosts", "db1\n");
     mkdirSync(join(directory, "group_vars", "all"), { recursive: true });
     for (const name of ["a", "b"]) symlinkSync(".", join(directory, "group_vars", "all", name));
@@ -62,7 +62,7 @@ describe("a file that means harm", () => {
     expect([codes(many), many.hosts, many.isPartial]).toEqual([["import/too-much"], [], true]);
   });
 
-  it("is refused where its YAML is nested deep, or comes to more than can be read", async () => {
+  it("is rejected if its YAML is deeply nested or exceeds the size limit", async () => {
     const nested = put("deep.yml", `a: ${"[".repeat(20_000)}${"]".repeat(20_000)}`);
     expect((await read(nested)).unreadable[0]?.what.facts).toEqual({ problem: "import/yaml.deep" });
     const itself = put("itself.yml", "all: &a\n  children:\n    b: *a\n    c: *a\n");
@@ -76,11 +76,11 @@ describe("a file that means harm", () => {
     ]);
   });
 
-  it("is refused where aliases or ranges give many groups or hosts many variables, at the first that is too much", async () => {
+  it("is rejected at the line where aliases or ranges expand to too many variables", async () => {
     const variables = Array.from({ length: 20_000 }, (_, at) => `a${at}: 1`).join(", ");
     const refused = { code: "import/too-much", facts: {} };
     const groups = `g0: {vars: &v {${variables}}}\n${lines(300, (at) => `g${at + 1}: {vars: *v}`)}\n`;
-    // Of fifty million steps each takes four hundred thousand, and a thousand or two for itself.
+    // The budget is 50 million steps. Each entry uses 400,000, plus one or two thousand of overhead.
     const ofGroups = put("groups.yml", groups);
     expect((await read(ofGroups)).unreadable).toEqual([{ file: ofGroups, line: 125, what: refused }]);
     const hosts = `all:\n  hosts:\n    h0: &v {${variables}}\n${lines(300, (at) => `    h${at + 1}: *v`)}\n`;
@@ -92,7 +92,7 @@ describe("a file that means harm", () => {
     expect((await read(put("no-text.yml", noText))).unreadable).toMatchObject([{ line: 1, what: refused }]);
   });
 
-  it("is refused where the YAML among the variables is more than may be read, or comes to more, in all its files together", async () => {
+  it("is rejected if its YAML variable files together exceed the size or expansion limit", async () => {
     const hosts = put("hosts", "db1\n");
     const comment = (bytes: number): string => `# ${"x".repeat(bytes)}\n`;
     put("group_vars/all/a.yml", `${comment(3 * 2 ** 20)}ansible_user: ops\n`);
@@ -103,7 +103,7 @@ describe("a file that means harm", () => {
     const what = { code: "import/folders-too-large", facts: { mostBytes: 4 * 2 ** 20 } };
     expect(large.unreadable).toEqual([{ file: second, line: null, what }]);
     rmSync(join(directory, "group_vars"), { recursive: true });
-    // Four million steps each.
+    // Each of these uses four million steps of the budget.
     const joined = `a: &v {${Array.from({ length: 2_000 }, (_, at) => `a${at}: 1`).join(", ")}}\n<<: [${"*v, ".repeat(2_000)}]\n`;
     for (let at = 0; at < 14; at += 1) put(`host_vars/db1/${String(at).padStart(2, "0")}.yml`, joined);
     const many = await read(hosts);
@@ -113,7 +113,7 @@ describe("a file that means harm", () => {
     ]);
   });
 
-  it("is read where one mapping is joined into others again and again, or many aliases lead to one", async () => {
+  it("is read if one mapping is merged repeatedly, or many aliases refer to one mapping", async () => {
     const joined = (at: number): string => `    l${at + 1}: &l${at + 1} {<<: [${`*l${at}, `.repeat(10)}]}`;
     const text = `all:\n  hosts:\n    l0: &l0 {ansible_port: 22}\n${lines(12, joined)}\n`;
     const found = await read(put("joined.yml", text));
@@ -123,7 +123,7 @@ describe("a file that means harm", () => {
     expect([many.hosts.length, many.hosts.every(({ login }) => login.user === "ops")]).toEqual([5_001, true]);
   });
 
-  it("is refused where a few lines name millions of hosts, or groups lead through one another without end", async () => {
+  it("is rejected if a few lines expand to millions of hosts, or groups nest endlessly", async () => {
     expect(
       codes(
         await read(
@@ -147,12 +147,12 @@ describe("a file that means harm", () => {
     expect([side.hosts.length, codes(side)]).toEqual([5_000, []]);
   });
 
-  it("is read in one go where a line is long and almost means something", async () => {
+  it("is parsed quickly if a long line almost matches a pattern", async () => {
     const broken = ["import/host-pattern-broken"];
     expect(codes(await read(put("hosts", `[::${"a".repeat(60)}!]:22\n`)))).toEqual(broken);
     const ranges = await read(put("hosts", `h${"[0:0]".repeat(20_000)}\n`));
     expect(codes(ranges)).toEqual(broken);
-    // What is quoted of it is short.
+    // The error quotes only a short excerpt of the line.
     expect(JSON.stringify(ranges.unreadable).length).toBeLessThan(1_000);
     const blanks = " ".repeat(200_000);
     expect(codes(await read(put("hosts", `[all:vars]\nx=a${blanks}b\n`)))).toEqual([]);
@@ -161,7 +161,7 @@ describe("a file that means harm", () => {
     ]);
   });
 
-  it("is refused where a table has more rows than can be read, whole or broken", async () => {
+  it("is rejected if a table has too many rows, valid or not", async () => {
     for (const row of ["a\n", "a,1\n", '"a"b\n'])
       expect([row, codes(await read(put("table.csv", `name,port\n${row.repeat(120_000)}`)))]).toEqual([
         row,
@@ -169,7 +169,7 @@ describe("a file that means harm", () => {
       ]);
   });
 
-  it("tells the first five hundred of its problems, and how many more there are", async () => {
+  it("reports the first 500 problems and the number of remaining ones", async () => {
     const { unreadable } = await read(put("hosts", "a b\n".repeat(3_000)));
     expect([unreadable.length, unreadable.at(-1)?.what]).toEqual([
       501,
@@ -177,7 +177,7 @@ describe("a file that means harm", () => {
     ]);
   });
 
-  it("gives no host a name that could not be kept, and no column a meaning it has not", async () => {
+  it("cannot create a host with an invalid name or map a column through a prototype property", async () => {
     const name = "x".repeat(300);
     const found = await read(
       put("names.yml", `all: {hosts: {"${name}": {ansible_host: a}, "a\\nb": {ansible_host: b}, db1: }}`),

@@ -38,8 +38,8 @@ const logins = (found: ParsedHosts): object => Object.fromEntries(found.hosts.ma
 const said = (problems: ParsedHosts["unreadable"]): readonly (readonly [number | null, string])[] =>
   problems.map(({ line, what }) => [line, what.code]);
 
-describe("hosts of Ansible inventories", () => {
-  it("takes address, user, port, key and jump host from the variables", async () => {
+describe("hosts from Ansible inventories", () => {
+  it("reads the address, user, port, key and jump host from the variables", async () => {
     const found = await read(
       "hosts",
       `[db]
@@ -64,7 +64,7 @@ web1 ansible_ssh_common_args="-J a@one:2200,two" ansible_ssh_extra_args='-o User
     expect([found.unreadable, found.notTaken]).toEqual([[], []]);
   });
 
-  it("takes a bastion from a ProxyCommand whose words stand in any order, and says what is not taken", async () => {
+  it("reads a bastion from a ProxyCommand with arguments in any order, and reports what it ignores", async () => {
     const command = (words: string): string => `ansible_ssh_common_args='-o ProxyCommand="${words}"'`;
     const found = await read(
       "hosts",
@@ -106,7 +106,7 @@ unclear ${command("ssh -W %h:%p %r@192.0.2.10")}
     ]);
   });
 
-  it("takes user, key and inventory from the ansible.cfg that Ansible would use", async () => {
+  it("reads the user, key and inventory from the ansible.cfg that Ansible would use", async () => {
     const config = put(
       "ansible.cfg",
       "[defaults]\ninventory = inventories/hosts  ; ours\nremote_user: root\nprivate_key_file = keys/ops\n",
@@ -123,7 +123,7 @@ unclear ${command("ssh -W %h:%p %r@192.0.2.10")}
     expect(said((await readHosts(config, null, own)).found.unreadable)).toEqual([[null, "import/config-no-inventory"]]);
   });
 
-  it("reads all inventories that an ansible.cfg names as one, later ones over earlier ones", async () => {
+  it("merges all inventories named in an ansible.cfg, with later ones overriding earlier ones", async () => {
     const config = put("ansible.cfg", "[defaults]\ninventory = base/hosts, prod/hosts.yml\nremote_user = root\n");
     put("base/hosts", "[db]\ndb1 ansible_host=192.0.2.11\ndb2:2200\n[db:vars]\nansible_user=ops\n");
     put("base/group_vars/web.yml", "ansible_port: 2022\n");
@@ -150,7 +150,7 @@ unclear ${command("ssh -W %h:%p %r@192.0.2.10")}
   });
 
   it.each(["---\n# nothing is set here\n", "---\n...\n", "~\n", "null\n", "[]\n", "", "# none\n", "{}\n"])(
-    "takes a file of variables that holds none for what it is: %j",
+    "accepts a variables file with no variables: %j",
     async (text) => {
       put("group_vars/db.yml", text);
       expect(logins(await read("hosts.ini", "[db]\ndb1 ansible_host=192.0.2.11\n"))).toEqual({
@@ -159,7 +159,7 @@ unclear ${command("ssh -W %h:%p %r@192.0.2.10")}
     },
   );
 
-  it("leaves out what is sealed by ansible-vault or a template, with file, line and what to do", async () => {
+  it("skips ansible-vault and templated values, reporting the file, line and remedy", async () => {
     const found = await read(
       "hosts.yml",
       `all:
@@ -186,7 +186,7 @@ unclear ${command("ssh -W %h:%p %r@192.0.2.10")}
     expect(said(found.notTaken)).toEqual([[11, "import/password"]]);
   });
 
-  it("leaves out a login it does not understand whole, and never weakens the check of host keys", async () => {
+  it("skips a login that it does not fully understand, and never weakens host key checking", async () => {
     const found = await read(
       "hosts",
       `a ansible_ssh_common_args='-o StrictHostKeyChecking=no -A'
@@ -219,7 +219,7 @@ j ansible_ssh_common_args='-J -oProxyCommand=x'
     ]);
   });
 
-  it("goes on after a line that cannot be read, and names it without its words", async () => {
+  it("continues after an unparsable line, and reports it without quoting its content", async () => {
     const found = await read("hosts", 'a\nb ansible_password="s3cret\n[web:nodes]\nx\n[late:vars]\nc=d\n');
     expect(logins(found)).toEqual({ a: { host: "a" } });
     expect(said(found.unreadable)).toEqual([
@@ -233,7 +233,7 @@ j ansible_ssh_common_args='-J -oProxyCommand=x'
     expect(JSON.stringify(found)).not.toContain("s3cret");
   });
 
-  it("takes no host whose variables stand in a file that cannot be read", async () => {
+  it("skips hosts whose variables are in an unreadable file", async () => {
     put("group_vars/db.yml", "ansible_port: [");
     put("host_vars/a/vault.yml", "$ANSIBLE_VAULT;1.1;AES256\n6162\n");
     const found = await read("hosts", "[db]\na\n");
@@ -242,7 +242,7 @@ j ansible_ssh_common_args='-J -oProxyCommand=x'
     expect(said(found.notTaken)).toEqual([[null, "import/file-sealed"]]);
   });
 
-  it("takes the hosts that such a file does not speak for", async () => {
+  it("imports the hosts that an unreadable variables file does not apply to", async () => {
     put("group_vars/web.yml", "ansible_port: [");
     put("host_vars/b.yml", "- none");
     const found = await read("hosts", "[db]\na\nb\n[web]\nc\n[east:children]\nweb\n[east]\nd\n");
@@ -252,7 +252,7 @@ j ansible_ssh_common_args='-J -oProxyCommand=x'
     ]);
   });
 
-  it("tells of a file of variables that is not there to be read, or no text, and takes no host", async () => {
+  it("reports a missing or binary variables file, and imports no host", async () => {
     mkdirSync(join(directory, "host_vars"));
     symlinkSync("/nowhere", join(directory, "host_vars", "a.yml"));
     put("group_vars/db.yml", Buffer.from([0x61, 0x3a, 0x20, 0xff, 0x0a]));
@@ -264,7 +264,7 @@ j ansible_ssh_common_args='-J -oProxyCommand=x'
     ]);
   });
 
-  it("refuses what is no file of hosts, each by its name", async () => {
+  it("rejects files that are not host lists, each with a specific error", async () => {
     const program = put("inventory.py", "#!/bin/sh\necho {}\n");
     chmodSync(program, 0o755);
     const own = { path: "/nowhere", read: () => Promise.resolve({ hosts: [], refused: [] }) };
@@ -280,7 +280,7 @@ j ansible_ssh_common_args='-J -oProxyCommand=x'
   });
 });
 
-describe("hosts of tables and of ssh_config", () => {
+describe("hosts from tables and ssh_config", () => {
   it.each([
     ["UTF-16, as Excel saves Unicode text", Buffer.from("\ufeffname\taddress\r\ndb1\t192.0.2.11\r\n", "utf16le")],
     ["line ends of several programs", "name,address\r\ndb1,192.0.2.11\n\r\n"],
@@ -291,7 +291,7 @@ describe("hosts of tables and of ssh_config", () => {
     expect([logins(found), found.unreadable]).toEqual([{ db1: { host: "192.0.2.11" } }, []]);
   });
 
-  it("reads CSV with commas, semicolons or tabs, quotes, a byte order mark and Windows line ends", async () => {
+  it("reads CSV with commas, semicolons or tabs, quotes, a byte order mark and Windows line endings", async () => {
     const expected = { "db 1": { host: "10.0.0.1", user: 'o"ps', port: 22 }, db2: { host: "db2" } };
     for (const separator of [",", ";", "\t"]) {
       const rows = [
@@ -309,7 +309,7 @@ describe("hosts of tables and of ssh_config", () => {
     }
   });
 
-  it("names the row of a table that is no host, and takes the others", async () => {
+  it("reports invalid table rows and imports the others", async () => {
     const text = 'name,port\na,22\nb,99999\nc\nd,22\nd,23\n-e,1\n,22\n"f"x,22\n';
     const found = await read("hosts.csv", text);
     expect(Object.keys(logins(found))).toEqual(["a"]);
@@ -325,7 +325,7 @@ describe("hosts of tables and of ssh_config", () => {
     expect(said((await read("two.csv", "host,ip,name\n")).unreadable)).toEqual([[1, "import/csv-column-twice"]]);
   });
 
-  it("takes the aliases of the ssh_config in use, which stays what says how to reach them", async () => {
+  it("imports only the aliases from the ssh_config in use, which continues to define their connection settings", async () => {
     expect(logins(await read("config", "Host one two\n"))).toEqual({ one: { host: "one" }, two: { host: "two" } });
   });
 });
@@ -367,7 +367,7 @@ describe("evenkeel import", () => {
     expect(lines).toEqual(["0 new, 0 changed, 0 gone, 2 as before, 0 not read."]);
   });
 
-  it("takes no host out because a part of the file could not be read", async () => {
+  it("does not remove a host because part of the file was unreadable", async () => {
     const path = put("hosts", "a\nb\nc\n");
     expect(await evenkeel("import", path, "--accept")).toBe(0);
     put("hosts", "a\nb ansible_user={{x}}\nd 'open\n");
@@ -379,7 +379,7 @@ describe("evenkeel import", () => {
     expect(await evenkeel("import", join(directory, "none"))).toBe(3);
   });
 
-  it("changes nothing while a recovery is under way, and says on which cluster", async () => {
+  it("changes nothing while a recovery is running, and names the cluster", async () => {
     const here = world([{ name: "a", undo: "by" }]);
     await here.run();
     const journal = openJournal(join(directory, "data", "journal.log"), systemClock);

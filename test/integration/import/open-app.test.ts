@@ -7,7 +7,7 @@ import { openCore, type OpenCore } from "../core/open-core";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
 
-describe.skipIf(cannotRun)("hosts imported beside an open app", () => {
+describe.skipIf(cannotRun)("importing hosts while the app is running", () => {
   let ssh: RealSsh;
   let core: OpenCore;
   beforeAll(async () => {
@@ -31,7 +31,7 @@ Host db1
     await ssh.close();
   });
 
-  it("reaches an open app, which reaches the nodes anew without a restart", async () => {
+  it("updates the running app, which reconnects to the nodes without a restart", async () => {
     const cluster: Cluster = {
       clusterId: "1",
       name: "orders",

@@ -14,8 +14,11 @@ import type { NodeAccess } from "../../../main/ssh/access";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { everyCertificate, passwordsOf } from "../../support/wire-parts";
 
-/** Services that misbehave on demand, which no real one does; each is a real socket, dialled as a node would dial it. */
-describe("HTTP and word calls to services that misbehave", () => {
+/**
+ * These fake services misbehave on demand, unlike real ones. Each listens on a real socket that is dialled as it would
+ * be from a node.
+ */
+describe("HTTP calls and four-letter commands to misbehaving services", () => {
   const servers: Server[] = [];
   /** Both ends of every connection. */
   const dialled: Socket[] = [];
@@ -57,7 +60,7 @@ describe("HTTP and word calls to services that misbehave", () => {
     servers.push(server);
     for (const event of ["connection", "secureConnection"])
       server.on(event, (socket: Socket) => {
-        // The service's end is cut when the client gives up; what is to be noticed is the client's end alone.
+        // The service's socket is reset when the client gives up. Only errors on the client's side matter here.
         socket.on("error", () => undefined);
         dialled.push(socket);
       });
@@ -83,7 +86,7 @@ describe("HTTP and word calls to services that misbehave", () => {
     return (error as { kind?: string }).kind ?? String(error);
   };
 
-  it("hands on an answer whatever its status is", async () => {
+  it("returns a response regardless of its status code", async () => {
     const port = await serve((asked, answer) => {
       answer.statusCode = asked.url === "/404" ? 404 : 503;
       answer.end("said");
@@ -92,7 +95,7 @@ describe("HTTP and word calls to services that misbehave", () => {
     expect(await get(port)).toBe("HTTP/1.1 503 Service Unavailable\n\nsaid");
   });
 
-  it("keeps a connection for reads and asks again on a new one when the service has closed it", async () => {
+  it("reuses a connection for reads, and retries on a new connection if the service closed it", async () => {
     let asked = 0;
     const port = await serve((_, answer) => {
       asked += 1;
@@ -104,7 +107,7 @@ describe("HTTP and word calls to services that misbehave", () => {
     expect(await get(port)).toContain("3");
   });
 
-  it("sends what changes something once, and does not know its outcome when the connection is cut", async () => {
+  it("sends a write once, and reports an unknown outcome if the connection drops", async () => {
     let asked = 0;
     const port = await serve((request) => {
       asked += 1;
@@ -114,7 +117,7 @@ describe("HTTP and word calls to services that misbehave", () => {
     expect(asked).toBe(1);
   });
 
-  it("asks a read that is cut twice at most", async () => {
+  it("tries a read at most twice if the connection drops", async () => {
     let asked = 0;
     const port = await serve((request) => {
       asked += 1;
@@ -124,35 +127,35 @@ describe("HTTP and word calls to services that misbehave", () => {
     expect(asked).toBe(2);
   });
 
-  it("calls a service silent that takes the request and never answers", async () => {
+  it("reports a service as unresponsive if it accepts the request and never responds", async () => {
     const port = await serve(() => undefined);
     expect(await kindOf(get(port))).toBe("unknown: silent");
   });
 
-  it("calls a service silent that begins an answer and does not end it", async () => {
+  it("reports a service as unresponsive if it never finishes its response", async () => {
     const port = await serve((_, answer) => void answer.write("half"));
     expect(await kindOf(get(port))).toBe("unknown: silent");
   });
 
-  it("knows that nothing was sent where nobody listens", async () => {
+  it("reports a request to a closed port as not sent", async () => {
     const port = await serve(() => undefined);
     await new Promise((done) => servers.splice(0)[0]?.close(done));
     expect(await kindOf(get(port))).toBe("dial-refused");
   });
 
-  it("takes no more than 16 MiB", async () => {
+  it("rejects a response larger than 16 MiB", async () => {
     const port = await serve((_, answer) => void answer.end(Buffer.alloc(17 << 20)));
     expect(
       await kindOf(wire.call(node, { kind: "http", login: loginAt(port), method: "GET", path: "/" }, 10_000)),
     ).toBe("unknown: too-large");
   });
 
-  it("does not take another protocol for HTTP", async () => {
+  it("does not mistake another protocol for HTTP", async () => {
     const port = await listen(createServer((socket) => void socket.end("SSH-2.0-OpenSSH_9.2\r\n")));
     expect(await kindOf(get(port))).toMatch(/connection-lost|garbled/);
   });
 
-  it("speaks TLS with a client certificate and says why without one", async () => {
+  it("connects over TLS with a client certificate, and explains the failure without one", async () => {
     const directory = mkdtempSync(join(tmpdir(), "evenkeel-tls-"));
     const at = (file: string): string => join(directory, file);
     const openssl = (words: string): void => void execFileSync("openssl", words.split(" "), { stdio: "ignore" });
@@ -183,7 +186,7 @@ describe("HTTP and word calls to services that misbehave", () => {
       wire.call(node, { kind: "http", login: loginAt(port, tls), method: "POST", path: "/", reads: true }, 2_000);
     expect(await ask(files)).toContain("in");
     wire.close();
-    // Without an authority the certificate itself is what it is known by.
+    // Without a CA file, the server is identified by its certificate alone.
     expect(await ask({ ...files, caFile: "" })).toContain("in");
     wire.close();
     expect(await kindOf(ask({ ...files, serverName: "another" }))).toBe("tls-refused");
@@ -194,21 +197,21 @@ describe("HTTP and word calls to services that misbehave", () => {
     rmSync(directory, { recursive: true });
   });
 
-  it("reads the answer to a word until the service closes", async () => {
+  it("reads the response to a four-letter command until the service closes the connection", async () => {
     const port = await listen(
       createServer((socket) => socket.once("data", (asked) => socket.end(`${String(asked)}!`))),
     );
     expect(await buildMessage(port)).toBe("ruok!");
   });
 
-  it("tells a service that says nothing from one that says something else and stays", async () => {
+  it("distinguishes an unresponsive service from one that sends other data and keeps the connection open", async () => {
     const port = await listen(createServer(() => undefined));
     expect(await kindOf(buildMessage(port))).toBe("silent");
     const other = await listen(createServer((socket) => void socket.write("SSH-2.0-OpenSSH_9.2\r\n")));
     expect(await kindOf(buildMessage(other))).toBe("garbled");
   });
 
-  it("notices an answer to a word that is cut, and one without end", async () => {
+  it("detects a truncated or endless response to a four-letter command", async () => {
     const cut = await listen(createServer((socket) => socket.once("data", () => socket.resetAndDestroy())));
     expect(await kindOf(buildMessage(cut))).toBe("connection-lost");
     const port = await listen(createServer((socket) => void socket.write(Buffer.alloc(17 << 20))));

@@ -28,7 +28,10 @@ describe.skipIf(cannotRun || !hasJava)("JMX of a real JVM, behind a real sshd (n
     rmSync(directory, { recursive: true });
   });
 
-  /** It runs keytool, which every Java has and which waits for its input, and calls itself by a name that leads nowhere. */
+  /**
+   * Starts a JVM and reads it over JMX. The JVM runs keytool, which ships with every Java and waits for input, and it
+   * advertises an unreachable host name.
+   */
   async function toldWith(...settings: readonly string[]): Promise<unknown> {
     const target = { kind: "tcp", host: "127.0.0.1", port: await findFreePort(["127.0.0.1"]) } as const;
     const jmx = [`host=${target.host}`, `port=${target.port}`, "ssl=false", "authenticate=false", ...settings];
@@ -45,14 +48,14 @@ describe.skipIf(cannotRun || !hasJava)("JMX of a real JVM, behind a real sshd (n
     };
     const read = async (): Promise<unknown> => {
       const told = await readJmxBeans(node, { kind: "jmx", service: "JMX", target, beans }, 30_000, 1 << 17);
-      // Its port is open a moment before its beans are.
+      // The JMX port opens shortly before the beans are registered.
       expect(told).not.toMatch(/NoSuchObjectException|NotBoundException/);
       return JSON.parse(told);
     };
     return vi.waitFor(read, { timeout: 90_000, interval: 200 });
   }
 
-  it("tells numbers and groups of them, of beans by name and by pattern", async () => {
+  it("reads numeric and composite attributes of beans, by name and by pattern", async () => {
     expect(await toldWith()).toMatchObject({
       beans: [
         { name: "java.lang:type=Memory", HeapMemoryUsage: { max: 64 << 20 } },
@@ -64,7 +67,7 @@ describe.skipIf(cannotRun || !hasJava)("JMX of a real JVM, behind a real sshd (n
     });
   });
 
-  it("tells that it wants a login, or TLS", async () => {
+  it("reports that the JVM requires a login or TLS", async () => {
     const file = join(directory, "passwords");
     writeFileSync(file, "monitorRole secret\n", { mode: 0o600 });
     expect(JSON.stringify(await toldWith("authenticate=true", `password.file=${file}`))).toMatch(

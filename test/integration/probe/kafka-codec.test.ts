@@ -20,29 +20,29 @@ const topicOf = (name: string, leaderId: number) => ({
 const told = (topics: Parameters<typeof encodeMetadataResponse>[1]): string =>
   decodeResponseToJson("Metadata", metadataVersion, encodeMetadataResponse(brokers, topics), layoutFields);
 
-describe("an answer of which only a part is wanted", () => {
-  it("is told as the same text whatever order a broker keeps its topics in", () => {
+describe("a partly decoded response", () => {
+  it("produces the same text regardless of the broker's topic order", () => {
     const [orders, payments] = [topicOf("orders", 1), topicOf("payments", 2)];
     const text = told([orders, payments]);
     expect(told([payments, orders])).toBe(text);
     expect(JSON.parse(text)).toEqual({ errorCode: 0, brokers, topics: [orders, payments] });
   });
 
-  it("is worked out anew where a single byte is another", () => {
+  it("is decoded again if a single byte differs", () => {
     const before = told([topicOf("orders", 1)]);
     expect(told([topicOf("orders", 2)])).toBe(
       before.replaceAll(/"leaderId":1|"isrNodes":\[1\]/g, (one) => one.replace("1", "2")),
     );
   });
 
-  it("holds what the whole answer holds", () => {
+  it("has the same values as the fully decoded response", () => {
     const frame = encodeMetadataResponse(brokers, [topicOf("orders", 1)]);
     const whole = decodeResponse("Metadata", metadataVersion, frame);
     expect(whole).toMatchObject(decodeResponse("Metadata", metadataVersion, frame, layoutFields));
     expect(whole["brokers"]).toMatchObject([{ port: 9092 }, { port: 9092 }]);
   });
 
-  it("is refused where it ends too early, or claims more than it has", () => {
+  it("is rejected if it is truncated or declares more data than it contains", () => {
     const frame = encodeMetadataResponse(brokers, [topicOf("orders", 1)]);
     for (const length of [1, 20, frame.length - 1])
       expect(() => decodeResponseToJson("Metadata", metadataVersion, frame.subarray(0, length), layoutFields)).toThrow();

@@ -9,7 +9,7 @@ import type { NodeAccess } from "../../../main/ssh/access";
 import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
 import { everyCertificate, passwordsOf } from "../../support/wire-parts";
 
-/** A message of PostgreSQL's server: its type, its length, its body. */
+/** Builds a PostgreSQL server message: type, length and body. */
 const message = (type: string, body: Buffer): Buffer => {
   const head = Buffer.alloc(5);
   head.write(type);
@@ -59,9 +59,9 @@ const jmx = (port: number): ForwardedCall => ({
   beans: {},
 });
 const welcome = "N\0\0\0\0\0\0";
-/** What a remote call of Java returns, from its bytes in hex. */
+/** Builds the return message of a Java RMI call from a hex-encoded value. */
 const returned = (value: string): Buffer => Buffer.from(`51aced0005770f01${"00".repeat(14)}${value}`, "hex");
-/** A frame that answers the question of that number; `length` is what it says of itself. */
+/** Builds a response frame for the request with this ID. `length` is the length declared in the header. */
 const frame = (id: number, opcode: number, body: Buffer, length = body.length): Buffer => {
   const head = Buffer.from([0x84, 0, 0, id, opcode, 0, 0, 0, 0]);
   head.writeInt32BE(length, 5);
@@ -70,7 +70,7 @@ const frame = (id: number, opcode: number, body: Buffer, length = body.length): 
 const ready = frame(1, 2, Buffer.alloc(0));
 const flood = Buffer.alloc(3 << 20, "A");
 
-/** What is asked, what a fake says to the first thing it hears and to all after it, and what becomes of the call. */
+/** Each case has the call, the fake service's first and later responses, and the expected outcome. */
 const odd: readonly (readonly [string, (port: number) => ForwardedCall, string | Buffer, string | Buffer, string])[] = [
   ["PostgreSQL that wants GSSAPI", postgres, wants(7), "", "login-unsupported"],
   ["PostgreSQL that wants SSPI", postgres, wants(9), "", "login-unsupported"],
@@ -132,7 +132,7 @@ const odd: readonly (readonly [string, (port: number) => ForwardedCall, string |
   ["a word with too long an answer", words, flood, "", "too-large"],
 ];
 
-describe.skipIf(cannotRun)("services that answer what no service of their kind says, behind a real sshd", () => {
+describe.skipIf(cannotRun)("services that send malformed responses, behind a real sshd", () => {
   const servers: Server[] = [];
   let ssh: RealSsh;
   let node: NodeAccess;
@@ -161,11 +161,11 @@ describe.skipIf(cannotRun)("services that answer what no service of their kind s
     return (server.address() as AddressInfo).port;
   }
 
-  it.each(odd)("%s harms that call alone", async (_what, call, first, later, outcome) => {
+  it.each(odd)("%s affects only that call", async (_what, call, first, later, outcome) => {
     const before = node.state();
-    // Another call on the same SSH connection, answered once the odd one is over.
+    // A second call shares the SSH connection and gets its response after the malformed call has finished.
     const asking: Socket[] = [];
-    // One that waits for long is asked on a second connection whether it wants TLS.
+    // If a service is slow to respond, the client opens a second connection to check whether it requires TLS.
     const patient = createServer((socket) => {
       socket.on("error", () => undefined);
       socket.once("data", () => void asking.push(socket));
@@ -185,7 +185,7 @@ describe.skipIf(cannotRun)("services that answer what no service of their kind s
     expect(node.state()).toEqual(before);
   });
 
-  it("leaves the other probes of the same server their answers, which share its connection", async () => {
+  it("does not affect the server's other probes that share the connection", async () => {
     const answers: Readonly<Record<string, string>> = {
       PING: "+PONG\r\n",
       INFO: "?\r\n",

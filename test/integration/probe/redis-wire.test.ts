@@ -101,7 +101,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     return wire.call(node, { kind: "redis", login, command }, deadlineMs);
   }
 
-  it("gives every kind of reply as JSON: text, numbers, nothing, lists within lists, errors", async () => {
+  it("returns every reply type as JSON: strings, numbers, null, nested arrays and errors", async () => {
     expect(await call(open.port, ["SET", "key", "Größe\r\n\u0000 *1"])).toBe('"OK"');
     expect(JSON.parse(await call(open.port, ["GET", "key"]))).toBe("Größe\r\n\u0000 *1");
     expect(await call(open.port, ["GET", "none"])).toBe("null");
@@ -112,7 +112,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     });
   });
 
-  it("answers twenty calls sent at once on one connection, each with its own reply", async () => {
+  it("matches each reply to its call when twenty calls share one connection", async () => {
     const numbers = Array.from({ length: 20 }, (_, at) => String(at));
     expect(await Promise.all(numbers.map((number) => call(open.port, ["ECHO", number])))).toEqual(
       numbers.map((number) => JSON.stringify(number)),
@@ -121,7 +121,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     expect((JSON.parse(clients) as string).trim().split("\n")).toHaveLength(1);
   });
 
-  it("hears of a server's death without asking it", async () => {
+  it("detects that a server died without sending a command", async () => {
     const doomed = await startRedis(join(directory, "doomed"), await findFreePort(["127.0.0.1"]));
     const hungUp: string[] = [];
     const own = createServiceClient(passwordsOf(), everyCertificate, (name) => hungUp.push(name));
@@ -143,7 +143,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     expect(info.replication).toMatchObject({ role: "master", replicas: [] });
   });
 
-  it("logs in where a password is wanted, and as an ACL user who may not do everything", async () => {
+  it("logs in with a password, and as a restricted ACL user", async () => {
     expect(await call(locked.port, ["PING"])).toBe('"PONG"');
     expect([accepted, refused]).toEqual([["default"], []]);
     passwords.set("reader", "readerpw");
@@ -151,24 +151,24 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     await expect(call(locked.port, ["DBSIZE"], "reader")).rejects.toMatchObject({ kind: "permission-denied" });
   });
 
-  it("logs an ACL user in also where the default user needs no password", async () => {
+  it("logs in as an ACL user even if the default user needs no password", async () => {
     open.cli("ACL", "SETUSER", "guest", "on", ">guestpw", "+ping", "+acl|whoami");
     passwords.set("guest", "guestpw");
     expect(await call(open.port, ["ACL", "WHOAMI"], "guest")).toBe('"guest"');
   });
 
-  it("asks for no password of a user whom a server that lets everybody in does not know", async () => {
+  it("does not prompt for a password if a server without authentication does not know the user", async () => {
     expect(await call(open.port, ["ACL", "WHOAMI"], "unheard-of")).toBe('"default"');
   });
 
-  it("says that a password is missing, and that one was refused, once and for all", async () => {
+  it("reports a missing password and a rejected password, and does not retry", async () => {
     await expect(call(locked.port, ["PING"], "nobody")).rejects.toMatchObject({ kind: "password-missing" });
     passwords.set("stranger", "wrong");
     await expect(call(locked.port, ["PING"], "stranger")).rejects.toMatchObject({ kind: "login-refused" });
     expect(refused).toEqual(["stranger"]);
   });
 
-  it("says that a server has no connection left", async () => {
+  it("reports that a server has reached its connection limit", async () => {
     const small = await startRedis(join(directory, "small"), await findFreePort(["127.0.0.1"]), ["--maxclients", "1"]);
     const holder = connect(small.port, "127.0.0.1");
     await new Promise((resolve) => holder.once("connect", resolve));
@@ -177,7 +177,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     await small.stop();
   });
 
-  it("calls a hung server silent for every call that waits, never lost, and works again once it goes on", async () => {
+  it("reports a hung server as unresponsive, not disconnected, for every pending call, and recovers when it resumes", async () => {
     await call(open.port, ["PING"]);
     process.kill(open.pid, "SIGSTOP");
     try {
@@ -194,7 +194,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     expect(await call(open.port, ["PING"])).toBe('"PONG"');
   });
 
-  it("knows nothing of a command whose connection is cut before the answer", async () => {
+  it("reports an unknown outcome if the connection drops before the reply", async () => {
     const { relay, port, cut } = await cutAfter(open.port);
     await call(port, ["PING"]);
     const sent = call(port, ["BLPOP", "nothing", "1"]).catch((problem: unknown) => problem);
@@ -206,9 +206,9 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     relay.close();
   });
 
-  it("knows nothing of a command whose answer is no RESP, nor of the one after it", async () => {
+  it("reports an unknown outcome for a command with a non-RESP reply, and for the command after it", async () => {
     const taken: string[] = [];
-    // A fake: no Redis answers so.
+    // A fake server is needed because Redis never replies like this.
     const server = createServer((socket) => {
       socket.on("error", () => undefined);
       socket.on("data", (asked) => {
@@ -225,14 +225,14 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     server.close();
   });
 
-  it("refuses what is not RESP", async () => {
+  it("rejects a service that does not speak RESP", async () => {
     const { server, port } = await babbler("SSH-2.0-OpenSSH_9.2\r\n");
     await expect(call(port, ["PING"])).rejects.toMatchObject({ kind: "garbled" });
     server.close();
   });
 });
 
-/** A relay to a port whose connections can be cut. A fake of a broken network between node and server. */
+/** Starts a relay whose connections can be dropped, to simulate a network failure between the node and the server. */
 async function cutAfter(to: number): Promise<{ relay: Server; port: number; cut: () => void }> {
   const sockets: Socket[] = [];
   const relay = createServer((socket) => {
@@ -245,7 +245,7 @@ async function cutAfter(to: number): Promise<{ relay: Server; port: number; cut:
   return { relay, port, cut: () => sockets.forEach((socket) => socket.destroy()) };
 }
 
-/** A service that is not Redis: a fake, because any will do. */
+/** Starts a fake service that is not Redis. Any other protocol would do. */
 async function babbler(says: string): Promise<{ server: Server; port: number }> {
   const server = createServer((socket) => {
     socket.on("error", () => undefined);

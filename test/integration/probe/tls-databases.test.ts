@@ -22,10 +22,10 @@ import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
 import { openWire } from "../../support/wire-parts";
 
 const cluster: Cluster = { clusterId: "1", name: "orders", engine: "etcd", nodes: [], members: [], addedAt: 0 };
-/** An account that owns nothing here: PostgreSQL refuses root. */
+/** PostgreSQL refuses to run as root, so the tests use an unprivileged account. */
 const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
-describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", () => {
+describe.skipIf(cannotRun)("databases that require TLS, behind a real sshd", () => {
   let ssh: RealSsh;
   let node: NodeAccess;
   let issue: ReturnType<typeof createCertificateAuthority>;
@@ -56,7 +56,7 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
   });
 
   const call = (asked: ForwardedCall): Promise<string> => wire.call(node, asked, 10_000);
-  /** The machine may run others' servers beside this one. */
+  /** Unrelated servers may also be running on this machine. */
   const look = async (engine: AnyEngine, name: string, user = ""): Promise<HostDiscoveryResult | undefined> =>
     engine.discovery?.look(node, {
       address: "127.0.0.1",
@@ -79,7 +79,7 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
     throw new Error("it does not come up");
   }
 
-  it("reads PostgreSQL whose pg_hba.conf has only hostssl, with a password that was asked for once", async () => {
+  it("reads a PostgreSQL server that allows only hostssl, and prompts for the password once", async () => {
     const binaries = findPostgresBinaries();
     if (binaries === null) throw new Error("PostgreSQL is missing");
     const data = join(ssh.directory, "pg", "data");
@@ -111,7 +111,8 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
     await until(() => call(version));
     expect(await call(version)).toBe('[{"ssl":"on"}]');
     expect(person.asked.length).toBe(1);
-    // Each session opens with a try without a password, whose end is noticed late: it takes none along that is kept.
+    // Each session first tries to connect without a password. That attempt's late close event must not close the
+    // session that is kept.
     for (let look = 0; look < 5; look += 1) {
       await pause(100);
       await call(version);
@@ -119,7 +120,7 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
     const own = "SELECT count(*) AS own FROM pg_stat_activity WHERE application_name = 'evenkeel'";
     expect(await call({ ...version, statement: own })).toBe('[{"own":"1"}]');
     await expect(call({ ...version, login })).rejects.toMatchObject({ kind: "takes-tls" });
-    // Its own discovery finds every server of the machine; this one among them.
+    // Discovery finds every server on the machine, including this one.
     const found = await postgresql.discovery?.look(node, {
       address: "127.0.0.1",
       addresses: [],
@@ -136,7 +137,7 @@ describe.skipIf(cannotRun)("databases that take TLS only, behind a real sshd", (
   });
 
   it.skipIf(checkLabRequirements() !== null && process.env.CI !== "true")(
-    "reads etcd that wants client certificates and, once its accounts are on, a user and a password",
+    "reads an etcd that requires client certificates, and also a user and password once authentication is enabled",
     async () => {
       const program = join(await ensureRootFileSystem(console.log), "usr", "bin", "etcd");
       const [port, peerPort] = [await findFreePort(["127.0.0.1"]), await findFreePort(["127.0.0.1"])];

@@ -25,7 +25,7 @@ import { openWire } from "../../support/wire-parts";
 
 const lacksRedis = getRedisServerPath() === null && process.env.CI !== "true";
 
-describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a real sshd", () => {
+describe.skipIf(cannotRun || lacksRedis)("servers that require TLS, behind a real sshd", () => {
   let ssh: RealSsh;
   let node: NodeAccess;
   let issue: (name: string, days?: number) => CertificateFiles;
@@ -84,7 +84,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
       .reduce((sum, [, count]) => sum + Number(count), 0);
   const first = (): RedisProcess => servers[0] as RedisProcess;
 
-  it("says that TLS is wanted, and then that a client certificate is", async () => {
+  it("reports that TLS is required, and then that a client certificate is required", async () => {
     await expect(wire.call(node, call(first(), null), 5_000)).rejects.toMatchObject({ kind: "takes-tls" });
     const bare = { serverName: "", caFile: "", certFile: "", keyFile: "" };
     await expect(wire.call(node, call(first(), bare), 5_000)).rejects.toMatchObject({
@@ -100,7 +100,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
     await expect(wire.call(node, call(first(), none), 5_000)).rejects.toMatchObject({ kind: "certificate-unreadable" });
   });
 
-  it("tells a missing client certificate from a handshake without a common cipher, also with TLS 1.2", async () => {
+  it("distinguishes a missing client certificate from a cipher mismatch, also with TLS 1.2", async () => {
     const port = await findFreePort(["127.0.0.1"]);
     const old = await startRedis(join(ssh.directory, "old"), port, ["--tls-protocols", "TLSv1.2"], files);
     try {
@@ -119,19 +119,19 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
     }
   });
 
-  it("notices that a word of four letters waits at a port that takes TLS only", async () => {
+  it("detects that a four-letter command was sent to a TLS-only port", async () => {
     const target = { kind: "tcp", host: "127.0.0.1", port: first().port } as const;
     const word = { kind: "words", service: "ZooKeeper", target, word: "srvr" } as const;
     await expect(wire.call(node, word, 5_000)).rejects.toMatchObject({ kind: "takes-tls" });
   });
 
-  it("tries a wrong password on one server alone, and asks once for all three", async () => {
+  it("tries a wrong password on only one server, and prompts once for all three", async () => {
     answer = secret("wrong");
     const before = failedLogins();
     const all = (): Promise<readonly PromiseSettledResult<string>[]> =>
       Promise.allSettled(servers.map((one) => wire.call(node, call(one), 10_000)));
     expect((await all()).map(({ status }) => status)).toEqual(["rejected", "rejected", "rejected"]);
-    // Two wrong ones stop it everywhere.
+    // After two wrong passwords, no server is tried again.
     expect([person.asked.length, failedLogins() - before]).toEqual([2, 2]);
     await all();
     expect([person.asked.length, failedLogins() - before]).toEqual([2, 2]);
@@ -141,12 +141,12 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
     expect([person.asked.length, failedLogins() - before]).toEqual([3, 2]);
   });
 
-  it("is found out by discovery, with the certificate that the server's own file names", async () => {
+  it("discovery detects TLS and uses the certificate named in the server's configuration", async () => {
     const ask: DiscoveryContext = {
       address: "127.0.0.1",
       addresses: [],
       given: { user: "", certFile: files.cert, keyFile: files.key },
-      // The machine may run others' servers beside these.
+      // Unrelated servers may also be running on this machine.
       processes: async () =>
         (await listProcesses(node, ["redis-server"])).filter(({ pid }) => servers.some((one) => one.pid === pid)),
       call: (asked) => wire.call(node, asked, 10_000),
@@ -177,7 +177,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
     );
   });
 
-  it("refuses another certificate than the known one until a person accepts it, also after a new start", async () => {
+  it("rejects a changed certificate until the operator accepts it, also after an app restart", async () => {
     const { port } = first();
     await first().stop();
     const renewed = issue("renewed", 20);
@@ -203,7 +203,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that take TLS only, behind a r
     expect(JSON.parse(await wire.call(node, { ...call(first()), command: ["PING"] }, 5_000))).toBe("PONG");
   });
 
-  it("names the date when a certificate ends, before it and after it", async () => {
+  it("reports a certificate's expiry date both before and after it expires", async () => {
     const { port } = first();
     const settings = { port, tls: true, certFile: files.cert, keyFile: files.key, nodeId: "a" };
     const dayMs = 86_400_000;

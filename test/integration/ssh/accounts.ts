@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
-/** A real account of this machine, made by a test that runs as root and taken away by it. */
+/** A real local account that a test running as root creates and removes. */
 export interface Account {
   readonly name: string;
   readonly home: string;
@@ -19,7 +19,7 @@ export async function makeAccount(shell: string, password: string | null = null)
   made += 1;
   const name = `evk-${process.pid}-${made}`;
   const home = `/home/${name}`;
-  // `*` is a password nobody has; `!` would be a locked account, which sshd refuses.
+  // `*` matches no password. `!` would lock the account, and sshd refuses locked accounts.
   await insist("useradd", ["-m", "-d", home, "-s", shell, "-p", "*", name]);
   if (password !== null) execFileSync("chpasswd", { input: `${name}:${password}\n` });
   return {
@@ -32,14 +32,16 @@ export async function makeAccount(shell: string, password: string | null = null)
       execFileSync("chown", ["-R", `${name}:`, home]);
     },
     remove: async () => {
-      // Its shells may still be ending; userdel refuses while one lives.
+      // The account's shells may still be exiting, and userdel refuses while any of them is running.
       await insist("userdel", ["-f", name]);
       rmSync(home, { recursive: true, force: true });
     },
   };
 }
 
-/** Other tests change the account files too, and only one may at a time. */
+/**
+ * Retries the command, because other tests also change the account files and only one process can lock them at a time.
+ */
 async function insist(program: string, args: readonly string[]): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {

@@ -13,7 +13,10 @@ import { connectTo, loginTo, refusalOf } from "./person";
 interface Profile {
   readonly title: string;
   readonly config: readonly string[];
-  /** What cannot be agreed on, and what the server alone offers; left out where it connects. */
+  /**
+   * The kind of algorithm that cannot be negotiated, and what only the server offers. Omitted if the connection
+   * succeeds.
+   */
   readonly refused?: { readonly what: string; readonly theirs: string };
   readonly hostKeyTypes?: SshdOptions["hostKeyTypes"];
 }
@@ -64,7 +67,7 @@ const profiles: readonly Profile[] = [
   },
 ];
 
-describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("algorithms, by real servers that know few", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("algorithm negotiation with real servers that support few algorithms", () => {
   let directory: string;
   beforeAll(() => {
     directory = mkdtempSync(join(tmpdir(), "evenkeel-algorithms-"));
@@ -97,7 +100,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("algorithms
       }
     });
 
-  it("names the jump host that has none in common, and the host whose login can be made by another client", async () => {
+  it("names the jump host with no common algorithm, and the host that another SSH client could reach", async () => {
     const sshd = await startSshd({
       directory: join(directory, "old-bastion"),
       address: "127.0.0.1",
@@ -120,14 +123,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("algorithms
     }
   });
 
-  it("is offered only what the runtime's crypto library can do", () => {
+  it("offers only algorithms that the runtime's crypto library supports", () => {
     const none = { ciphers: new Set<string>(), curves: new Set<string>(), x25519: false, group14: false };
     expect(listAllowedAlgorithms(none)).toMatchObject({ kex: [], cipher: [] });
     const boring = { ...readCryptoCapabilities(), ciphers: new Set(["aes-128-gcm", "aes-128-ctr"]) };
     expect(listAllowedAlgorithms(boring).cipher).toEqual(["aes128-gcm@openssh.com", "aes128-ctr"]);
   });
 
-  it("refuses what is open to cut-off first packets: ChaCha20 and encrypt-then-MAC without strict key exchange", () => {
+  it("refuses algorithms vulnerable to prefix truncation: ChaCha20 and encrypt-then-MAC without strict key exchange", () => {
     const chacha = "chacha20-poly1305@openssh.com";
     const etm = "hmac-sha2-256-etm@openssh.com";
     expect(findTerrapinWeakness({ cipher: chacha, mac: "", isStrict: false })).toBe(chacha);

@@ -7,7 +7,7 @@ import { cannotRun, kindOf, realSsh, type RealSsh } from "./real-node";
 const limits = { deadlineMs: 40_000, maxBytes: 10_000 };
 const storm = Number(process.env.EVENKEEL_STORM ?? 200);
 
-describe.skipIf(cannotRun)("what a node is asked for", () => {
+describe.skipIf(cannotRun)("session and login limits", () => {
   let ssh: RealSsh;
   beforeAll(() => {
     ssh = realSsh();
@@ -28,11 +28,11 @@ describe.skipIf(cannotRun)("what a node is asked for", () => {
 
   it("works at MaxSessions 1", async () => void (await askMuchOf(1)));
   it("works at MaxSessions 2", async () => void (await askMuchOf(2)));
-  it("works at MaxSessions 10, and is refused no session there", async () => {
+  it("works at MaxSessions 10 without any refused session", async () => {
     expect(await askMuchOf(10)).not.toMatch(/no more sessions/);
   });
 
-  it("streams are not charged to the sessions", async () => {
+  it("streams do not count against the session limit", async () => {
     const sshd = await ssh.sshd(["MaxSessions 1"]);
     const node = ssh.node(ssh.login(sshd.port));
     const streams = await Promise.all(
@@ -42,7 +42,7 @@ describe.skipIf(cannotRun)("what a node is asked for", () => {
     for (const stream of streams) stream.destroy();
   });
 
-  it("200 logins at once at one default sshd lose none", async () => {
+  it("200 concurrent logins to a default sshd all succeed", async () => {
     const sshd = await ssh.sshd(["MaxStartups 10:30:100", "LogLevel VERBOSE"]);
     const names = Array.from({ length: storm }, (_, index) => `node-${index}`);
     const { access } = ssh.access(ssh.login(sshd.port, { strictHostKeyChecking: "accept-new" }), undefined, names);
@@ -56,7 +56,7 @@ describe.skipIf(cannotRun)("what a node is asked for", () => {
     await access.close();
   }, 180_000);
 
-  it("200 logins at once through one default bastion lose none", async () => {
+  it("200 concurrent logins through a default bastion all succeed", async () => {
     const sshd = await ssh.sshd(["MaxStartups 10:30:100"]);
     const bastion = await ssh.sshd(["MaxStartups 10:30:100"]);
     const names = Array.from({ length: storm }, (_, index) => `node-${index}`);
@@ -73,7 +73,7 @@ describe.skipIf(cannotRun)("what a node is asked for", () => {
     await access.close();
   }, 180_000);
 
-  it("a server that takes two logins at once from one address gets two at once", async () => {
+  it("adapts to a server that allows two concurrent logins per address", async () => {
     const sshd = await ssh.sshd(["PerSourceMaxStartups 2"]);
     const names = Array.from({ length: 30 }, (_, index) => `node-${index}`);
     const { access } = ssh.access(ssh.login(sshd.port), undefined, names);
@@ -83,7 +83,7 @@ describe.skipIf(cannotRun)("what a node is asked for", () => {
     await access.close();
   }, 120_000);
 
-  it("a room lets no more in than it has places, in their order, and forgets who stopped waiting", async () => {
+  it("the channel limiter admits waiters in order up to its limit, and drops cancelled waiters", async () => {
     const room = createChannelLimiter(2);
     const never = new AbortController().signal;
     const [one, two] = [await room.enter(never), await room.enter(never)];
@@ -107,7 +107,7 @@ describe.skipIf(cannotRun)("what a node is asked for", () => {
     expect(room.taken).toBe(0);
   });
 
-  it("a gate holds back all but its places, and fewer once it was narrowed", async () => {
+  it("the login limiter enforces its limit, also after the limit is lowered", async () => {
     const gate = createLoginLimiter(4);
     let inside = 0;
     let most = 0;
@@ -128,7 +128,7 @@ describe.skipIf(cannotRun)("what a node is asked for", () => {
 });
 
 /**
- * What sshd says of a login beyond its limits:
+ * Counts the logins that sshd dropped for exceeding its limits. sshd logs:
  * ```
  * drop connection #10 from [127.0.0.1]:40852 on [127.0.0.1]:40001 past MaxStartups
  * beginning MaxStartups throttling

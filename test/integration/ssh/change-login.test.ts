@@ -11,7 +11,7 @@ import { world } from "../../unit/recovery/world";
 import { cannotRun, realSsh, type RealSsh } from "./real-node";
 import { openCore, type OpenCore } from "../core/open-core";
 
-describe.skipIf(cannotRun)("the login of a kept host", () => {
+describe.skipIf(cannotRun)("the login of a saved host", () => {
   let ssh: RealSsh;
   let core: OpenCore;
   let rightPort: number;
@@ -65,7 +65,7 @@ Host db1 db2
     return [await runCommand(words, { version: "0", standardDirectory: data, out: tell, err: tell }), lines];
   };
 
-  it("is changed for one host or all, in every cluster that has it, and the host is reached anew by it", async () => {
+  it("can be changed for one host or all hosts, applies to every cluster, and is used to reconnect", async () => {
     expect((await seen("1", "db1"))?.reachability.state).toBe("unreachable");
     const change = { port: rightPort, transport: "system" } as const;
     await core.ask("logins:change", { clusterId: "1", nodes: ["db1"], change });
@@ -89,7 +89,7 @@ Host db1 db2
     expect((await seen("1", "db1"))?.reachability.state).toBe("unreachable");
   });
 
-  it("is changed from the command line beside an open app, which follows without a restart", async () => {
+  it("can be changed from the command line, and a running app picks it up without a restart", async () => {
     const port = String(rightPort);
     const set = await evenkeel(core.directory, "login", "orders-1", "db2", "--port", port, "--transport", "builtin");
     expect(set).toEqual([0, ["db1\tdb1\t-\t-\tauto", `db2\tdb2\t-\t${port}\tbuiltin`]]);
@@ -109,7 +109,7 @@ Host db1 db2
     ]);
   });
 
-  it("stays as it is where another cluster is looked for on a kept host, which is not reached in a second way", async () => {
+  it("is unchanged, and is still used, when another cluster is discovered on that host", async () => {
     const login = { host: "db1", user: "somebody-else" };
     await expect(core.ask("discovery:start", { discoveryId: "other", login })).rejects.toThrow("request/login-kept");
     const before = kept()[0]?.[0];
@@ -119,7 +119,7 @@ Host db1 db2
     await core.ask("cluster:forget", { clusterId });
   });
 
-  it("stays as it is for a host, a port or a client there is not", async () => {
+  it("is unchanged if the host, port or SSH client is invalid", async () => {
     const before = kept();
     expect((await evenkeel(core.directory, "login", "orders-1", "db9", "--port", "22"))[1]).toEqual([
       "EVENKEEL UNKNOWN - The inventory has no host db9.",
@@ -131,7 +131,7 @@ Host db1 db2
     expect(kept()).toEqual(before);
   });
 
-  it("stays as it is while a recovery is under way, and it is said on which cluster", async () => {
+  it("cannot be changed during a recovery, and the refusal names the cluster", async () => {
     const here = world([{ name: "a", undo: "by" }]);
     await here.run();
     const data = join(ssh.directory, "data");

@@ -15,7 +15,7 @@ const hasSudo = existsSync("/usr/bin/sudo") && canMakeAccounts;
 const password = "correct horse";
 const limits = { deadlineMs: 30_000, maxBytes: 64 << 10 };
 
-describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("checks of a stop and a start", () => {
+describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("preflight checks for stopping and starting a service", () => {
   let ssh: RealSsh;
   let sshd: SshdProcess;
   let account: Account;
@@ -69,7 +69,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("checks of
     ...rest,
   });
 
-  it("refuse a stop whose start sudo would deny, even if sudo answers only after a password", async () => {
+  it("refuse a stop if sudo would deny the matching start, even if sudo first requires a password", async () => {
     allow("ALL=(root) /usr/bin/true stop");
     const { node, asked } = connect();
     expect(await verifyEffects(node, [createStopEffect(commands, "app", 0)])).toMatchObject([
@@ -80,7 +80,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("checks of
     expect(asked).toEqual(["sudo-password"]);
   });
 
-  it("print both lines for a login without any sudo rule", async () => {
+  it("print both sudoers lines for a login without any sudo rule", async () => {
     const [objection] = await verifyEffects(connect().node, [createStopEffect(commands, "app", 0)]);
     expect(String(objection.facts.sudoers).match(/true \w+$/gm)).toEqual(["true stop", "true start"]);
   });
@@ -91,7 +91,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("checks of
     ["control/start-needs.directory", ["sleep"], { workingDirectory: "/root/closed" }],
     ["control/start-needs.unwritable", ["sleep"], { outputFile: "/etc/passwd" }],
     ["control/variables-withheld", ["sleep"], { withheld: ["KAFKA_OPTS"], required: ["KAFKA_OPTS"] }],
-  ])("find what a start lacks: %s", async (code, argv, rest) => {
+  ])("detect a missing prerequisite of the start: %s", async (code, argv, rest) => {
     const effect = createStartEffect(describeServer(argv, rest), account.name);
     expect(await verifyEffects(connect().node, [effect])).toMatchObject([{ code }]);
   });

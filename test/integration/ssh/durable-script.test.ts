@@ -7,16 +7,16 @@ import { durableScriptSha256 } from "../../../main/ssh/shell/durable-run";
 import { durableScript } from "../../../main/ssh/shell/durable-script";
 import { quoteShellArgs } from "../../../main/ssh/quote";
 
-/** What may be /bin/sh on a node. */
+/** The shells that may be /bin/sh on a node. */
 const shells = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"], ["/bin/mksh"]] as const;
 const isRoot = process.getuid?.() === 0;
 
-/** The script run by a shell of this machine, as the launcher does on a node, but with a base of the test's own. */
+/** Runs the script in a local shell, as the launcher does on a node, but with a temporary base directory. */
 describe("the script that runs a command once", () => {
   let directory: string;
   beforeAll(() => (directory = mkdtempSync(join(tmpdir(), "evenkeel-durable-"))));
   afterAll(() => {
-    // A keeper that was killed leaves its reader waiting for a command that never comes.
+    // If the supervising process is killed, its reader is left waiting for a command that never starts.
     for (const pid of readdirSync("/proc").filter((name) => /^\d+$/.test(name)))
       if (commandLineOf(pid).includes(directory)) process.kill(Number(pid), "SIGKILL");
     rmSync(directory, { recursive: true, force: true });
@@ -43,7 +43,7 @@ describe("the script that runs a command once", () => {
   const countIn = (path: string): number => (existsSync(path) ? readFileSync(path, "utf8").split("\n").length - 1 : 0);
 
   for (const shell of shells)
-    it.skipIf(!existsSync(shell[0]))(`tells the same under ${shell.join(" ")}`, () => {
+    it.skipIf(!existsSync(shell[0]))(`behaves the same under ${shell.join(" ")}`, () => {
       const base = newBase();
       const marks = join(base, "marks");
       effect = `echo ran >> ${marks}; echo out; exit 3`;
@@ -57,7 +57,7 @@ describe("the script that runs a command once", () => {
       expect(countIn(marks)).toBe(1);
     });
 
-  it("whoever kills it before whichever line, the command runs once at most and no end is made up", () => {
+  it("runs the command at most once and reports no false outcome, at whichever line the script is killed", () => {
     const lines = durableScript.split("\n");
     const bodies = ["ek_claim() {", "ek_keep() {", "ek_effect() {"];
     let cut = 0;
@@ -66,7 +66,7 @@ describe("the script that runs a command once", () => {
       const owner = lines.slice(0, at).findLast((line) => /^ek_\w+\(\) \{$/.test(line)) ?? "";
       if (!bodies.includes(owner) || lines[at] === "}" || isBeside(lines, at)) continue;
       const killed = [...lines.slice(0, at), "kill -9 $$", ...lines.slice(at)].join("\n");
-      // Between two words of one statement nothing can be put; such a line is not a place.
+      // A kill cannot be inserted in the middle of a statement, so such lines are skipped.
       if (spawnSync("/bin/sh", ["-n"], { input: killed }).status !== 0) continue;
       const base = newBase();
       const marks = join(base, "marks");
@@ -83,7 +83,7 @@ describe("the script that runs a command once", () => {
         expect([at, state, before]).toEqual([at, expect.stringMatching(/^done (3|137) -/), expect.any(Number)]);
       if (state.startsWith("done 3")) expect([at, before]).toEqual([at, 1]);
       if (/^(none|refused)/.test(state)) expect([at, state, before]).toEqual([at, state, 0]);
-      // A second desktop, with the script whole: what was claimed is never begun again.
+      // Simulates a second Evenkeel instance with the unmodified script. A claimed command must never start again.
       if (state !== "none") claim(base, "a");
       expect([at, countIn(marks) <= 1]).toEqual([at, true]);
       if (state !== "none") expect([at, countIn(marks)]).toEqual([at, before]);
@@ -95,7 +95,7 @@ describe("the script that runs a command once", () => {
   }, 240_000);
 
   it.skipIf(!isRoot)(
-    "runs nothing where the disk is full, at whichever byte it fills",
+    "runs nothing if the disk fills up at any point",
     () => {
       const mount = join(directory, "full");
       mkdirSync(mount);
@@ -107,7 +107,7 @@ describe("the script that runs a command once", () => {
         for (let left = 0; left <= 40; left += 1) {
           rmSync(marks, { force: true });
           for (const name of readdirSync(mount)) rmSync(join(mount, name), { recursive: true, force: true });
-          // Fill all pages but `left`: every file takes one, so each count of pages ends at another write.
+          // Fills all but `left` pages. Each file needs one page, so each value makes a different write fail.
           writeFileSync(join(mount, "fill"), Buffer.alloc(4096 * Math.max(0, 50 - left)));
           const said = claim(mount, "a").split("\n")[0] ?? "";
           if (said.startsWith("refused")) {
@@ -126,7 +126,7 @@ describe("the script that runs a command once", () => {
     120_000,
   );
 
-  it.skipIf(!isRoot)("runs nothing where its records cannot be written", () => {
+  it.skipIf(!isRoot)("runs nothing if its records cannot be written", () => {
     const mount = join(directory, "read-only");
     mkdirSync(mount);
     const marks = join(directory, "read-only-marks");
@@ -162,14 +162,17 @@ describe("the script that runs a command once", () => {
     await Promise.resolve();
   });
 
-  it("is the text whose checksum the documentation prints, and small enough to read", () => {
+  it("matches the checksum in the documentation, and is short enough to review", () => {
     const page = readFileSync(join(import.meta.dirname, "../../../docs/ssh.md"), "utf8");
     expect(page).toContain(durableScriptSha256);
     expect(Buffer.byteLength(durableScript)).toBeLessThanOrEqual(8 << 10);
   });
 });
 
-/** In a block of ek_keep that runs beside it: `$$` is the keeper's there, and may be another's by the time it is killed. */
+/**
+ * Returns true if the line is in a background block of ek_keep. There `$$` is the supervising process's PID, which may
+ * have been reused by the time of the kill.
+ */
 function isBeside(lines: readonly string[], at: number): boolean {
   const opened = lines.slice(0, at).lastIndexOf("  {");
   return opened >= 0 && lines.findIndex((line, index) => index > opened && /^ {2}\} .*&$/.test(line)) >= at;
@@ -179,7 +182,7 @@ function commandLineOf(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8");
   } catch {
-    // It ended meanwhile.
+    // The process has already exited.
     return "";
   }
 }

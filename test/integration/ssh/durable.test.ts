@@ -16,7 +16,7 @@ const limits = { deadlineMs: 20_000, maxBytes: 64 << 10 };
 const cuts = Number(process.env.EVENKEEL_LINK_CUTS ?? 40);
 const base = process.getuid?.() === 0 ? "/var/lib/evenkeel" : join(process.env.HOME ?? "/", ".local/state/evenkeel");
 
-/** How far a command had come on its node when the link was cut, as its record there showed. */
+/** The stages that a command can have reached when the connection drops, according to its record on the node. */
 const moments = [
   "before the claim",
   "after the claim, before the start",
@@ -56,7 +56,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     ids.push(id);
     return id;
   };
-  /** Leaves one line behind each time it runs. */
+  /** Builds a command that appends one line to a file each time it runs. */
   const leave = (name: string, then = ":"): Command => ({
     argv: ["/bin/sh", "-c", `echo ran >> "$1"; ${then}`, "sh", join(ssh.directory, name)],
   });
@@ -79,7 +79,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     for (const id of ids) rmSync(join(base, id), { recursive: true, force: true });
   });
 
-  it("runs once for an id, whoever asks and however often, and what it said is kept on the node", async () => {
+  it("runs once per ID, however often it is requested, and its output is saved on the node", async () => {
     const node = ssh.node(ssh.login(sshd.port));
     const id = newId();
     const command = leave("once", "echo out; echo err >&2; exit 7");
@@ -99,7 +99,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     expect(readFileSync(join(base, id, "spec"), "utf8")).toContain(durableScriptSha256);
   });
 
-  it("is given its input, and hostile words byte for byte", async () => {
+  it("receives its input and hostile arguments byte for byte", async () => {
     const node = ssh.node(ssh.login(sshd.port));
     const words = ["it's", "$HOME\n!", "\\", "", "\u{1F600}"] as const;
     const said = await node.runDurably(
@@ -110,7 +110,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     expect(said).toMatchObject({ output: `in\nput${words.map((word) => `<${word}>`).join("")}` });
   });
 
-  it("has one winner when two desktops send the same id at once", async () => {
+  it("runs once when two Evenkeel instances send the same ID at the same time", async () => {
     const nodes = await Promise.all([0, 1].map(() => Promise.resolve(ssh.node(ssh.login(sshd.port)))));
     await Promise.all(nodes.map((node) => node.ready()));
     for (let round = 0; round < 10; round += 1) {
@@ -121,7 +121,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     }
   });
 
-  it("is refused while another change runs on the node, and says which", async () => {
+  it("is refused while another change runs on the node, and the refusal names that change", async () => {
     const nodes = [ssh.node(ssh.login(sshd.port)), ssh.node(ssh.login(sshd.port))] as const;
     const [holding, late] = [newId(), newId()];
     const running = nodes[0].runDurably(holding, leave("holding", "sleep 3"), limits);
@@ -133,7 +133,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     expect(effects("late")).toBe(0);
   });
 
-  it("goes on without its link, and tells its ending to whoever reattaches", async () => {
+  it("keeps running after the connection drops, and reports its outcome on reattach", async () => {
     const { access } = ssh.access(ssh.login(sshd.port));
     const id = newId();
     const go = join(ssh.directory, "cut-may-end");
@@ -156,7 +156,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     expect(effects("cut")).toBe(1);
   });
 
-  it("hurries one login after its link is lost, and then waits as any link does for a node that stays away", async () => {
+  it("reconnects once immediately after the connection drops, then uses the normal backoff", async () => {
     const relay = await startRelay(sshd.port);
     const { access } = ssh.access(ssh.login(relay.port));
     await access.node("node").ready();
@@ -174,7 +174,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
   });
 
   it(
-    "has exactly one effect and a recovered ending wherever the link is cut",
+    "takes effect exactly once and its outcome is recovered, whenever the connection drops",
     async () => {
       const table = new Map(moments.map((moment) => [moment, { cuts: 0, recovered: 0, neverBegun: 0, other: 0 }]));
       const least = (): Moment =>
@@ -195,7 +195,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
           () => (state.isRead = true),
         );
         const now = (): Moment => (state.isRead ? "after it was read" : momentOf(join(base, id)));
-        // Half of them at any time at all, half at the moment that was met least.
+        // Half of the disconnects happen at a random time, and half target the stage that has been hit least often.
         if (at % 4 < 2) await pause(Math.random() * wholeMs);
         else for (const aim = least(); moments.indexOf(now()) < moments.indexOf(aim);) await turn();
         const moment = now();
@@ -203,7 +203,8 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
         relay.heal();
         const performed = await working;
         const ran = effects(`cut-${at}`);
-        // Refused before the link was cut, because the one before or another test was not quite done: no cut at all.
+        // The command was refused before the disconnect because an earlier command or another test was still finishing,
+        // so this round does not count.
         if (moment === "after it was read" && performed.kind === "not-sent" && ran === 0) {
           busy += 1;
           expect(busy).toBeLessThan(cuts);
@@ -222,7 +223,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
       relay.close();
       console.log(`${tableText(table)}\nrefused before it could be cut: ${busy}`);
       expect([...table.values()].reduce((sum, { other }) => sum + other, 0)).toBe(0);
-      // Nothing that had started is told as never begun.
+      // A command that has started must never be reported as not started.
       for (const moment of ["while it runs", "after its end, before it was read", "after it was read"] as const)
         expect([moment, rowOf(moment).neverBegun]).toEqual([moment, 0]);
       expect(moments.slice(0, -1).filter((moment) => rowOf(moment).cuts === 0)).toEqual([]);
@@ -230,7 +231,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     60_000 + cuts * 5_000,
   );
 
-  it("cannot begin any more once it was withdrawn, and is told apart from one that ran", async () => {
+  it("cannot start after it is withdrawn, and is distinguished from a command that ran", async () => {
     const node = ssh.node(ssh.login(sshd.port));
     const id = newId();
     expect(await node.reattach(id)).toEqual({ kind: "none" });
@@ -242,9 +243,9 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     expect(await node.withdraw(ran)).toMatchObject({ kind: "done" });
   });
 
-  it("is ended by the node itself at its deadline, with all it started", async () => {
+  it("is killed by the node at its deadline, together with its child processes", async () => {
     const node = ssh.node(ssh.login(sshd.port));
-    // The second is the command's; a login on a busy machine may take one by itself.
+    // Connects first, because a login on a busy machine could use up the command's one-second deadline.
     await node.ready();
     const stubborn = `(trap '' TERM; echo $$ > "$1.pid"; while :; do sleep 1; done) & trap '' TERM; wait`;
     const state = await node.runDurably(newId(), leave("late-one", stubborn), { ...limits, deadlineMs: 1_000 });
@@ -252,7 +253,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     expect(processesWith(join(ssh.directory, "late-one"))).toBe("");
   });
 
-  it("is called cancelled only when nothing of it is left", async () => {
+  it("is reported as cancelled only after all its processes have exited", async () => {
     const { access } = ssh.access(ssh.login(sshd.port));
     const [one, other] = [access.node("node"), ssh.node(ssh.login(sshd.port))];
     const id = newId();
@@ -263,25 +264,25 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     expect(processesWith(join(ssh.directory, "cancel"))).toBe("");
   });
 
-  it("does not wait for a daemon it leaves behind, nor keep the node's lock for it", async () => {
+  it("neither waits for a daemon that it started nor holds the node's lock for that daemon", async () => {
     const node = ssh.node(ssh.login(sshd.port));
     const state = await node.runDurably(newId(), leave("daemon", "setsid sleep 4 & echo up"), limits);
     expect(state).toMatchObject({ kind: "done", ending: { code: 0 }, output: "up\n", droppedBytes: null });
     expect(await node.runDurably(newId(), leave("after"), limits)).toMatchObject({ kind: "done" });
   });
 
-  it("keeps what it said up to a cap, counts the rest and lets it end", async () => {
+  it("saves its output up to a limit, counts the remaining bytes and runs to completion", async () => {
     const node = ssh.node(ssh.login(sshd.port));
     const flood: Command = { argv: ["head", "-c", "1000000000", "/dev/zero"] };
     const state = await node.runDurably(newId(), flood, { deadlineMs: 60_000, maxBytes: 1_000 });
     expect(state).toMatchObject({ kind: "done", ending: { code: 0 }, droppedBytes: 999_999_000 });
   });
 
-  it("is told as dead, and never as ended, after a restart of the node", async () => {
+  it("is reported as dead, never as finished, after the node reboots", async () => {
     const node = ssh.node(ssh.login(sshd.port));
     const id = newId();
     await node.runDurably(id, leave("reboot"), limits);
-    // A fake: no restart can be had here, so the record is made what a restart in the middle of the command leaves behind.
+    // The test cannot reboot the machine, so it edits the record to look as it would after a reboot during the command.
     rmSync(join(base, id, "rc"));
     writeFileSync(join(base, id, "started"), "1 1 00000000-0000-0000-0000-000000000000\n");
     expect(await node.reattach(id)).toMatchObject({ kind: "dead", isRebooted: true });
@@ -292,7 +293,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
   });
 });
 
-/** Processes whose command line holds a text, this one's own search left out. */
+/** Lists the processes whose command line contains the text, excluding the search itself. */
 function processesWith(text: string): string {
   const lines = execFileSync("ps", ["-eo", "pid,args"], { encoding: "utf8" }).split("\n");
   return lines.filter((line) => line.includes(text) && !line.includes("ps -eo")).join("\n");

@@ -7,20 +7,23 @@ import { cannotRun, kindOf, realSsh, type RealSsh } from "./real-node";
 import { startRelay, type Fault } from "./relay";
 
 const limits = { deadlineMs: 60_000, maxBytes: 100_000 };
-/** What is promised for a link that fails in any way. */
+/** Every request must complete or fail within this time, however the connection fails. */
 const settledWithinMs = 25_000;
-/** Bytes from the server, counted from the first: its greeting, its algorithms, its keys, the login, the shell. */
+/**
+ * Offsets in the server's byte stream that fall in its banner, algorithm list, key exchange, login and shell startup.
+ */
 const points = [0, 10, 300, 1_300, 1_900, 2_600] as const;
 const faults: readonly Fault[] = ["freeze", "one-way", "cut", "reset", "dribble"];
 
-describe.skipIf(cannotRun)("a link that fails", () => {
+describe.skipIf(cannotRun)("a failing connection", () => {
   let ssh: RealSsh;
   let sshd: SshdProcess;
   let bastion: SshdProcess;
 
   beforeAll(async () => {
     ssh = realSsh();
-    // Logins that a fault leaves half done count against MaxStartups for two minutes; here they are the subject, not the limit.
+    // Logins that a fault interrupts count against MaxStartups for two minutes. The limit is raised because it is not
+    // under test here.
     sshd = await ssh.sshd(["MaxStartups 500"]);
     bastion = await ssh.sshd(["MaxStartups 500"]);
     await ssh.node(ssh.login(sshd.port)).ready();
@@ -34,7 +37,7 @@ describe.skipIf(cannotRun)("a link that fails", () => {
     return ssh.access(ssh.login(port, { ...known, jumps })).access;
   }
 
-  /** Everything a link can be asked at once; how each was settled. */
+  /** Makes every kind of request at once and returns the outcome of each. */
   const askAll = (node: NodeAccess): Promise<readonly string[]> =>
     Promise.all([
       kindOf(node.read("echo x", limits)),
@@ -58,13 +61,13 @@ describe.skipIf(cannotRun)("a link that fails", () => {
     return { result, tookMs: performance.now() - startedAt };
   }
 
-  it("settles within 25 seconds wherever the login stands, direct and behind a jump host", async () => {
+  it("fails within 25 seconds at any stage of the login, directly and behind a jump host", async () => {
     const cells = faults.flatMap((fault) =>
       points.flatMap((after) => [false, true].map((behindJump) => ({ fault, after, behindJump }))),
     );
     const outcomes = await Promise.all(
       cells.map(async (cell, index) => {
-        // A few at a time begin; all of them wait at once.
+        // The cases start a few at a time and then all wait concurrently.
         await pause(index * 60);
         const relay = await startRelay(sshd.port, cell);
         const access = accessTo(relay.port, cell.behindJump);
@@ -83,7 +86,7 @@ describe.skipIf(cannotRun)("a link that fails", () => {
     expect(outcomes.filter(({ result }) => /Error|undefined/.test(result))).toEqual([]);
   }, 120_000);
 
-  it("settles all that is asked of it within 25 seconds once it is up, direct and behind a jump host", async () => {
+  it("completes or fails every request within 25 seconds once established, directly and behind a jump host", async () => {
     const cells = faults.flatMap((fault) => [false, true].map((behindJump) => ({ fault, behindJump })));
     const outcomes = await Promise.all(
       cells.map(async (cell) => {
@@ -113,7 +116,7 @@ describe.skipIf(cannotRun)("a link that fails", () => {
     expect(outcomes.map(({ state }) => state).filter((state) => state !== "broken")).toEqual([]);
   }, 120_000);
 
-  it("is slow without being broken: late answers are answers", async () => {
+  it("is not treated as broken if it is only slow", async () => {
     const relay = await startRelay(sshd.port);
     const node = accessTo(relay.port, false).node("node");
     await node.ready();
@@ -123,7 +126,7 @@ describe.skipIf(cannotRun)("a link that fails", () => {
     relay.close();
   });
 
-  it("leaves no socket, timer or process behind, however often it is cut", async () => {
+  it("leaks no socket, timer or process, however often it drops", async () => {
     const relay = await startRelay(sshd.port);
     const access = accessTo(relay.port, true);
     const node = access.node("node");
@@ -138,7 +141,7 @@ describe.skipIf(cannotRun)("a link that fails", () => {
       stream.on("error", () => undefined);
       relay.fail(round % 2 === 0 ? "cut" : "reset");
       relay.heal();
-      // Cut before its session was open it was never sent.
+      // If the connection dropped before the session opened, the command was never sent.
       expect(["lost", "link-lost", "unreachable"]).toContain(await running);
       await pause(100);
       expect(relay.open()).toBe(0);
@@ -150,7 +153,7 @@ describe.skipIf(cannotRun)("a link that fails", () => {
     relay.close();
   }, 120_000);
 
-  it("is tried again after a pause that grows and is never the same, and at once when a person asks", async () => {
+  it("is retried with a growing, jittered backoff, and immediately on the user's request", async () => {
     const relay = await startRelay(sshd.port);
     relay.fail("cut");
     const { access } = ssh.access(ssh.login(relay.port, { hostKeyAlias: "target" }));
@@ -158,7 +161,7 @@ describe.skipIf(cannotRun)("a link that fails", () => {
     const first = await kindOf(node.ready());
     expect(first).not.toBe("no error");
     relay.heal();
-    // The pause stands: the last error comes at once, and nothing is dialled.
+    // During the backoff, the last error is returned immediately and no connection is attempted.
     expect(await kindOf(node.ready())).toBe(first);
     expect(relay.open()).toBe(0);
     access.retryNow(["node"]);
@@ -167,7 +170,7 @@ describe.skipIf(cannotRun)("a link that fails", () => {
     relay.close();
   });
 
-  it("is believed again after sleep only when it has answered, and given up at once when it does not", async () => {
+  it("is trusted after a suspend only once it responds, and is closed promptly if it does not", async () => {
     const relay = await startRelay(sshd.port);
     const { access } = ssh.access(ssh.login(relay.port, { hostKeyAlias: "target" }), undefined, ["one", "other"]);
     const states: string[] = [];
@@ -185,7 +188,7 @@ describe.skipIf(cannotRun)("a link that fails", () => {
     relay.close();
   });
 
-  it("tells each way a command can end, and takes no unknown for an end", async () => {
+  it("distinguishes every way a command can end, and never reports an unknown outcome as an exit", async () => {
     const node = ssh.node(ssh.login(sshd.port));
     const end = async (argv: Command["argv"], change: Partial<typeof limits> = {}): Promise<unknown> =>
       (await node.run({ argv }, { ...limits, ...change })).ending;
@@ -212,12 +215,12 @@ function nameOf(pid: number): string {
   try {
     return readFileSync(`/proc/${pid}/comm`, "utf8").trim();
   } catch {
-    // It ended meanwhile.
+    // The process has already exited.
     return "";
   }
 }
 
-/** Connections a server still holds. */
+/** Counts the connections that a server still has open. */
 function sessionsOf(sshd: SshdProcess): number {
   return listDescendantPids(sshd.pid).filter((pid) => nameOf(pid) === "sshd").length;
 }

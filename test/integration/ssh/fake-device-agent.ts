@@ -7,14 +7,14 @@ const application = "ssh:";
 const wasTouched = 1;
 
 /**
- * A fake device: an agent that holds the key of a FIDO device in memory and signs as such a device does (PROTOCOL.u2f). What is real is
- * everything else: ssh asks it, and sshd judges its signatures.
+ * An SSH agent that simulates a FIDO device: it holds the key in memory and signs as PROTOCOL.u2f specifies. A real ssh
+ * calls the agent, and a real sshd verifies its signatures.
  */
 export interface FakeDeviceAgent {
   readonly path: string;
-  /** As it stands in authorized_keys. */
+  /** The key's line for authorized_keys. */
   readonly line: string;
-  /** How often its key was used. */
+  /** Returns the number of signatures made with the key. */
   readonly signed: () => number;
   close(): void;
 }

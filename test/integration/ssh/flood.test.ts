@@ -10,7 +10,7 @@ const floodBytes = Number(process.env.EVENKEEL_FLOOD_BYTES ?? 256_000_000);
 const mostGrowthBytes = 150 * 2 ** 20;
 const transports: readonly Transport[] = ["built-in", "system"];
 
-/** A service that sends each caller so many bytes, in pieces of so many. */
+/** A service that sends `total` bytes to each client, in chunks of `size` bytes. */
 const service = `
   const [path, total, size] = process.argv.slice(1);
   require("net").createServer((socket) => {
@@ -28,7 +28,7 @@ const service = `
     send();
   }).listen(path, () => console.log("listening"));`;
 
-describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node that floods", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node that sends excessive output", () => {
   let world: World;
   const services: ChildProcess[] = [];
 
@@ -50,7 +50,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node tha
     return path;
   }
 
-  /** What the work gave, and by how much this process grew at most meanwhile. */
+  /** Runs the work and returns its result with the peak memory growth of this process. */
   async function grown<T>(work: () => Promise<T>): Promise<{ result: T; grownBytes: number }> {
     const before = process.memoryUsage.rss();
     let most = before;
@@ -66,7 +66,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node tha
   const size = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
   const reach = (transport: Transport) => world.reach(transport, hostLines(world, "plain")).node;
 
-  it("is stopped when it says far more than may be kept, on either stream or both, in bounded memory", async () => {
+  it("is stopped when stdout, stderr or both far exceed the limit, with bounded memory use", async () => {
     const floods = {
       stdout: `head -c ${floodBytes} /dev/zero`,
       stderr: `head -c ${floodBytes} /dev/zero >&2`,
@@ -86,7 +86,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node tha
     }
   });
 
-  it("may send a stream of any length, no byte of it lost, in bounded memory", async () => {
+  it("can send a stream of any length without data loss, with bounded memory use", async () => {
     const path = await serve("flood.sock", floodBytes, 64_000);
     for (const transport of transports) {
       const stream = await reach(transport).dial({ kind: "socket", path }, limits);
@@ -102,7 +102,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node tha
     }
   });
 
-  it("may say it in pieces of one byte, no byte of it lost, in bounded memory", async () => {
+  it("can send one byte at a time without data loss, with bounded memory use", async () => {
     const path = await serve("drip.sock", 100_000, 1);
     const drip = "dd if=/dev/zero bs=1 count=100000 2>/dev/null";
     for (const transport of transports) {

@@ -5,7 +5,7 @@ import { FrameReader } from "../../../main/ssh/shell/frame-reader";
 const nonce = "0123456789abcdef0123456789abcdef";
 
 describe("FrameReader", () => {
-  it("gives exactly what stands between the marks, however the bytes are cut and whatever noise comes first", () => {
+  it("returns exactly the bytes between the markers, regardless of chunking and preceding noise", () => {
     fc.assert(
       fc.property(
         fc.string(),
@@ -31,7 +31,7 @@ describe("FrameReader", () => {
     expect(reader.bytes.droppedBytes).toBe(90);
   });
 
-  it("has no status while the end mark is missing", () => {
+  it("has no exit status until the end marker arrives", () => {
     const reader = new FrameReader(nonce, 100);
     reader.push(Buffer.from(`\n${nonce}+\nhalf`));
     reader.cutOff();

@@ -12,7 +12,7 @@ import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { connectTo, createPerson, kindsOf, loginTo, outcomeOf, refusalOf } from "./person";
 
-describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys, as OpenSSH judges them", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key verification, compared with OpenSSH", () => {
   let directory: string;
   let sshd: SshdProcess;
   let twin: SshdProcess;
@@ -65,7 +65,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
     return loginTo(server.port, { identityFiles, userKnownHostsFiles: [file], strictHostKeyChecking: "yes", ...said });
   }
 
-  /** Whether the real client connects with the same files; what it does in BatchMode, where nobody is asked. */
+  /** Returns whether the OpenSSH client connects with the same files in BatchMode, which never prompts. */
   function realSsh(server: SshdProcess, file: string, mode: string): Promise<boolean> {
     const options = [
       ["UserKnownHostsFile", file],
@@ -80,9 +80,9 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
     return new Promise((resolve) => execFile("ssh", words, (error) => resolve(error === null)));
   }
 
-  describe("the 20 cells of mode and key", () => {
+  describe("the 20 combinations of mode and key state", () => {
     const states = ["new", "same", "changed", "revoked", "other type"] as const;
-    /** `no` in a config is read as `ask`: stricter than ssh, which connects, on purpose. */
+    /** `no` in a config is treated as `ask`. This is deliberately stricter than ssh, which would connect. */
     const stricter = new Set(["no new", "no changed", "no revoked", "no other type"]);
     const modes = [
       { title: "StrictHostKeyChecking yes", mode: "yes" },
@@ -124,7 +124,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
         });
   });
 
-  describe("a check that does not prove the key", () => {
+  describe("a host key check that does not confirm the key", () => {
     const verdicts: readonly (readonly [string, () => unknown])[] = [
       ["false", () => false],
       ["true", () => true],
@@ -143,18 +143,18 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
       ["a store that cannot be read", () => Promise.reject(Object.assign(new Error("EIO"), { code: "EIO" }))],
     ];
     for (const [name, verify] of verdicts)
-      it(`lets nobody in: ${name}`, async () => {
+      it(`refuses the connection: ${name}`, async () => {
         const hostKeys = { offerOrder: hostKeyCheck.offerOrder, verify } as unknown as HostKeyCheck;
         expect(await outcomeOf(login(sshd, knownHosts()), { hostKeys })).toMatch(/^host-key-/);
       });
 
-    it("lets nobody in: a check that never answers", async () => {
+    it("refuses the connection if the check never completes", async () => {
       const hostKeys: HostKeyCheck = { ...hostKeyCheck, verify: () => new Promise(() => undefined) };
       const hasty = login(sshd, knownHosts(), { connectTimeoutMs: -14_500 });
       expect(await outcomeOf(hasty, { hostKeys })).toBe("silent");
     });
 
-    it("answers with exactly true or exactly false, and once", async () => {
+    it("calls back once, with exactly true or false", async () => {
       const answers: unknown[] = [];
       for (const verdict of [
         { kind: "match" },
@@ -169,7 +169,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
       expect(answers).toEqual([undefined, undefined]);
     });
 
-    it("refuses another key at a rekey", async () => {
+    it("refuses a different host key during a rekey", async () => {
       const check: HostKeyCheck = { ...hostKeyCheck, verify: () => Promise.resolve({ kind: "match" }) };
       const refusals: SshError[] = [];
       const verifier = createHostVerifier(login(sshd, ""), check, createPerson(), (error) => refusals.push(error));
@@ -180,7 +180,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
     });
   });
 
-  it("is asked nothing at a rekey, and loses no byte to it", async () => {
+  it("does not repeat the check or lose data during a rekey", async () => {
     let checks = 0;
     const hostKeys: HostKeyCheck = {
       ...hostKeyCheck,
@@ -204,7 +204,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
     expect(exchangesOf(sshd) - exchangedBefore).toBeGreaterThan(10);
   });
 
-  it("connects silently to a host known by one of its keys, whichever type it is", async () => {
+  it("connects without a prompt if any of the host's key types is known", async () => {
     for (const type of ["ssh-ed25519", "ecdsa-sha2-nistp256", "ssh-rsa"]) {
       const file = knownHosts(`[127.0.0.1]:${twin.port} ${keyOf(twin, type)}`);
       expect([type, await outcomeOf(login(twin, file)), await realSsh(twin, file, "yes")]).toEqual([
@@ -235,7 +235,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
     await other.stop();
   });
 
-  it("files a host under its HostKeyAlias, and under [name]:port where it has none", async () => {
+  it("saves a host key under HostKeyAlias if set, and under [name]:port otherwise", async () => {
     const file = knownHosts();
     const said = { strictHostKeyChecking: "accept-new" } as const;
     await outcomeOf(login(sshd, file, said));
@@ -244,7 +244,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
     expect(readFileSync(file, "utf8")).toBe(`[127.0.0.1]:${sshd.port} ${key}\ndb-1 ${key}\n`);
   });
 
-  it("takes a key known without the port, as ssh does, and no other", async () => {
+  it("accepts a matching key that is saved without the port, as ssh does, and no other key", async () => {
     const same = knownHosts(`127.0.0.1 ${keyOf(sshd, "ssh-ed25519")}`);
     const other = knownHosts(`127.0.0.1 ${strangers.ed25519}`);
     expect([await outcomeOf(login(sshd, same)), await realSsh(sshd, same, "yes")]).toEqual(["connected", true]);
@@ -254,7 +254,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
     ]);
   });
 
-  it("reads user and global files together, and a revoked line in either overrules all", async () => {
+  it("reads both user and global files, and a @revoked line in either takes precedence", async () => {
     const own = `[127.0.0.1]:${sshd.port} ${keyOf(sshd, "ssh-ed25519")}`;
     const revoked = `@revoked * ${keyOf(sshd, "ssh-ed25519")}`;
     const outcome = (user: string, global: string): Promise<string> =>
@@ -264,14 +264,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
     expect(await outcome(knownHosts(revoked), knownHosts(own))).toBe("host-key-revoked");
   });
 
-  it("never takes a @cert-authority line for a host's own key", async () => {
+  it("never treats a @cert-authority line as a host's own key", async () => {
     const file = knownHosts(`@cert-authority * ${keyOf(sshd, "ssh-ed25519")}`);
     for (const strictHostKeyChecking of ["yes", "ask", "accept-new"] as const)
       expect(await outcomeOf(login(sshd, file, { strictHostKeyChecking }))).toBe("host-certificate-needed");
     expect(await realSsh(sshd, file, "yes")).toBe(false);
   });
 
-  it("names the system's ssh where a host shows certificates only", async () => {
+  it("suggests the system ssh if a host presents only certificates", async () => {
     const certified = await startSshd({
       directory: join(directory, "certified"),
       address: "127.0.0.1",
@@ -293,14 +293,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
     return [algorithm, `HostKey ${key}`, `HostCertificate ${key}-cert.pub`];
   }
 
-  it("refuses to connect where known_hosts cannot be read", async () => {
+  it("refuses to connect if known_hosts cannot be read", async () => {
     const closed = join(directory, "a-directory");
     mkdirSync(closed);
     const error = await refusalOf(login(sshd, closed));
     expect([error.kind, error.facts.file]).toEqual(["known-hosts-unusable", closed]);
   });
 
-  it("refuses a new key it could not write down", async () => {
+  it("refuses a new key that cannot be saved", async () => {
     const closed = join(directory, "closed");
     writeFileSync(closed, "");
     chmodSync(closed, 0o400);
@@ -309,7 +309,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host keys,
     expect(error.kind).toBe("known-hosts-unusable");
   });
 
-  it("says both fingerprints and where the known one stands when a key has changed", async () => {
+  it("reports both fingerprints and the location of the saved key when a host key has changed", async () => {
     const file = knownHosts("# mine", `[127.0.0.1]:${sshd.port} ${strangers.ed25519}`);
     const { facts } = await refusalOf(login(sshd, file));
     const fingerprints = (line: string): string =>

@@ -17,9 +17,9 @@ const cannotRun = (getSshdPath() === null || getRedisServerPath() === null || !c
 const right = "correct horse";
 const passphrase = "open sesame";
 
-/** What a person typed to be kept, in the whole core and on real servers: kept where it was right, and nowhere else. */
+/** Tests with the whole core and real servers that a secret is saved only for a host or service that accepted it. */
 describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
-  "what is to be kept, by the %s client",
+  "saving secrets with the %s client",
   (transport) => {
     let directory: string;
     let bastion: SshdProcess;
@@ -71,7 +71,10 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       "PasswordAuthentication no",
     ];
 
-    /** A person who reads the nodes once and types to be kept what `type` says; then what the file of kept secrets opens to. */
+    /**
+     * Polls the nodes once, answers each prompt with `type` and asks to save the answer. Returns the decrypted contents
+     * of the secrets file.
+     */
     async function keptAfter(
       hosts: readonly string[],
       type: (question: UserPrompt) => string | null,
@@ -111,7 +114,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
         const secret = type(question);
         const answer =
           secret === null ? ({ kind: "refuse" } as const) : ({ kind: "secret", secret, keep: true } as const);
-        // After the core has finished raising it.
+        // Answers only after the core has finished raising the prompt.
         setImmediate(() => void core.handle("question:answer", { questionId: question.questionId, answer }));
       });
       await core.handle("fleet:read", undefined);
@@ -120,7 +123,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       return { asked, kept: await keptIn(data), data };
     }
 
-    /** Of the hosts whose names begin with `db-`. */
+    /** Builds a cluster from the hosts whose names start with `db-`. */
     function clusterOf(hosts: readonly string[], by: Transport): Cluster {
       const names = hosts.flatMap((text) => /^Host (db-\S+)/.exec(text)?.[1] ?? []);
       const nodes = names.map((node) => ({ node, login: { host: node, transport: by } }));
@@ -132,7 +135,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
     const vaultIn = (data: string): ReturnType<typeof createSecretVault> =>
       createSecretVault({ path: join(data, "secrets.json"), storage: fakeKeyStorage("me"), nowMs: () => 1 });
 
-    /** `password db-1: correct horse` */
+    /** Lists the saved secrets in the form `password db-1: correct horse`. */
     async function keptIn(data: string): Promise<readonly string[]> {
       const vault = vaultIn(data);
       const { kept } = await vault.read();
@@ -144,13 +147,16 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       );
     }
 
-    /** One after another, and the last again and again, for the questions of one kind about one node; all others are refused. */
+    /**
+     * Answers prompts of one kind for one node with these answers in order, repeating the last. All other prompts are
+     * refused.
+     */
     function inTurn(kind: UserPrompt["kind"], ...answers: readonly string[]): (question: UserPrompt) => string | null {
       let next = 0;
       return (question) => (question.kind === kind ? (answers[Math.min(next++, answers.length - 1)] ?? null) : null);
     }
 
-    it("keeps a login's password once the server took it, and none that it refused", async () => {
+    it("saves a login password that the server accepted, and none that it rejected", async () => {
       const hosts = [host("db-1", target, ...byPassword(account))];
       const second = await keptAfter(hosts, inTurn("password", "wrong", right));
       expect(second.asked.slice(0, 2)).toEqual(["password db-1", "password db-1"]);
@@ -158,7 +164,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       expect((await keptAfter(hosts, inTurn("password", "wrong", "wrong too"))).kept).toEqual([]);
     });
 
-    it("keeps the password of a jump host that took it, also where the host behind it refuses another", async () => {
+    it("saves a password that the jump host accepted, even if the target host rejects its own password", async () => {
       const hosts = [
         host("db-1", target, ...byPassword(account), "ProxyJump bastion"),
         host("bastion", bastion, ...byPassword(other)),
@@ -176,20 +182,20 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       expect([...both.kept].sort()).toEqual([`password bastion: ${right}`, `password db-1: ${right}`]);
     });
 
-    it("keeps a key's passphrase once the key opened with it, and none that did not open it", async () => {
+    it("saves a passphrase only if it decrypted the key", async () => {
       const hosts = [host("db-1", target, ...byKey("locked"))];
       const second = await keptAfter(hosts, inTurn("passphrase", "wrong", passphrase));
       expect(second.kept).toEqual([`passphrase: ${passphrase}`]);
       expect((await keptAfter(hosts, inTurn("passphrase", "wrong", "wrong too"))).kept).toEqual([]);
     });
 
-    it("keeps no passphrase that did not open its key, also where the login goes on without it", async () => {
+    it("does not save a wrong passphrase, even if the login succeeds by another method", async () => {
       const hosts = [host("db-1", target, ...byKey("locked"), `IdentityFile ${join(directory, "id")}`)];
       const { asked, kept } = await keptAfter(hosts, inTurn("passphrase", "wrong"));
       expect([asked.slice(0, 2), kept]).toEqual([["passphrase db-1", "passphrase db-1"], []]);
     });
 
-    it("keeps a service's password once the service let it in, and none that it refused", async () => {
+    it("saves a service password that the service accepted, and none that it rejected", async () => {
       const hosts = [host("db-1", target, ...byKey("id"))];
       const { kept, data } = await keptAfter(hosts, inTurn("engine-password", right));
       expect(kept).toEqual([`engine-password db-1: ${right}`]);
@@ -197,7 +203,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       expect((await keptAfter(hosts, inTurn("engine-password", "wrong"))).kept).toEqual([]);
     });
 
-    it("sends a password that is to be kept to no other host for that", async () => {
+    it("does not send a password to other hosts just because it is saved", async () => {
       const hosts = [host("db-1", target, ...byPassword(account)), host("db-2", bastion, ...byPassword(account))];
       const { asked, kept } = await keptAfter(hosts, inTurn("password", right));
       const each = [`password db-1`, `password db-2`];
@@ -207,7 +213,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       ]);
     });
 
-    it("forgets what was kept and is refused now, and asks", async () => {
+    it("deletes a saved secret that is now rejected, and prompts again", async () => {
       const hosts = [host("db-1", target, ...byPassword(account))];
       const data = mkdtempSync(join(directory, "data-"));
       const name: SecretName = { kind: "password", user: account.name, node: "db-1" };

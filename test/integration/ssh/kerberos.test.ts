@@ -8,7 +8,7 @@ import { hostLines, kindOf, makeWorld, type Transport, type World } from "./tran
 
 const cannotRun = getSshdPath() === null || !hasKerberos();
 
-describe.skipIf(cannotRun && process.env.CI !== "true")("logins by Kerberos on a real sshd and a real realm", () => {
+describe.skipIf(cannotRun && process.env.CI !== "true")("Kerberos logins with a real sshd and a real realm", () => {
   let world: World;
   let kerberos: KerberosRealm;
   let sshd: SshdProcess;
@@ -45,13 +45,13 @@ describe.skipIf(cannotRun && process.env.CI !== "true")("logins by Kerberos on a
     return [kind, code, facts.why];
   };
 
-  it("logs in by a ticket over the system's ssh where Kerberos is to be tried first", async () => {
+  it("logs in with a ticket through the system ssh if Kerberos is the preferred method", async () => {
     const first = ["GSSAPIAuthentication yes", "PreferredAuthentications gssapi-with-mic,publickey"];
     expect(await reach("auto", first)).toEqual(["no error", "ssh/transport.system", "ssh/transport.why-setting"]);
     expect(sshd.log()).toContain("Accepted gssapi-with-mic");
   });
 
-  it("goes on by the system's ssh where keys were refused, the host takes Kerberos and there is a ticket", async () => {
+  it("falls back to the system ssh if keys are rejected, the host accepts Kerberos and a ticket exists", async () => {
     const standard = ["GSSAPIAuthentication yes"];
     expect(await reach("auto", standard)).toEqual(["no error", "ssh/transport.system", "ssh/transport.why-ticket"]);
     const byHand = ["ticket-needs-system-ssh", "ssh/transport.built-in-by-hand", undefined];
@@ -61,7 +61,7 @@ describe.skipIf(cannotRun && process.env.CI !== "true")("logins by Kerberos on a
     expect(await reach("auto", ["GSSAPIAuthentication no"])).toEqual(refused);
   });
 
-  it("leaves no ticket on the host, also where the config says so", async () => {
+  it("never delegates a ticket to the host, even if the config enables delegation", async () => {
     const first = ["GSSAPIAuthentication yes", "PreferredAuthentications gssapi-with-mic,publickey"];
     const config = ["Host node", "  HostName 127.0.0.1", `  Port ${sshd.port}`, "  GSSAPIDelegateCredentials yes"];
     const { node } = world.reach("auto", [...config, ...first.map((line) => `  ${line}`)], {
@@ -72,7 +72,7 @@ describe.skipIf(cannotRun && process.env.CI !== "true")("logins by Kerberos on a
     expect(node.transport()?.how.code).toBe("ssh/transport.system");
   });
 
-  it("names the host to choose the system's ssh for, and the hop that would take the ticket", async () => {
+  it("names the host that needs the system ssh, and the hop that accepts Kerberos", async () => {
     const at = (port: number): readonly string[] => ["  HostName 127.0.0.1", `  Port ${port}`];
     const bastion = ["Host bastion", ...at(sshd.port), "  GSSAPIAuthentication yes"];
     const target = ["Host node", ...at(world.servers.plain.port), "  ProxyJump bastion"];
@@ -84,7 +84,7 @@ describe.skipIf(cannotRun && process.env.CI !== "true")("logins by Kerberos on a
     expect(refused).toMatchObject({ kind: "ticket-needs-system-ssh", node: "node", facts: { hop: "bastion" } });
   });
 
-  it("says that a ticket was not tried where there is no ssh that could use it", async () => {
+  it("reports that the ticket was not tried if no system ssh is available", async () => {
     const { node } = world.reach(
       "auto",
       ["Host node", "  HostName 127.0.0.1", `  Port ${sshd.port}`, "  GSSAPIAuthentication yes"],
@@ -94,7 +94,7 @@ describe.skipIf(cannotRun && process.env.CI !== "true")("logins by Kerberos on a
     expect(node.transport()?.how.facts.problem).toBe("ssh/system-ssh.missing");
   });
 
-  it("keeps the built-in client, ticket or not, for a host that takes the key", async () => {
+  it("uses the built-in client for a host that accepts the key, with or without a ticket", async () => {
     const { node } = world.reach("auto", hostLines(world, "plain", ["GSSAPIAuthentication yes"]), {
       environment: kerberos.client,
     });

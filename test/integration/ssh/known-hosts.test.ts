@@ -13,13 +13,13 @@ import {
 } from "../../../main/ssh/host-keys/known-hosts";
 import { computeKeyFingerprint } from "../../../main/ssh/keys/public-key";
 
-/** Files compared; EVENKEEL_KNOWN_HOSTS_FILES lowers it for a quick look. */
+/** The number of files to compare. Set EVENKEEL_KNOWN_HOSTS_FILES lower for a quick run. */
 const fileCount = Number(process.env.EVENKEEL_KNOWN_HOSTS_FILES ?? 5_000);
 const atOnce = 4;
 
 const cases = { title: "finds the same lines in known_hosts as ssh-keygen -F" };
 
-describe("known_hosts, read as ssh-keygen -F reads it", () => {
+describe("known_hosts parsing, compared with ssh-keygen -F", () => {
   let directory: string;
   let keys: readonly string[];
 
@@ -69,7 +69,7 @@ describe("known_hosts, read as ssh-keygen -F reads it", () => {
   }, 300_000);
 
   /**
-   * What `ssh-keygen -l -F` says of a file.
+   * Returns the matches that `ssh-keygen -l -F` prints for a file:
    * ```
    * # Host db-1 found: line 3 CA
    * db-1 ED25519 SHA256:… comment
@@ -87,11 +87,11 @@ describe("known_hosts, read as ssh-keygen -F reads it", () => {
     );
   }
 
-  describe("writes", () => {
+  describe("writing", () => {
     const plain = (): string => join(directory, `written-${randomBytes(4).toString("hex")}`);
     const [type, key] = ["ssh-ed25519", "AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f"];
 
-    it("a new file for its owner alone, and leaves an old one's mode", async () => {
+    it("creates a new file that only its owner can access, and keeps an existing file's mode", async () => {
       const [fresh, old] = [plain(), plain()];
       writeFileSync(old, "");
       chmodSync(old, 0o644);
@@ -99,7 +99,7 @@ describe("known_hosts, read as ssh-keygen -F reads it", () => {
       expect([fresh, old].map((file) => (statSync(file).mode & 0o777).toString(8))).toEqual(["600", "644"]);
     });
 
-    it("after whatever stands there, and changes none of it", async () => {
+    it("appends without changing the existing content", async () => {
       const file = plain();
       const foreign = "# kept\r\n@cert-authority * ssh-rsa nonsense\n\xff\xfe broken\nlast line without an end";
       writeFileSync(file, foreign, "latin1");
@@ -107,7 +107,7 @@ describe("known_hosts, read as ssh-keygen -F reads it", () => {
       expect(readFileSync(file, "latin1")).toBe(`${foreign}\ndb-1 ${type} ${key}\n`);
     });
 
-    it("hashed names where HashKnownHosts asks for them, which ssh-keygen finds", async () => {
+    it("hashes names if HashKnownHosts is set, and ssh-keygen finds them", async () => {
       const file = plain();
       await addKnownHost(file, "[db-1]:2222", type, key, true);
       expect(readFileSync(file, "utf8")).toMatch(/^\|1\|\S{28}\|\S{28} ssh-ed25519 /);
@@ -115,7 +115,7 @@ describe("known_hosts, read as ssh-keygen -F reads it", () => {
       expect(await sshKeygen(file, "db-1")).toHaveLength(0);
     });
 
-    it("loses nothing when many write at once, also another program", async () => {
+    it("loses no line with concurrent writers, including another program", async () => {
       const file = plain();
       const names = Array.from({ length: 40 }, (_, index) => `host-${index}`);
       const theirs = succeeds("sh", ["-c", `for n in $(seq 40); do echo "other-$n ${type} ${key}" >>"$0"; done`, file]);
@@ -126,7 +126,7 @@ describe("known_hosts, read as ssh-keygen -F reads it", () => {
       );
     });
 
-    it("takes out what ssh-keygen -R takes out, and keeps the file as it was beside it", async () => {
+    it("removes the same lines as ssh-keygen -R, and keeps a backup of the file", async () => {
       const draw = createDraw(7);
       let compared = 0;
       for (let index = 0; index < 200; index += 1) {
@@ -134,7 +134,8 @@ describe("known_hosts, read as ssh-keygen -F reads it", () => {
         const [ours, theirs] = [plain(), plain()];
         for (const file of [ours, theirs]) writeFileSync(file, text, "latin1");
         const gone = await removeKnownHost(ours, name);
-        // ssh-keygen leaves a file with a broken line alone; here the broken line stays and the host's own goes.
+        // ssh-keygen does not modify a file with a malformed line. Evenkeel keeps the malformed line and removes the
+        // host's line.
         if (!(await succeeds("ssh-keygen", ["-R", name, "-f", theirs]))) continue;
         compared += gone.length;
         expect(readFileSync(ours, "latin1").replace(/\n*$/, "")).toBe(
@@ -146,7 +147,7 @@ describe("known_hosts, read as ssh-keygen -F reads it", () => {
       expect(compared).toBeGreaterThan(20);
     });
 
-    it("loses no line that is added while another is taken out", async () => {
+    it("loses no line that is added while another is being removed", async () => {
       const file = plain();
       writeFileSync(file, `old ${type} ${key}\n`);
       const added = Array.from({ length: 20 }, (_, index) => addKnownHost(file, `new-${index}`, type, key, false));
@@ -166,7 +167,10 @@ interface Generated {
   readonly name: string;
 }
 
-/** Files in which the same name is looked for, put together up to one without a final newline: a line means the same in any file. */
+/**
+ * Concatenates files that are searched for the same name, up to a file without a final newline. This is safe because a
+ * line means the same in any file.
+ */
 function joined(files: readonly Generated[]): readonly Generated[] {
   const byName = new Map<string, Generated[]>();
   for (const file of files) {
@@ -185,7 +189,7 @@ interface Draw {
   chance(share: number): boolean;
 }
 
-/** The same draws for the same seed, on every machine (mulberry32). */
+/** A seeded generator (mulberry32) that gives the same values on every machine. */
 function createDraw(seed: number): Draw {
   let state = seed;
   const next = (): number => {
@@ -210,7 +214,7 @@ const hosts = [
   ["2001:db8::7", 2222],
 ] as const;
 
-/** One known_hosts text, and a name to look for that is mostly in it. */
+/** Generates a known_hosts file and a host name that usually appears in it. */
 function generate(draw: Draw, keys: readonly string[]): Generated {
   const [host, port] = draw.of(hosts);
   const name = formatKnownHostName(host, port);

@@ -21,7 +21,7 @@ const shells = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"],
 const isRoot = process.getuid?.() === 0;
 const [one, other] = [20_101, 20_102];
 
-/** The script run by shells of this machine, as on a node, but with a shared folder of the test's own. */
+/** Runs the script in local shells, as on a node, but with a temporary shared directory. */
 describe("a host's lease", () => {
   let directory: string;
   let place: string;
@@ -63,7 +63,7 @@ describe("a host's lease", () => {
 
   for (const shell of shells)
     it.skipIf(!existsSync(shell[0]))(
-      `is one run's at a time, and ends when it is given back, under ${shell.join(" ")}`,
+      `is held by one run at a time and ends when released, under ${shell.join(" ")}`,
       () => {
         const by = { shell };
         expect(lease("keep", "a", by)).toBe("ended");
@@ -83,7 +83,7 @@ describe("a host's lease", () => {
       },
     );
 
-  it("that was not renewed in time is over for good: the next step of a desktop that slept is refused", async () => {
+  it("expires permanently if not renewed in time, so a suspended instance's next step is refused", async () => {
     const marks = join(base, "marks");
     expect(lease("take", "asleep", {}, 1)).toBe("held");
     await pause(2_100);
@@ -93,7 +93,7 @@ describe("a host's lease", () => {
     expect(existsSync(marks)).toBe(false);
   });
 
-  it("lives on without its desktop while a command of the run is at work", async () => {
+  it("stays valid without Evenkeel while a command of the run is executing", async () => {
     expect(lease("take", "a")).toBe("held");
     const working = spawn("/bin/sh", ["-s"], { stdio: ["pipe", "ignore", "ignore"], cwd: "/" });
     const begun = join(base, "begun");
@@ -108,7 +108,7 @@ describe("a host's lease", () => {
   });
 
   it.skipIf(!isRoot)(
-    "is kept by a command stuck on a dead disk, which SIGKILL does not end, and names its process",
+    "is held by an unkillable command that is stuck on a dead disk, and names its process",
     async () => {
       const disk = join(directory, "disk");
       const mount = join(directory, "dead");
@@ -129,7 +129,7 @@ describe("a host's lease", () => {
           ),
         );
         await expect.poll(() => existsSync(begun), { timeout: 10_000 }).toBe(true);
-        // Its deadline is over, TERM and KILL were sent, and the desktop has long been gone.
+        // The command's deadline has passed, SIGTERM and SIGKILL were sent, and Evenkeel disconnected long ago.
         for (const { shell } of [{ shell: ["/bin/dash"] }, { shell: ["/bin/bash", "--posix"] }])
           await expect
             .poll(() => lease("take", "b", { shell }), { timeout: 100_000 })
@@ -138,19 +138,20 @@ describe("a host's lease", () => {
         execFileSync("fsfreeze", ["-u", mount]);
       }
       await new Promise((ended) => working.once("close", ended));
-      // Why no later run may go on beside it: killed long before, it has changed the disk all the same.
+      // The command still changed the disk long after it was killed, which is why no later run may start while it
+      // exists.
       expect(existsSync(late)).toBe(true);
       await expect.poll(() => lease("take", "b"), { timeout: 10_000 }).toBe("held");
       execFileSync("umount", [mount]);
     },
   );
 
-  it("that claims to live for years is none", () => {
+  it("is ignored if it claims a lifetime of years", () => {
     expect(lease("take", "a", {}, 100_000_000)).toBe("held");
     expect(lease("take", "b")).toBe("held");
   });
 
-  it.skipIf(!isRoot)("is one for all accounts: root and two others meet in one place", () => {
+  it.skipIf(!isRoot)("is shared by all accounts: root and two other users exclude each other", () => {
     for (const [holder, others] of [
       [0, [one, other]],
       [one, [0, other]],
@@ -163,10 +164,10 @@ describe("a host's lease", () => {
     }
   });
 
-  it.skipIf(!isRoot)("takes no stranger's file for its own, follows no link, and says what is in the way", () => {
+  it.skipIf(!isRoot)("does not trust another user's file, follows no symbolic link, and reports the obstructing path", () => {
     const victim = join(directory, "victim");
     writeFileSync(victim, "untouched");
-    // A stranger who was there first, with a folder in root's name and a link in it.
+    // Another user has already created a directory with root's name that contains a symbolic link.
     mkdirSync(join(place, "evenkeel.0"));
     symlinkSync(victim, join(place, "evenkeel.0", "lease"));
     execFileSync("chown", ["-hR", `${one}:${one}`, join(place, "evenkeel.0")]);
@@ -183,7 +184,7 @@ describe("a host's lease", () => {
     expect(step("s", "a", ":")).toBe("refused lease place");
   });
 
-  it.skipIf(!isRoot)("computes with nothing that a stranger wrote", () => {
+  it.skipIf(!isRoot)("never evaluates content that another user wrote", () => {
     const mine = join(place, `evenkeel.${one}`);
     mkdirSync(mine);
     const boot = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
@@ -198,16 +199,16 @@ describe("a host's lease", () => {
     expect(existsSync(trap)).toBe(false);
   });
 
-  it("of an earlier start of the host is over", () => {
+  it("from before a reboot is expired", () => {
     expect(lease("take", "a")).toBe("held");
     const entry = join(place, `evenkeel.${process.getuid?.() ?? 0}`, "lease");
-    // A fake: no restart can be had here, so the entry is made what one leaves behind.
+    // The test cannot reboot the machine, so it edits the entry to look as if it came from an earlier boot.
     const boot = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
     writeFileSync(entry, readFileSync(entry, "utf8").replace(boot, "00000000-0000-0000-0000-000000000000"));
     expect([lease("keep", "a"), lease("take", "b")]).toEqual(["ended", "held"]);
   });
 
-  it.skipIf(!isRoot)("is refused on a full disk, and one that is held is renewed there", () => {
+  it.skipIf(!isRoot)("cannot be acquired on a full disk, but can be renewed there", () => {
     const mount = join(directory, "full");
     mkdirSync(mount);
     execFileSync("mount", ["-t", "tmpfs", "-o", "size=64k,mode=1777", "tmpfs", mount]);
@@ -223,7 +224,7 @@ describe("a host's lease", () => {
     }
   });
 
-  it("has one winner when many take it at once", () => {
+  it("has one winner when many try to acquire it at once", () => {
     const script = join(directory, "take.sh");
     writeFileSync(script, `${scriptAt()}\nek_lease take "$1" 60 who\necho "$said"\n`);
     for (let round = 0; round < 5; round += 1) {

@@ -11,7 +11,9 @@ import { cannotRun, kindOf, realSsh, type RealSsh } from "./real-node";
 import { createWords } from "./words";
 
 const limits = { deadlineMs: 60_000, maxBytes: 64 << 20 };
-/** Strings through each login shell; a thirtieth as many again as bytes that are no UTF-8. */
+/**
+ * The number of strings sent through each login shell. One thirtieth as many invalid UTF-8 byte sequences are sent too.
+ */
 const strings = Number(process.env.EVENKEEL_STRINGS ?? 20_000);
 const wordsACommand = 2_500;
 const seed = 20_261_124;
@@ -19,7 +21,7 @@ const seed = 20_261_124;
 interface LoginShell {
   readonly name: string;
   readonly program: string;
-  /** The file of the account that it reads before it runs a command for sshd; null where it reads none. */
+  /** The startup file that the shell reads before it runs a command for sshd, or null if it reads none. */
   readonly startFile: string | null;
   readonly language: "posix" | "fish" | "csh";
 }
@@ -47,7 +49,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
       chmodSync(ssh.directory, 0o755);
       sshd = await ssh.sshd(["MaxStartups 200"]);
       chmodSync(sshd.directory, 0o755);
-      // busybox is the shell it is called by.
+      // busybox chooses its applet from the name that it is invoked with.
       const ash = join(ssh.directory, "ash");
       symlinkSync("/usr/bin/busybox", ash);
       for (const { name, program } of shells)
@@ -65,7 +67,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
     };
     const nodeOf = (name: string): NodeAccess => ssh.node(ssh.login(sshd.port, { user: accountOf(name).name }));
 
-    /** The first words that came back as another one. */
+    /** Returns the first arguments that came back changed. */
     function mismatches(sent: readonly string[], got: string): readonly unknown[] {
       if (got === sent.map((word) => `${word}\0`).join("")) return [];
       const came = got.split("\0");
@@ -88,7 +90,9 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
       return wrong;
     }
 
-    /** Text cannot hold what is no UTF-8, so the bytes go one a character through the quoting and as they are to the launcher. */
+    /**
+     * A string cannot hold invalid UTF-8, so each byte is quoted as one character and then passed raw to the launcher.
+     */
     async function bytesThrough(shell: string, at: number, mark: string): Promise<readonly unknown[]> {
       const words = createWords(seed - at, mark);
       const connection = await connectTo(ssh.login(sshd.port, { user: accountOf(shell).name }));
@@ -111,7 +115,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
     }
 
     it(
-      "takes any string as the argument it was, whichever shell it is",
+      "passes any string unchanged as an argument, in every shell",
       { timeout: 60_000 + strings * 2 },
       async () => {
         const mark = join(ssh.directory, "was-run");
@@ -129,7 +133,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
       },
     );
 
-    /** Every answer a node gives, and how it got there. */
+    /** Makes every kind of request to a node and returns the responses and how they were obtained. */
     async function answers(shell: string): Promise<unknown> {
       const node = nodeOf(shell);
       const said = await kindOf(node.ready());
@@ -143,7 +147,10 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
     }
     const right = (umask = "0022"): unknown => ["C UTC", `C UTC / ${umask}\n`, "it's\n", { kind: "exited", code: 3 }];
 
-    /** What stands in the start file, and what comes of it; `others` is for shells other than POSIX ones, where it differs. */
+    /**
+     * Each case has the startup file's content and the expected result. `others` is the result for non-POSIX shells, if
+     * it differs.
+     */
     const start: readonly {
       readonly title: string;
       readonly posix: string;
@@ -193,7 +200,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
         fish: "echo this account is closed; exit 0\n",
         csh: "echo this account is closed; exit 0\n",
         expected: "shell-unusable",
-        // For these two it ends the file alone.
+        // In these two shells, the command exits only the startup file.
         others: right(),
       },
       {
@@ -227,7 +234,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
         expect(told).toEqual(reading.map(({ name, language }) => [name, language === "posix" ? expected : others]));
       });
 
-    it("may be one that reads no start file, with noise of sshd's own", async () => {
+    it("works if it reads no startup file and sshd adds its own output", async () => {
       const silent = shells.filter(({ startFile }) => startFile === null);
       for (const { name } of silent) accountOf(name).write(".ssh/rc", "echo Welcome; echo noise >&2; exit 1\n");
       const told = await Promise.all(silent.map(async ({ name }) => [name, await answers(name)]));

@@ -23,7 +23,7 @@ const inCi = process.env.CI === "true";
 const isRoot = process.getuid?.() === 0;
 const address = "127.0.0.1";
 
-describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd", () => {
+describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real sshd", () => {
   let directory: string;
   let sshd: SshdProcess;
   let agent: { process: ChildProcess; socket: string };
@@ -69,15 +69,15 @@ describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd",
   const login = (said: Partial<ResolvedLogin>, to = sshd): ResolvedLogin =>
     loginTo(to.port, { userKnownHostsFiles: [file("known_hosts")], ...said });
 
-  describe("by agent", () => {
-    it("offers the agent's keys, of every kind it can sign with", async () => {
+  describe("with an agent", () => {
+    it("offers every type of key that the agent can sign with", async () => {
       add("-D");
       add(file("id"));
       const byAgent = login({ identityAgent: agent.socket, identitiesOnly: false });
       expect(await outcomeOf(byAgent)).toBe("connected");
     });
 
-    it("offers only the configured keys where IdentitiesOnly says so, also when only their public half is here", async () => {
+    it("offers only the configured keys with IdentitiesOnly, even if only their public key files exist", async () => {
       add("-D");
       for (const name of ["certified_rsa", "certified_ecdsa", "certified_ed25519", "stranger", "id"]) add(file(name));
       writeFileSync(file("half.pub"), readFileSync(file("id.pub")));
@@ -102,7 +102,7 @@ describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd",
       }
     });
 
-    it("goes on with key files where the agent is gone, locked or refuses", async () => {
+    it("falls back to key files if the agent is missing, locked or refuses", async () => {
       const withKey = { identityFiles: [file("id")], identitiesOnly: false } as const;
       expect(await outcomeOf(login({ ...withKey, identityAgent: file("nowhere.sock") }))).toBe("connected");
       const mute = createServer((socket) => socket.end()).listen(file("mute.sock"));
@@ -117,8 +117,8 @@ describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd",
     execFileSync("ssh-keygen", ["-q", "-s", file("authority"), "-I", "somebody", ...words, `${key}.pub`]);
   }
 
-  describe("by certificate", () => {
-    it("logs in with a user certificate beside its key: ed25519, ecdsa, rsa", async () => {
+  describe("with a certificate", () => {
+    it("logs in with a user certificate stored next to its key: ed25519, ecdsa, rsa", async () => {
       for (const type of ["ed25519", "ecdsa", "rsa"]) {
         const key = file(`certified_${type}`);
         certify(key, "-n", user, "-V", "+1h");
@@ -126,7 +126,7 @@ describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd",
       }
     });
 
-    it("logs in with a certificate that CertificateFile names, and says where there is none", async () => {
+    it("logs in with the certificate in CertificateFile, and reports a missing file", async () => {
       const key = file("certified_ecdsa");
       certify(key, "-n", user, "-V", "+1h");
       const elsewhere = file("named-cert");
@@ -168,7 +168,7 @@ describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd",
         expect([error.kind, error.facts.keyId]).toEqual([kind, "somebody"]);
       });
 
-    it("tells from an hour before its end until when the certificate that logged in is good", async () => {
+    it("reports the login certificate's expiry time, starting an hour before it expires", async () => {
       const key = file("certified_ed25519");
       const lastsMinutes = { "+30m": 30, "+3h": 180 };
       for (const [validity, minutes] of Object.entries(lastsMinutes)) {
@@ -180,26 +180,26 @@ describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd",
       expect(await certificateFindings(login({ identityFiles: [file("id")] }))).toEqual([]);
     });
 
-    it("falls back to the plain key where the certificate is refused", async () => {
+    it("falls back to the plain key if the certificate is rejected", async () => {
       certify(file("id"), "-n", "somebody-else");
       expect(await outcomeOf(login({ identityFiles: [file("id")] }))).toBe("connected");
       rmSync(file("id-cert.pub"));
     });
   });
 
-  it.skipIf(!isRoot && !inCi)("refuses root where PermitRootLogin says no", async () => {
+  it.skipIf(!isRoot && !inCi)("reports a refused root login if PermitRootLogin is no", async () => {
     const rootless = await start("rootless-sshd", ["PermitRootLogin no"]);
     const { kind } = await refusalOf(login({ identityFiles: [file("id")] }, rootless));
     await rootless.stop();
     expect(kind).toBe("login-refused");
   });
 
-  it("says what the server takes when every key is refused", async () => {
+  it("lists the server's authentication methods when every key is rejected", async () => {
     const { kind, facts } = await refusalOf(login({ identityFiles: [file("stranger")] }));
     expect([kind, facts.methods]).toEqual(["login-refused", "publickey"]);
   });
 
-  it("shows what the server says before a login once, made inert and bounded", async () => {
+  it("shows the server's login banner once, sanitized and limited in length", async () => {
     writeFileSync(file("banner"), `Authorised use only\u001b[2J\u202e\npassword: \n${"x".repeat(30_000)}\n`);
     const strict = await start("banner-sshd", [`Banner ${file("banner")}`]);
     const { facts } = await refusalOf(login({ identityFiles: [file("stranger")] }, strict));
@@ -210,7 +210,7 @@ describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd",
   });
 
   it("survives a greeting of 8 MiB before the handshake", async () => {
-    // A fake: no real server greets like this.
+    // A fake server is needed because no real server sends such a greeting.
     const flood = createServer((socket) => {
       socket.on("error", () => socket.destroy());
       socket.write(`${"noise ".repeat(20)}\r\n`.repeat(70_000));
@@ -222,7 +222,7 @@ describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd",
     flood.close();
   });
 
-  it("asks through a fake server's rounds of prompts, shows them as they stand, and answers none by itself", async () => {
+  it("shows each round of a fake server's prompts unchanged, and answers none automatically", async () => {
     const rounds = [
       [{ prompt: "Password for the vault:", echo: false }],
       [],
@@ -248,7 +248,7 @@ describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd",
     server.close();
   });
 
-  it("ends a login that asks without end", async () => {
+  it("aborts a login that prompts endlessly", async () => {
     const server = await fakeServer(
       Array.from({ length: 40 }, () => [{ prompt: "More:", echo: true }]),
       () => false,
@@ -260,7 +260,7 @@ describe.skipIf(getSshdPath() === null && !inCi)("logins by key on a real sshd",
     server.close();
   });
 
-  /** A fake: ssh2's own server, which can ask for whatever a test wants. */
+  /** Starts ssh2's server as a fake that can send any prompts a test needs. */
   async function fakeServer(
     rounds: readonly { prompt: string; echo: boolean }[][],
     isRight: (replies: readonly string[]) => boolean,
@@ -293,7 +293,7 @@ async function startAgent(socket: string): Promise<{ process: ChildProcess; sock
   return { process, socket };
 }
 
-/** What is found of the certificate of a login, read through it as a cycle reads a host. */
+/** Returns the findings about a login's certificate, by reading the host through that login as a poll does. */
 async function certificateFindings(resolved: ResolvedLogin): Promise<readonly TentativeDetection[]> {
   const access = createSshAccess({
     clock: systemClock,

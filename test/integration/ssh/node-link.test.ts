@@ -109,7 +109,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
       (error: unknown) => (error instanceof SshError ? error.kind : String(error)),
     );
 
-  it("runs what it shows, byte for byte, and tells how it ended", async () => {
+  it("runs the displayed command byte for byte, and reports how it exited", async () => {
     const { node } = reach(resolved(sshd.port, key));
     await node.ready();
     const command = { argv: ["printf", "%s", "it's $HOME\n!"] as const };
@@ -124,7 +124,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
     });
   });
 
-  it("says in the reader's language why a link was not made, where that has words", async () => {
+  it("explains a connection failure in the user's language if a translation exists", async () => {
     const access = createSshAccess({
       clock: systemClock,
       random: () => 0.5,
@@ -149,14 +149,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
     expect(refusals.map(({ facts }) => facts.problem)).toEqual(["ssh/others-keep-changing"]);
   });
 
-  it("answers small reads from one shell that starts no process", async () => {
+  it("serves small reads from one shell without starting a process", async () => {
     const { node } = reach(resolved(sshd.port, key));
     const script = 'read -r line </proc/self/stat; echo "$line"';
     const [first, second] = [await node.read(script, limits), await node.read(script, limits)];
     expect(first.stdout.split(" ")[0]).toBe(second.stdout.split(" ")[0]);
   });
 
-  it("takes no noise of login scripts for an answer, also where one session is allowed", async () => {
+  it("does not mistake login script output for a response, even if only one session is allowed", async () => {
     const { node } = reach(resolved(noisy.port, key));
     expect((await node.read("echo quiet", limits)).stdout).toBe("quiet\n");
     const output = await node.run({ argv: ["echo", "quiet"] }, limits);
@@ -164,7 +164,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
     expect((await node.read("echo again", limits)).stdout).toBe("again\n");
   });
 
-  it("connects anew where all sessions are held by shells that hang, though every round makes calls", async () => {
+  it("reconnects if hung shells hold all sessions, even though every poll makes calls", async () => {
     const { node } = reach(resolved(noisy.port, key));
     const pipe = join(directory, "pipe");
     execFileSync("mkfifo", [pipe]);
@@ -179,7 +179,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
     await expect.poll(round, { timeout: 20_000 }).toBe("here\n");
   });
 
-  it("bounds a flood and counts what it dropped", async () => {
+  it("limits excessive output and counts the dropped bytes", async () => {
     const { node } = reach(resolved(sshd.port, key));
     const output = await node.run(
       { argv: ["head", "-c", "50000000", "/dev/zero"] },
@@ -188,7 +188,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
     expect([output.stdout.length, output.droppedBytes]).toEqual([1_000, 49_999_000]);
   });
 
-  it("calls a command whose link is cut lost, and never ended", async () => {
+  it("reports a command as lost, never as finished, if its connection drops", async () => {
     const { node } = reach(resolved(sshd.port, key));
     await node.ready();
     const begun = join(directory, "begun");
@@ -196,14 +196,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
       { argv: ["sh", "-c", 'touch "$1"; sleep 30', "sh", begun] },
       { ...limits, deadlineMs: 20_000 },
     );
-    // What is cut before it was sent is no command lost, but one never begun.
+    // Waits for the command to start, because a disconnect before sending would count as not sent instead of lost.
     await expect.poll(() => existsSync(begun), { timeout: 15_000 }).toBe(true);
     for (const pid of listDescendantPids(sshd.pid)) process.kill(pid, "SIGKILL");
     expect((await running).ending).toEqual({ kind: "lost" });
     expect(node.state().state).toBe("broken");
   });
 
-  it("refuses a stranger's key, a wrong passphrase and a changed host key, each by its name", async () => {
+  it("reports distinct errors for an unauthorized key, a wrong passphrase and a changed host key", async () => {
     expect(await kindOf(reach(resolved(sshd.port, join(directory, "stranger"))).node.ready())).toBe("login-refused");
     const locked = resolved(sshd.port, join(directory, "locked"));
     expect(await kindOf(reach(locked, { kind: "secret", secret: "wrong", keep: false }).node.ready())).toBe(
@@ -221,7 +221,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
     expect(asked).toEqual([]);
   });
 
-  it("asks about an unknown host key and connects to nobody who was refused", async () => {
+  it("prompts for an unknown host key and does not connect if the user rejects it", async () => {
     const login: ResolvedLogin = {
       ...resolved(sshd.port, key),
       userKnownHostsFiles: [join(directory, "none")],
@@ -232,7 +232,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
     expect(asked).toEqual(["host-key-unknown"]);
   });
 
-  it("goes through a jump host and dials from the target's side", async () => {
+  it("connects through a jump host and opens streams from the target host", async () => {
     const jump = resolved(sshd.port, key);
     const { node } = reach(resolved(noisy.port, key, [jump]));
     await node.ready();
@@ -245,7 +245,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
     expect(await kindOf(node.dial({ kind: "tcp", host: "127.0.0.1", port: 1 }, limits))).toBe("dial-refused");
   });
 
-  it("settles everything on a link that goes silent", async () => {
+  it("fails all pending requests when the connection stops responding", async () => {
     const frozen = await startRelay(sshd.port);
     const { node } = reach(resolved(frozen.port, key));
     await node.ready();

@@ -13,11 +13,11 @@ import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { connectTo, createPerson, kindsOf, loginTo, outcomeOf, refusalOf, secret } from "./person";
 
-/** Real accounts and real PAM rules, which only root can make; they are taken away again at the end. */
+/** These tests need root to create real accounts and PAM rules, which are removed at the end. */
 const isRoot = process.getuid?.() === 0;
 const address = "127.0.0.1";
 
-describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a real sshd with PAM", () => {
+describe.skipIf(!isRoot && process.env.CI !== "true")("password logins to a real sshd with PAM", () => {
   const accounts = ["evk-plain", "evk-otp", "evk-expired", "evk-gone", "evk-nologin", "evk-locked"] as const;
   const password = "correct horse";
   const otpSecret = "3132333435363738393031323334353637383930";
@@ -32,7 +32,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "evenkeel-pam-"));
     chmodSync(directory, 0o755);
-    // Left behind by a run that was ended by force.
+    // Removes accounts left behind by a test run that was killed.
     removeAccounts();
     for (const account of accounts) {
       execFileSync("useradd", ["--no-create-home", "--home-dir", "/", "--shell", "/bin/sh", account]);
@@ -63,7 +63,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** PAM finds its rules by the program's name, so each server runs under a name, and with rules, of its own. */
+  /** PAM selects its rules by program name, so each server runs under its own name with its own rules. */
   async function start(name: string, auth: readonly string[], config: readonly string[]): Promise<SshdProcess> {
     const program = join(directory, `evk-sshd-${process.pid}-${name}`);
     symlinkSync(getSshdPath() ?? "", program);
@@ -95,7 +95,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     loginTo(server.port, { user, userKnownHostsFiles: [join(directory, "known_hosts")], ...said });
   const withKey = (): Partial<ResolvedLogin> => ({ identityFiles: [join(directory, "id")] });
 
-  it("logs in with a password, asked for once a session for each host", async () => {
+  it("logs in with a password, and prompts once per session for each host", async () => {
     const person = createPerson(() => secret(password));
     const secrets = createSessionSecrets();
     for (let round = 0; round < 2; round += 1)
@@ -103,7 +103,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     expect(kindsOf(person)).toEqual(["password"]);
   });
 
-  it("sends a password to another host only where the person said so", async () => {
+  it("sends a password to another host only if the user allowed it", async () => {
     for (const keep of [false, true]) {
       const person = createPerson(() => secret(password, keep));
       const secrets = createSessionSecrets();
@@ -113,7 +113,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     }
   });
 
-  it("tries a wrong password twice in all, however many hosts there are, and waits for the person", async () => {
+  it("tries a wrong password only twice across all hosts, then waits for the user", async () => {
     const failed = (): number =>
       `${pam.log()}${otherPam.log()}`.split(/Failed (?:password|keyboard-interactive\/pam) for/).length - 1;
     const before = failed();
@@ -134,7 +134,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     expect(await outcomeOf(login(pam, "evk-plain"), { prompter: right, secrets })).toBe("connected");
   });
 
-  it("asks nobody else for a password the person would not give", async () => {
+  it("does not prompt for other hosts after the user declines to enter a password", async () => {
     const person = createPerson(() => ({ kind: "refuse" }));
     const secrets = createSessionSecrets();
     const hosts = ["127.0.0.2", "127.0.0.3"].map((hostName) => login(pam, "evk-plain", { hostName }));
@@ -143,7 +143,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     expect(kindsOf(person)).toEqual(["password"]);
   });
 
-  it("asks for a password and then a one-time code, as the server puts it", async () => {
+  it("prompts for a password and then a one-time code, using the server's wording", async () => {
     const person = createPerson((question) =>
       question.kind === "password" ? secret(password) : { kind: "replies", replies: [code(0)] },
     );
@@ -154,7 +154,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     ]);
   });
 
-  it("goes on with what a server asks after a key: a password and a one-time code", async () => {
+  it("continues after key authentication with the server's prompts for a password and a one-time code", async () => {
     const person = createPerson((question) =>
       question.kind === "password" ? secret(password) : { kind: "replies", replies: [code(1)] },
     );
@@ -162,18 +162,18 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     expect(kindsOf(person)).toEqual(["password", "prompts"]);
   });
 
-  it("says that an account has expired, in the server's own words", async () => {
+  it("reports an expired account with the server's message", async () => {
     const error = await refusalOf(login(pam, "evk-gone", withKey()));
     expect(error.kind).toBe("login-ended");
     expect(error.facts.said).toMatch(/account has expired/);
   });
 
-  it("says that a password has expired, however the login was made", async () => {
+  it("reports an expired password, regardless of the authentication method", async () => {
     const expired = login(pam, "evk-expired", withKey());
     expect(await shellOutcome(expired)).toBe("password-expired");
   });
 
-  it("says that an account has no shell", async () => {
+  it("reports that an account has no shell", async () => {
     expect(await shellOutcome(login(pam, "evk-nologin", withKey()))).toBe("account-unusable");
   });
 
@@ -198,7 +198,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     expect(["login-refused", "password-stopped"]).toContain(error.kind);
   });
 
-  it("keeps no secret in an error", async () => {
+  it("includes no secret in an error", async () => {
     const person = createPerson(() => secret("my secret passphrase"));
     const error = await refusalOf(login(pam, "evk-plain"), { prompter: person });
     expect(JSON.stringify([error.message, error.stack, error.facts, error.cause])).not.toContain(
@@ -206,7 +206,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     );
   });
 
-  it("overwrites the secrets it held when it is closed", async () => {
+  it("overwrites its secrets in memory when it is closed", async () => {
     const secrets = createSessionSecrets();
     const held = Buffer.from(password);
     secrets.given("evk-plain", "host", { bytes: held, judged: undefined }, true);
@@ -215,7 +215,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("logins by password on a r
     expect((await secrets.turn("evk-plain", "host")).read().known).toBeNull();
   });
 
-  /** A one-time code by counter (RFC 4226). */
+  /** Computes a counter-based one-time code (RFC 4226). */
   function code(counter: number): string {
     const bytes = Buffer.alloc(8);
     bytes.writeBigUInt64BE(BigInt(counter));

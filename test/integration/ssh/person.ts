@@ -12,7 +12,7 @@ import type { SshConnection } from "../../../main/ssh/transport";
 
 type Asked = Parameters<Prompter["ask"]>[0];
 
-/** The person at the desktop, who answers each kind of question in one way and remembers what was asked. */
+/** A simulated user who answers prompts with a given function and records each prompt. */
 export interface Person extends Prompter {
   readonly asked: Asked[];
 }
@@ -36,7 +36,7 @@ export const secret = (text: string, forAllHosts = false): PromptResponse => ({
 });
 export const kindsOf = (person: Person): readonly UserPrompt["kind"][] => person.asked.map(({ kind }) => kind);
 
-/** A login to loopback with everything said, so that nothing of this machine's own configuration plays in. */
+/** Builds a loopback login with every option set, so that this machine's SSH configuration has no effect. */
 export function loginTo(port: number, said: Partial<ResolvedLogin> = {}): ResolvedLogin {
   return {
     host: "node",
@@ -62,7 +62,7 @@ export function loginTo(port: number, said: Partial<ResolvedLogin> = {}): Resolv
   };
 }
 
-/** Connects and tells how it went by the error's kind; `connected` when it did. The connection is closed again. */
+/** Connects and disconnects. Returns `connected` on success, or the kind of the error. */
 export async function outcomeOf(login: ResolvedLogin, parts: Partial<ConnectionDeps> = {}): Promise<string> {
   try {
     (await connectTo(login, parts)).close();
@@ -84,7 +84,7 @@ export function connectTo(login: ResolvedLogin, parts: Partial<ConnectionDeps> =
   return connect(login, { ...standard, secrets, ...parts });
 }
 
-/** The error of a connection that must not come about. */
+/** Returns the error from a connection attempt that is expected to fail. */
 export async function refusalOf(login: ResolvedLogin, parts: Partial<ConnectionDeps> = {}): Promise<SshError> {
   try {
     (await connectTo(login, parts)).close();

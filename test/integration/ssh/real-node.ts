@@ -15,13 +15,13 @@ import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/ssh
 
 export const cannotRun = getSshdPath() === null && process.env.CI !== "true";
 
-/** A directory with a key, and real OpenSSH servers that let it in. */
+/** A temporary directory with an SSH key, and real OpenSSH servers that accept the key. */
 export interface RealSsh {
   readonly directory: string;
   readonly key: string;
   sshd(config?: readonly string[]): Promise<SshdProcess>;
   login(port: number, change?: Partial<ResolvedLogin>): ResolvedLogin;
-  /** An access of its own with one node, `node`, or with many that share the login. */
+  /** Creates a separate SSH access with one node named `node`, or with several nodes that share the login. */
   access(login: ResolvedLogin, answer?: PrompterResult, nodes?: readonly string[]): { access: SshAccess; asked: string[] };
   node(login: ResolvedLogin, answer?: PrompterResult): NodeAccess;
   close(): Promise<void>;

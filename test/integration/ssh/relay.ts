@@ -1,29 +1,29 @@
 import { connect, createServer, type Socket } from "node:net";
 
 export type Fault =
-  /** Both sockets stay open and nothing is passed on any more. */
+  /** Both sockets stay open, but no more data is forwarded. */
   | "freeze"
-  /** Only what the server says is held back. */
+  /** Only data from the server is withheld. */
   | "one-way"
-  /** Both sides are closed in order. */
+  /** Both sockets are closed gracefully. */
   | "cut"
-  /** Both sides are reset. */
+  /** Both sockets are reset. */
   | "reset"
-  /** One byte at a time, slower than anything could wait for. */
+  /** Data is forwarded one byte at a time, too slowly for any timeout. */
   | "dribble"
-  /** Everything comes, 300 ms late each way. */
+  /** All data is forwarded with a 300 ms delay in each direction. */
   | "slow";
 
 /**
- * A fault that no real server shows on demand: a real TCP relay on loopback that misbehaves when told, or once the server has sent
- * `after` bytes.
+ * A TCP relay on loopback that injects faults that a real server cannot produce on demand. A fault starts on request,
+ * or after the server has sent `after` bytes.
  */
 export interface Relay {
   readonly port: number;
   fail(fault: Fault): void;
-  /** Sockets that are open on either side. */
+  /** Returns the number of open sockets on both sides. */
   open(): number;
-  /** Passes everything again on connections made from now on. */
+  /** Restores normal forwarding for new connections. */
   heal(): void;
   close(): void;
 }
@@ -124,7 +124,7 @@ class Pair {
     }
   }
 
-  /** In their order: bytes that overtook others would garble the stream, and that ends a link sooner than its slowness does. */
+  /** Bytes must stay in order. Reordering would corrupt the stream and end the connection before the slowness does. */
   private dribble(chunk: Buffer, to: Socket, waiting: number[]): void {
     const passOne = (): void => {
       to.write(Buffer.from(waiting.splice(0, 1)));

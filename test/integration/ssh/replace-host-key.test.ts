@@ -15,7 +15,7 @@ import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { createPerson, kindsOf, loginTo, outcomeOf, type Person } from "./person";
 
-describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a changed host key is replaced", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("replacing a changed host key", () => {
   let directory: string;
   let sshd: SshdProcess;
   let known: string;
@@ -76,14 +76,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a changed 
     return error instanceof RequestError ? error.sentence.code : String(error);
   };
 
-  it("shows what is known and what the host shows, logs in nowhere and asks nobody", async () => {
+  it("shows the saved key and the presented key without logging in or prompting", async () => {
     const found = await desk.read({ host: "node" });
     expect(found.known).toEqual([{ keyType: "ssh-ed25519", fingerprint: printOf(stranger), where: `${known}:3` }]);
     expect(found.presented.map(({ fingerprint }) => fingerprint).sort()).toEqual(sshd.hostKeys.map(printOf).sort());
     expect([kindsOf(person), sshd.log().includes("Accepted")]).toEqual([[], false]);
   });
 
-  it("replaces a changed key by typed name and both fingerprints, on record, and touches no other line", async () => {
+  it("replaces the key given the typed host name and both fingerprints, logs the change, and touches no other line", async () => {
     expect(await outcomeOf(login)).toBe("host-key-changed");
     const before = readFileSync(known, "utf8");
     await desk.replace(asked());
@@ -99,7 +99,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a changed 
     ]);
   });
 
-  it("replaces nothing where a name or a fingerprint is not what it is said to be", async () => {
+  it("replaces nothing if the host name or a fingerprint does not match", async () => {
     const before = readFileSync(known, "utf8");
     expect(await refusal({ typed: "127.0.0.1" })).toBe("request/host-key-name");
     expect(await refusal({ oldFingerprint: printOf(sshd.hostKeys[0] ?? "") })).toBe("request/host-key-not-known");
@@ -109,12 +109,12 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a changed 
     expect([readFileSync(known, "utf8"), existsSync(`${known}.old`), log.records()]).toEqual([before, false, []]);
   });
 
-  it("replaces nothing with a revoked key", async () => {
+  it("refuses a revoked key as the replacement", async () => {
     writeFileSync(known, `${readFileSync(known, "utf8")}@revoked * ${sshd.hostKeys[0]}\n`);
     expect(await refusal({})).toBe("request/host-key-revoked");
   });
 
-  it("changes nothing where the record cannot be kept, or was tampered with", async () => {
+  it("changes nothing if the audit log cannot be written or was tampered with", async () => {
     await desk.replace(asked());
     const path = join(known, "..", "host-keys.log");
     writeFileSync(path, readFileSync(path, "utf8").replace("reinstalled", "nothing"));
@@ -124,7 +124,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a changed 
     expect(readFileSync(known, "utf8")).toBe(before);
   });
 
-  it("cuts off a last line of the record that a crash cut short", () => {
+  it("truncates an audit log line that a crash left incomplete", () => {
     const path = join(known, "..", "torn.log");
     const torn = openAuditLog(path, hostKeyRecordSchema);
     const record: HostKeyRecord = {

@@ -7,7 +7,10 @@ const string = (value: string | Buffer): Buffer => {
 };
 const publicKey = Buffer.concat([string(type), string(Buffer.alloc(32, 7)), string("ssh:")]);
 
-/** No device is at hand: a file laid out as PROTOCOL.u2f says, which is what ssh-keygen would have written for one. */
+/**
+ * Builds the key file that ssh-keygen would write for a hardware security key, following PROTOCOL.u2f, because no
+ * device is available.
+ */
 export function securityKeyFile(): string {
   const one = Buffer.from([0, 0, 0, 1]);
   const whole = [
@@ -23,7 +26,7 @@ export function securityKeyFile(): string {
   return `-----BEGIN OPENSSH PRIVATE KEY-----\n${body}\n-----END OPENSSH PRIVATE KEY-----\n`;
 }
 
-/** Its public half, as it stands beside it. */
+/** Builds the matching public key, as it appears in the .pub file. */
 export function securityKeyLine(): string {
   return `${type} ${publicKey.toString("base64")} device`;
 }

@@ -12,7 +12,7 @@ import type { SshConnection, ShellChannel } from "../../../main/ssh/transport";
 import { fakeClock } from "../../support/fake-clock";
 import { loginTo } from "./person";
 
-/** A real sh of this machine in the place of a node's; `refusal` is what it is told before anything else. */
+/** Starts a local sh in place of a node's shell. The script in `refusal` runs first. */
 function shellHere(refusal: string): ShellChannel {
   const child = spawn("/bin/sh", ["-s"], { stdio: "pipe" });
   child.stdin.write(refusal);
@@ -21,7 +21,7 @@ function shellHere(refusal: string): ShellChannel {
   return Object.assign(stream, { stderr: child.stderr, close: () => void (child.kill("SIGKILL"), stream.destroy()) });
 }
 
-it("tries a shell that it cannot end ever more seldom, however often it reads, and one that it can end at once", async () => {
+it("backs off from killing an unkillable shell regardless of the read rate, and kills a killable shell immediately", async () => {
   const clock = fakeClock();
   let mayEnd = false;
   let opened = 0;
@@ -30,7 +30,7 @@ it("tries a shell that it cannot end ever more seldom, however often it reads, a
     certifiedUntil: null,
     openShell: () => {
       opened += 1;
-      // The worker is the first; a function goes before the builtin of its name.
+      // The first shell is the worker. In the others, a shell function overrides the `kill` builtin.
       return Promise.resolve(shellHere(opened === 1 || mayEnd ? "" : "kill() { return 1; }\n"));
     },
     dial: () => Promise.reject(new Error("nothing is dialled")),
@@ -51,14 +51,14 @@ it("tries a shell that it cannot end ever more seldom, however often it reads, a
     endings: createBackoff(clock, { firstMs: 1_000, longestMs: 4_000 }),
     onExhausted: () => undefined,
   });
-  /** Reads after so long, and tells whether a session was opened for the shell that hangs. */
+  /** Reads after the given delay, and returns whether a session was opened to kill the hung shell. */
   const triedAfter = async (ms: number): Promise<boolean> => {
     clock.pass(ms);
     const before = Math.max(1, opened);
     await sessions.read(":", { deadlineMs: 60_000, maxBytes: 1_000 });
     for (let still = 0; still < 5; still += 1) await turn();
     const isTried = opened > before;
-    // Its end is heard before the next read.
+    // Waits for that session to close before the next read.
     while (sessions.taken > 1) await turn();
     for (let still = 0; still < 5; still += 1) await turn();
     return isTried;
@@ -78,7 +78,7 @@ it("tries a shell that it cannot end ever more seldom, however often it reads, a
   }
 });
 
-it("counts a try for which no session was to be had, unless the connection was lost", async () => {
+it("counts a kill attempt that could not get a session, unless the connection was lost", async () => {
   const clock = fakeClock();
   let opened = 0;
   let listener = null as ((error: SshError) => void) | null;

@@ -8,7 +8,7 @@ const ask = (shell: readonly string[], script: string): string => {
   const [program = "", ...flags] = shell;
   return execFileSync(program, [...flags, "-s"], { input: script, encoding: "utf8" });
 };
-/** One that waits, as a shell does that a file keeps waiting. */
+/** Starts a shell that blocks, like a shell that is stuck reading a file. */
 const waiting = async (): Promise<{ pid: number; said: string; ended: Promise<unknown>; end: () => void }> => {
   const child = spawn("/bin/sh", ["-s"], { stdio: ["pipe", "pipe", "inherit"] });
   const ended = new Promise((resolve) => child.once("exit", (_code, signal) => resolve(signal)));
@@ -21,7 +21,7 @@ const waiting = async (): Promise<{ pid: number; said: string; ended: Promise<un
 
 for (const shell of shells)
   it.skipIf(!existsSync(shell[0]) && process.env.CI !== "true")(
-    `${shell.join(" ")} says who it is and ends that process alone`,
+    `${shell.join(" ")} reports its process identity and kills only the matching process`,
     async () => {
       const own = parseShellIdentity(`noise${ask(shell, `${buildIdentityScript("0123")}echo $$\n`)}`, "0123");
       expect(own).not.toBeNull();
@@ -39,7 +39,7 @@ for (const shell of shells)
     },
   );
 
-it("is known only by a whole introduction after its own mark", () => {
+it("is identified only by a complete identity line after its own marker", () => {
   const stat = `4711 (a ) b) S 4710 4711 4711 0 -1 4194560 ${"0 ".repeat(12)}8812345 2510848 0`;
   const boot = "0f1c2d3e-0000-4000-8000-000000000000";
   expect(parseShellIdentity(`Welcome\n0123=${boot} ${stat}\n`, "0123")).toEqual({

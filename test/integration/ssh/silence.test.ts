@@ -5,7 +5,7 @@ import { startFailureDetector } from "../../../main/ssh/built-in/keepalive";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** For how many seconds a link that answered after these gaps may then be silent. */
+/** Returns how many seconds a connection may be unresponsive after it has responded with these gaps. */
 function patienceAfter(gapsSeconds: readonly number[], intervalMs = 5_000): number {
   const giveUp = vi.fn<() => void>();
   const { heard, end } = startFailureDetector(intervalMs, systemClock, giveUp);
@@ -22,17 +22,17 @@ function patienceAfter(gapsSeconds: readonly number[], intervalMs = 5_000): numb
 const times = (count: number, ...gaps: readonly number[]): readonly number[] =>
   Array.from({ length: count }, () => gaps).flat();
 
-it("gives a steady link up after twenty seconds, however busy it was", () => {
+it("times out a stable connection after twenty seconds, however busy it was", () => {
   expect([[], times(50, 5), times(5_000, 0.01), [16]].map((gaps) => patienceAfter(gaps))).toEqual([20, 20, 20, 20]);
 });
 
-it("waits longer for a link that often stalls, until it is steady again", () => {
+it("allows more time for a connection that often stalls, until it is stable again", () => {
   const stalling = times(7, 5, 5, 16);
   expect(patienceAfter(stalling)).toBe(35);
   expect(patienceAfter([...stalling, ...times(200, 1)])).toBe(20);
 });
 
-it("leaves a question fifteen seconds for its answer, however seldom it is asked", () => {
+it("allows fifteen seconds for a keepalive response, regardless of the keepalive interval", () => {
   for (let seconds = 5; seconds <= 30; seconds += 1)
     expect(patienceAfter([], seconds * 1_000)).toBeGreaterThanOrEqual(seconds + 15);
 });

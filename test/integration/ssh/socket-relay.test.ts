@@ -43,7 +43,7 @@ describe.each(["perl", "python3"])("the socket relay in %s", (program) => {
     expect(Buffer.concat(chunks).equals(Buffer.concat([Buffer.from("\nmark\n"), sent]))).toBe(true);
   });
 
-  it.skipIf(isMissing)("prints the reason and no mark if the socket does not exist", async () => {
+  it.skipIf(isMissing)("prints the reason and no marker if the socket does not exist", async () => {
     const relay = startRelay("/nonexistent/socket", [program]);
     expect(await Promise.all([text(relay.stdout), text(relay.stderr)])).toEqual(["", "No such file or directory\n"]);
   });

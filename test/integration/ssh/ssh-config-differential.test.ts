@@ -12,7 +12,7 @@ import { readSshConfig, type LocalEnvironment } from "../../../main/ssh/config/s
 const count = Number(process.env.EVENKEEL_SSH_CONFIGS ?? "1200");
 const desktop: LocalEnvironment = { homeDirectory: homedir(), user: userInfo().username, environment: {} };
 
-/** The same numbers for the same seed (mulberry32), so that a difference can be found again. */
+/** A seeded generator (mulberry32), so that any difference is reproducible. */
 function numbers(seed: number): () => number {
   let state = seed;
   return () => {
@@ -26,10 +26,10 @@ function numbers(seed: number): () => number {
 const hosts = ["db1", "db2", "DB1", "web1.example.org", "10.0.0.1"];
 const patterns = ["*", "db*", "db?", "!db2", "web1.example.org", "10.0.0.*", "real-*", "*.example.org", "db1"];
 const flags = ["yes", "no", "true", "false", "Yes", "FALSE"];
-/** Written first, so that no jump host leads through itself, which ssh would try for ever. */
+/** These lines come first so that no jump host is routed through itself, which would make ssh loop forever. */
 const first = "IgnoreUnknown UseKeychain,made*\nHost bastion one two inner\n  ProxyJump none\nHost *\n";
 const jumps = ["bastion", "ops@bastion:2200", "none", "one,two@inner", "ssh://ops@bastion:22"];
-/** For each of them ssh ends, with the number of its line. */
+/** Each of these lines makes ssh exit with an error that gives the line number. */
 const refusedLines = [
   "Hostnam 192.0.2.5",
   "User ops dba",
@@ -72,7 +72,7 @@ interface Directories {
   readonly shared: string;
 }
 
-/** A config of `Host` and `Match` blocks that set, again and again, what a login is made of. */
+/** Generates a config whose `Host` and `Match` blocks repeatedly set the login options. */
 function configText(random: () => number, included: Directories | null): string {
   const of = <T>(all: readonly T[]): T => all[Math.floor(random() * all.length)] as T;
   const some = <T>(all: readonly T[]): readonly T[] =>
@@ -106,7 +106,7 @@ function configText(random: () => number, included: Directories | null): string 
     () => `user ${of(["ops", "root,admin", "!root,*"])}`,
     () => `!host ${of(patterns)}`,
     () => `localuser ${of([userInfo().username, "nobody"])}`,
-    // Only ssh itself can run it; what never holds sets nothing in either.
+    // Only ssh can evaluate `exec`. A condition that is always false has no effect in either parser.
     () => 'exec "false"',
     () => "final",
     () => "canonical",
@@ -121,7 +121,7 @@ function configText(random: () => number, included: Directories | null): string 
         .join(" ")}`,
     () => `Match ${of(["all", "final all", "ALL # why"])}`,
   ];
-  /** Not behind ProxyJump, where ssh 9.2 takes `none # why` for a host named none. */
+  /** No comment is added after ProxyJump, because ssh 9.2 reads `none # why` as a host named none. */
   const remarked = (line: string): string =>
     random() < 0.2 && !line.startsWith("ProxyJump") && !line.endsWith("\f") ? `${line}  # why` : line;
   const includable = ["*/conf", "a*/c*", "[ab]/conf", "[!a]/conf", "?/conf", ".hidden/conf", "none/*", "a/conf b/conf"];
@@ -144,7 +144,7 @@ interface Case {
   readonly login: Login;
 }
 
-/** Some of its configs hold lines that ssh refuses, which are to be found by their numbers. */
+/** Some generated configs contain lines that ssh rejects. Evenkeel must report the same line numbers. */
 function makeCase(seed: number, root: string): Case {
   const random = numbers(seed);
   const directory = join(root, String(seed));
@@ -166,7 +166,7 @@ function makeCase(seed: number, root: string): Case {
   return { seed, directory, login };
 }
 
-/** One shell asks ssh for all of them: starting it from here takes longer than its answer. */
+/** One shell runs ssh for all cases, because spawning a process from Node takes longer than ssh itself. */
 function askSsh(cases: readonly Case[]): void {
   const lines = cases.map(({ directory, login: { user, port, host } }) =>
     [
@@ -182,11 +182,14 @@ function askSsh(cases: readonly Case[]): void {
   execFileSync("/bin/sh", ["-c", script], { input: `${lines.join("\n")}\n`, env: { ...process.env, LC_ALL: "C" } });
 }
 
-/** Kinds of keys that OpenSSH itself has given up, or never builds. */
+/** Key types that OpenSSH has dropped or does not build by default. */
 const unused = /\/id_(?:xmss|dsa)$/;
 const expanded = (path: string, host: string): string => path.replace(/^~/, homedir()).replaceAll("%h", host);
 
-/** `ssh -G` prints each setting as `keyword value`, IdentityFile once a file, and never what stands at its default as `none`. */
+/**
+ * `ssh -G` prints each setting as `keyword value`, with one IdentityFile line per file. It omits settings whose default
+ * is `none`.
+ */
 function bySsh(printed: string): object {
   const said = new Map<string, string[]>();
   for (const line of printed.split("\n")) {
@@ -222,7 +225,7 @@ function bySsh(printed: string): object {
     strictHostKeyChecking: one("stricthostkeychecking").replace("true", "yes").replace("false", "ask"),
     hashKnownHosts: one("hashknownhosts") === "yes",
     mayUseTicket: one("gssapiauthentication") === "yes",
-    // Without a limit of its own a login here has ten seconds, and never more than a day.
+    // Evenkeel's connect timeout defaults to ten seconds and is capped at one day.
     connectTimeoutMs: seconds > 0 ? Math.min(seconds * 1000, 86_400_000) : 10_000,
     hops: jump === "" || jump === "none" ? 0 : jump.split(",").length,
     proxyCommand: !["", "none"].includes(one("proxycommand")),
@@ -251,12 +254,14 @@ function byEvenkeel(login: ResolvedLogin): object {
     mayUseTicket,
     connectTimeoutMs,
     hops: hops.length,
-    // Where there are jumps it may be a jump's.
+    // If there are jump hosts, the ProxyCommand may belong to one of them.
     proxyCommand: need?.kind === "setting" && need.keyword === "ProxyCommand" && hops.length === 0,
   };
 }
 
-/** `/…/config line 12: Bad port '0'.` and `/…/config: line 3: Bad configuration option: hostnam` */
+/**
+ * Parses errors such as `/…/config line 12: Bad port '0'.` and `/…/config: line 3: Bad configuration option: hostnam`.
+ */
 function linesRefusedBySsh(said: string): readonly number[] {
   const numbersSaid = [...said.matchAll(/config:? line (\d+):/g)].map((found) => Number(found[1]));
   return [...new Set(numbersSaid)];
@@ -268,7 +273,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
-it("a config means to Evenkeel what it means to ssh -G, and the lines that ssh refuses are found", async () => {
+it("Evenkeel resolves a config as ssh -G does, and reports the same lines that ssh rejects", async () => {
   const cases = Array.from({ length: count }, (_, at) => makeCase(at + 1, root));
   askSsh(cases);
   let refused = 0;

@@ -18,7 +18,10 @@ function needOf({ needsSystemSsh: need }: ResolvedLogin): string | null {
 describe("ssh_config", () => {
   let directory: string;
 
-  /** The words by which ssh would start itself for the jump host: what it is given to go through, and the host. It starts `false` instead. */
+  /**
+   * Returns the arguments with which ssh would invoke itself for the jump host: the earlier hops and the host. The test
+   * makes it run `false` instead.
+   */
   function jumpsBySsh(text: string, host: string): readonly string[] {
     const path = join(directory, "jumps");
     writeFileSync(path, text);
@@ -46,7 +49,7 @@ describe("ssh_config", () => {
     return resolveLogin(await readSshConfig(path, desktop), login);
   };
 
-  it("refuses the hosts that a bad line speaks of, by its file and number, and no others", async () => {
+  it("refuses only the hosts that an invalid line applies to, and reports the file and line number", async () => {
     const path = join(directory, "config");
     const told = async (text: string): Promise<unknown> => {
       writeFileSync(path, text);
@@ -76,7 +79,7 @@ describe("ssh_config", () => {
     });
     const mark = refused(1, "ssh/config.byte-order-mark", {});
     expect(await told(`\ufeff${web}Host db1\n`)).toEqual({ db1: mark });
-    // Who included a file that others may write would log in as they say.
+    // Including a file that other users can write would let them control the login.
     writeFileSync(join(directory, "more.d", "theirs"), "User theirs\n", { mode: 0o666 });
     chmodSync(join(directory, "more.d", "theirs"), 0o666);
     expect(await told(`${web}Host db1\n  Include ${directory}/more.d/theirs\n`)).toEqual({
@@ -85,14 +88,14 @@ describe("ssh_config", () => {
     });
   });
 
-  it("reads a config that includes itself again and again only as deep as ssh does", async () => {
+  it("limits recursive Include to the same depth as ssh", async () => {
     const path = join(directory, "itself");
     writeFileSync(path, `Include ${path}\nInclude ${path}\nHost db1\n`);
     const [first, ...more] = listInvalidLines(await readSshConfig(path, desktop));
     expect([first?.problem, first?.at, more]).toEqual(["ssh/config.include-deep", { file: path, line: 1 }, []]);
   });
 
-  it("leaves to the system's ssh what only that can decide", async () => {
+  it("delegates to the system ssh if only that client can evaluate the config", async () => {
     const needs = async (text: string, host = "db1"): Promise<string | null> => needOf(await resolve(text, { host }));
     expect(await needs('Match host db1 exec "test -e /at-work"\n  ProxyJump bastion\n')).toBe("Match exec");
     expect(await needs('Match host db1 !exec "test -e /at-work"\n  ProxyJump bastion\n')).toBe("Match exec");
@@ -102,7 +105,7 @@ describe("ssh_config", () => {
     expect(await needs("Match final all\n  User ops\n")).toBeNull();
   });
 
-  it("says where the setting stands that only the system's ssh can keep to", async () => {
+  it("reports the location of a setting that only the system ssh supports", async () => {
     const place = async (text: string): Promise<unknown> => {
       const { needsSystemSsh: need } = await resolve(text, { host: "db1" });
       return need?.kind === "setting" ? `${need.keyword} ${need.file}:${need.line}` : null;
@@ -117,17 +120,17 @@ describe("ssh_config", () => {
     );
   });
 
-  it("reaches each jump host of a list through the one before it, whatever its own config says", async () => {
+  it("reaches each jump host in a list through the previous one, regardless of its own config", async () => {
     const text = "Host b\n  ProxyJump c\nHost d\n  ProxyCommand false\nHost t\n  ProxyJump a,b,d\n";
     const resolved = await resolve(text, { host: "t" });
     expect([resolved.jumps.map(({ host }) => host), resolved.needsSystemSsh]).toEqual([["a", "b", "d"], null]);
-    // ssh itself says how it would go: `-J a,b` on the command line of the last one's ssh, which wins over the config.
+    // ssh confirms the route: it passes `-J a,b` on the command line for the last hop, which overrides the config.
     expect(jumpsBySsh(text, "t")).toEqual(["-J a,b", "d"]);
     const first = await resolve("Host a\n  ProxyJump c\nHost t\n  ProxyJump a,b\n", { host: "t" });
     expect(first.jumps.map(({ host }) => host)).toEqual(["c", "a", "b"]);
   });
 
-  it("refuses a jump host that is reached through itself, by its line, where ssh would start itself without end", async () => {
+  it("refuses a jump host that is routed through itself, which would make ssh loop, and reports the line", async () => {
     const refusal = async (text: string, host: string): Promise<unknown> =>
       resolve(text, { host }).then(
         ({ jumps }) => jumps.map((jump) => jump.host),
@@ -146,7 +149,7 @@ describe("ssh_config", () => {
       "config-unreadable",
       { where: `${path}:4`, problem: "ssh/config.jump-loop", jump: "one" },
     ]);
-    // ssh says it of its own child, which says it of its own: the program of the config stands in for it and goes no further.
+    // Each ssh process would start another for the same jump host. The test's substitute program stops the recursion.
     expect(jumpsBySsh(everywhere, "bastion")).toEqual(["", "bastion"]);
   });
 });

@@ -12,9 +12,9 @@ interface Row {
 }
 
 /**
- * The rows of every table of a page, heads and rules left out.
+ * Parses the rows of every table on a page, without header and separator rows. Example:
  * ```
- * | asks about an unknown host key | The fingerprint is shown. | `ssh/node-link.test.ts` |
+ * | prompts for an unknown host key | The fingerprint is shown. | `ssh/node-link.test.ts` |
  * ```
  */
 function rowsOf(page: string): readonly Row[] {
@@ -32,7 +32,7 @@ function rowsOf(page: string): readonly Row[] {
     .map(([what = "", how = "", file = ""]) => ({ what, how, file: file.replaceAll("`", "") }));
 }
 
-/** Titles of tests as written: `it("…")`, `it.skipIf(…)("…")`, and `title: "…"` in a table of cases that a suite runs. */
+/** Lists the test titles in a source file: `it("…")`, `it.skipIf(…)("…")`, and `title: "…"` in a table of cases. */
 function titlesOf(source: string): ReadonlySet<string> {
   const written = /(?:\bit(?:\.\w+(?:\([^)\n]*\))?)?\(|\btitle:)\s*("(?:[^"\\\n]|\\.)*")/g;
   return new Set([...source.matchAll(written)].map((found) => JSON.parse(found[1] ?? '""') as string));
@@ -54,13 +54,13 @@ const titles = new Map(
 );
 
 describe("docs/ssh.md", () => {
-  it("has no row without a test of that name", () => {
+  it("has a test with a matching title for every table row", () => {
     const page = readFileSync(join(root, "docs/ssh.md"), "utf8");
     expect(rowsOf(page).length).toBeGreaterThan(0);
     expect(rowsWithoutTest(page, titles)).toEqual([]);
   });
 
-  it("and the check notices a row nobody tests", () => {
+  it("is checked in a way that detects a row without a test", () => {
     const known = new Map([
       ["ssh/a.test.ts", titlesOf('it("does it", () => {}); const one = { title: "of a \\"table\\"" };')],
     ]);

@@ -38,7 +38,8 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
   });
 
   function allow(...lines: readonly string[]): void {
-    // sudo reads the folder at every start; the file must be whole and strict from its first moment.
+    // sudo reads the directory on every invocation, so the file must be complete and have strict permissions as soon as
+    // it appears.
     const draft = join(ssh.directory, "sudoers");
     writeFileSync(draft, lines.map((line) => `${line}\n`).join(""), { mode: 0o440 });
     execFileSync("visudo", ["-cqf", draft]);
@@ -53,7 +54,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
   const durably = (node: ReturnType<SshAccess["node"]>, command = whoAmI): Promise<DurableState> =>
     node.runDurably(`test-${randomUUID()}`, command, limits);
 
-  it("asks for nothing where the rule says NOPASSWD for the very command", async () => {
+  it("does not prompt if a NOPASSWD rule matches the exact command", async () => {
     allow(`${account.name} ALL=(root) NOPASSWD: /usr/bin/id -un`);
     const { node, asked } = reach();
     expect((await node.run(whoAmI, limits)).stdout).toBe("root\n");
@@ -61,7 +62,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
     expect(asked).toEqual([]);
   });
 
-  it("asks for nothing where NOPASSWD for the command stands beside a rule that wants a password", async () => {
+  it("does not prompt if the command has a NOPASSWD rule and another rule requires a password", async () => {
     allow(`${account.name} ALL=(ALL) ALL`, `${account.name} ALL=(root) NOPASSWD: /usr/bin/id -un`);
     const { node, asked } = reach();
     expect(await durably(node)).toMatchObject({ kind: "done", output: "root\n" });
@@ -69,7 +70,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
     expect(asked).toEqual([]);
   });
 
-  it("asks a person once a session for the password, and gives it to no command line, environment or file", async () => {
+  it("prompts once per session, and never puts the password in a command line, environment or file", async () => {
     allow(`${account.name} ALL=(ALL) ALL`);
     const { node, asked } = reach(given);
     const watched: Command = {
@@ -92,7 +93,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
     expect([files.length > 5, kept]).toEqual([true, []]);
   });
 
-  it("gives the input of a command to the command, and not to sudo", async () => {
+  it("passes a command's input to the command, not to sudo", async () => {
     allow(`${account.name} ALL=(ALL) ALL`);
     const { node } = reach(given);
     const cat: Command = { argv: ["/bin/cat"], runAs: "root", stdin: "line\nnot a password\n" };
@@ -100,7 +101,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
     expect((await node.run(cat, limits)).stdout).toBe(cat.stdin);
   });
 
-  it("is given two wrong passwords at most, and says that they were wrong", async () => {
+  it("tries at most two wrong passwords, and reports that they were wrong", async () => {
     allow(`${account.name} ALL=(ALL) ALL`);
     const { node, asked } = reach({ kind: "secret", secret: "wrong", keep: false });
     expect(await durably(node)).toMatchObject({ kind: "refused", error: { kind: "sudo-password-wrong" } });
@@ -109,7 +110,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
     expect(asked).toHaveLength(4);
   });
 
-  it("tells of each password whether it was right, once a command ran with it or sudo refused it", async () => {
+  it("reports whether each password was correct, once a command ran or sudo rejected the password", async () => {
     allow(`${account.name} ALL=(ALL) ALL`);
     const verdicts: boolean[] = [];
     const judged = (isRight: boolean): void => void verdicts.push(isRight);
@@ -118,7 +119,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
       expect(verdicts.splice(0)).toEqual([true]);
       await act(reach({ kind: "secret", secret: "wrong", keep: false, judged }).node);
       expect(verdicts.splice(0)).toEqual([false, false]);
-      // Right, and no answer to the question whether it is: nothing ran.
+      // The password is correct, but no verdict is reported because no command ran.
       allow(`${account.name} ALL=(root) /usr/bin/true`);
       await act(reach({ ...given, judged }).node);
       expect(verdicts.splice(0)).toEqual([]);
@@ -126,7 +127,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
     }
   });
 
-  it("runs nothing where nobody gives the password, and prints the line that would allow it", async () => {
+  it("runs nothing if the user gives no password, and prints the sudoers line that would allow the command", async () => {
     allow(`${account.name} ALL=(ALL) ALL`);
     const { node } = reach();
     expect(await durably(node)).toMatchObject({
@@ -138,20 +139,20 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
     });
   });
 
-  it("says that an account is not in sudoers, or not allowed this command", async () => {
+  it("reports that an account is not in sudoers or may not run this command", async () => {
     const { node } = reach(given);
     expect(await durably(node)).toMatchObject({ kind: "refused", error: { kind: "sudo-not-allowed" } });
     allow(`${account.name} ALL=(root) NOPASSWD: /usr/bin/true`);
     expect(await durably(reach(given).node)).toMatchObject({ kind: "refused", error: { kind: "sudo-not-allowed" } });
   });
 
-  it("says that sudo wants a terminal", async () => {
+  it("reports that sudo requires a terminal", async () => {
     allow(`Defaults:${account.name} requiretty`, `${account.name} ALL=(root) NOPASSWD: ALL`);
     const { node } = reach();
     expect(await durably(node)).toMatchObject({ kind: "refused", error: { kind: "sudo-needs-terminal" } });
   });
 
-  it("is not misled by a lecture, nor by a prompt that is not its own", async () => {
+  it("is not confused by a sudo lecture or by a prompt from another source", async () => {
     allow(
       `Defaults:${account.name} lecture=always, badpass_message="password for root?"`,
       `${account.name} ALL=(ALL) ALL`,
@@ -169,7 +170,7 @@ describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a
     });
   });
 
-  it("lets the account run exactly the commands whose printed lines were added, whatever their words", async () => {
+  it("the printed sudoers lines allow exactly the intended commands, whatever their arguments contain", async () => {
     const commands: readonly Command[] = [
       { argv: ["/usr/bin/printf", "%s", "a b, c:d=e\\f *?[x] !#\"'"], runAs: "root" },
       { argv: ["/bin/sh", "-c", 'cat > "$1" && : > "$2"\necho done', "sh", "/dev/null", "/dev/null"], runAs: "root" },

@@ -8,8 +8,8 @@ const db = loginTo(22, { host: "DB-1", hostName: "db-1.example", user: "root", j
 const asked = (prompt: string, login: ResolvedLogin = db): unknown => parseSshPrompt(prompt, 0, login, 0).asked;
 const passwordOf = (node: string, user: string): unknown => ({ kind: "password", node, user, attempt: 1 });
 
-describe("a password that the system's ssh asks for", () => {
-  it("is the one of the host that is named, however ssh writes its name and however much of it", () => {
+describe("a password prompt from the system ssh", () => {
+  it("is attributed to the named host, even if ssh reformats or truncates the name", () => {
     expect(asked("root@db-1.example's password: ")).toEqual(passwordOf("DB-1", "root"));
     expect(asked("root@db-1's password: ")).toEqual(passwordOf("DB-1", "root"));
     expect(asked("(root@db-1.example) Password: ")).toEqual(passwordOf("DB-1", "root"));
@@ -18,7 +18,7 @@ describe("a password that the system's ssh asks for", () => {
     expect(asked(`${user.slice(0, 30)}@db-1.example's password: `, { ...db, user })).toEqual(passwordOf("DB-1", user));
   });
 
-  it("is put in its own words, and is nobody's, where it names no host on the way", () => {
+  it("is shown verbatim and attributed to no host if it names no host on the route", () => {
     const inItsWords = (title: string, text: string): unknown => ({
       kind: "prompts",
       node: "DB-1",
@@ -31,7 +31,7 @@ describe("a password that the system's ssh asks for", () => {
     expect(asked("(ops@inner) Password: ")).toEqual(inItsWords("ops@inner", "Password: "));
   });
 
-  it("is the target's where only ssh itself decides by what name and as whom it is reached", () => {
+  it("is attributed to the target if only ssh can determine the host name and user", () => {
     const at = { file: "/etc/ssh/ssh_config", line: 1, hasOtherWays: false };
     for (const keyword of ["CanonicalizeHostname", "Match exec"] as const) {
       const login = { ...db, needsSystemSsh: { kind: "setting", keyword, ...at } as const };

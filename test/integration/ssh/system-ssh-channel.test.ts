@@ -15,8 +15,8 @@ import {
   muxVersion,
 } from "../../../main/ssh/system/system-ssh-wire";
 
-/** What no real ssh says: a fake behind its control socket. */
-describe("a control socket that does not keep to the protocol", () => {
+/** A fake control socket sends responses that a real ssh never would. */
+describe("a control socket that violates the protocol", () => {
   let directory: string;
   let server: Server;
   beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), "evenkeel-mux-"))));
@@ -25,7 +25,7 @@ describe("a control socket that does not keep to the protocol", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** Answers each packet with the next of these, and gives what is told of it. */
+  /** Replies to each packet with the next of these responses, and returns the reported error. */
   async function told(...answers: readonly Buffer[]): Promise<string> {
     const left = [...answers];
     const path = join(directory, "c");
@@ -43,7 +43,7 @@ describe("a control socket that does not keep to the protocol", () => {
       "ssh/system-ssh.not-its-protocol",
       [buildMuxPacket(muxHello, muxVersion), Buffer.concat([buildMuxPacket(muxProxyAccepted, 1), Buffer.alloc(4, 0xff)])],
     ],
-  ])("is told by a code that both languages have words for: %s", async (code, answers) => {
+  ])("is reported with a code that is translated in both languages: %s", async (code, answers) => {
     expect(await told(...answers)).toBe(code);
     for (const language of ["en", "zh-CN"] as const) expect(getMessageTemplate(catalogues[language], code)).toBeDefined();
   });

@@ -18,7 +18,7 @@ import { hostLines, kindOf, makeWorld, type World } from "./transport-world";
 
 const limits = { deadlineMs: 10_000, maxBytes: 1_000 };
 
-describe("what the config leaves to the system's ssh", () => {
+describe("configs that require the system ssh", () => {
   let home: string;
 
   beforeAll(() => {
@@ -27,7 +27,7 @@ describe("what the config leaves to the system's ssh", () => {
     writeFileSync(join(home, "private_sk"), securityKeyFile(), { mode: 0o600 });
     writeFileSync(join(home, "id_ed25519_sk"), "a private half that only ssh reads");
     writeFileSync(join(home, "id_ed25519_sk.pub"), `${securityKeyLine()}\n`);
-    // OpenSSH is the judge that it is what a device's key looks like; the machine has no device to make one.
+    // No device is available to generate a key, so OpenSSH confirms that the fake file is a valid security key.
     expect(execFileSync("ssh-keygen", ["-l", "-f", join(home, "id_ed25519_sk.pub")], { encoding: "utf8" })).toContain(
       "(ED25519-SK)",
     );
@@ -43,7 +43,7 @@ describe("what the config leaves to the system's ssh", () => {
     return need === null ? null : need.kind === "setting" ? need.keyword : need.kind;
   };
 
-  it("leaves to the system's ssh a login whose first named key is a security device's", async () => {
+  it("uses the system ssh if the first configured key is a hardware security key", async () => {
     expect(await needs("IdentityFile ~/id_ed25519_sk\nIdentityFile ~/id_ed25519\n")).toBe("security-key");
     expect(await needs("IdentityFile ~/private_sk\n")).toBe("security-key");
     expect(await needs("IdentityFile ~/missing\nIdentityFile ~/id_ed25519_sk\n")).toBe("security-key");
@@ -54,14 +54,14 @@ describe("what the config leaves to the system's ssh", () => {
     expect(await needs(behind)).toBe("security-key");
   });
 
-  it("knows a security device's key by its public half alone, which the agent has the other of", async () => {
+  it("recognizes a hardware security key from its public key file when the agent holds the private key", async () => {
     writeFileSync(join(home, "in_agent.pub"), `${securityKeyLine()}\n`);
     expect(await needs("IdentityFile ~/in_agent.pub\n")).toBe("security-key");
     expect(await needs("IdentityFile ~/in_agent\n")).toBe("security-key");
     expect(await needs("IdentityFile ~/id_ed25519.pub\nIdentityFile ~/in_agent.pub\n")).toBeNull();
   });
 
-  it("keeps the built-in client where a security device's key stands beside another among the standard names", async () => {
+  it("uses the built-in client if the default key files include both a security key and an ordinary key", async () => {
     const standard = join(home, ".ssh");
     mkdirSync(standard);
     const put = (from: string, to: string): void => copyFileSync(join(home, from), join(standard, to));
@@ -91,12 +91,12 @@ describe("what the config leaves to the system's ssh", () => {
     rmSync(standard, { recursive: true });
   });
 
-  it("leaves to the system's ssh a key in a smart card", async () => {
+  it("uses the system ssh for a smart card key", async () => {
     expect(await needs("PKCS11Provider /usr/lib/opensc-pkcs11.so\n")).toBe("PKCS11Provider");
     expect(await needs("PKCS11Provider none\n")).toBeNull();
   });
 
-  it("leaves to the system's ssh a login by Kerberos where that is to be tried first, and not for its keyword alone", async () => {
+  it("uses the system ssh if Kerberos is the preferred method, but not if it is merely enabled", async () => {
     const first = "PreferredAuthentications gssapi-with-mic,publickey\n";
     expect(await needs(`GSSAPIAuthentication yes\n${first}`)).toBe("PreferredAuthentications");
     expect(await needs(first)).toBeNull();
@@ -104,14 +104,14 @@ describe("what the config leaves to the system's ssh", () => {
     expect(await needs("GSSAPIAuthentication yes\nPreferredAuthentications publickey,gssapi-with-mic\n")).toBeNull();
   });
 
-  it("takes a list that is not post-quantum alone, or adds to the standard one, for the built-in client's", async () => {
+  it("uses the built-in client if KexAlgorithms extends the defaults or is not exclusively post-quantum", async () => {
     expect(await needs("KexAlgorithms sntrup761x25519-sha512@openssh.com\n")).toBe("KexAlgorithms");
     expect(await needs("KexAlgorithms mlkem768x25519-sha256,sntrup761x25519-sha512\n")).toBe("KexAlgorithms");
     expect(await needs("KexAlgorithms sntrup761x25519-sha512@openssh.com,curve25519-sha256\n")).toBeNull();
     expect(await needs("KexAlgorithms ^sntrup761x25519-sha512@openssh.com\n")).toBeNull();
   });
 
-  it("leaves to the system's ssh what a jump host needs it for", async () => {
+  it("uses the system ssh if a jump host requires it", async () => {
     const text = "Host bastion\n  ProxyCommand nc %h %p\nHost db1\n  ProxyJump bastion\n";
     expect(await needs(text)).toBe("ProxyCommand");
   });
@@ -126,7 +126,7 @@ describe("what the config leaves to the system's ssh", () => {
     PreferredAuthentications: "GSSAPIAuthentication yes\nPreferredAuthentications gssapi-with-mic",
   };
 
-  it("lets nothing that the built-in client may do without hide what must not be passed over, on the host or on a hop", async () => {
+  it("never lets an optional unsupported setting mask a mandatory one, on the host or on a hop", async () => {
     for (const [keyword, lines] of Object.entries(strict)) {
       expect([keyword, await needs(`${card}\n${lines}\n`)]).toEqual([keyword, keyword]);
       for (const mild of [card, kerberosFirst]) {
@@ -139,7 +139,7 @@ describe("what the config leaves to the system's ssh", () => {
   });
 });
 
-describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a login whose transport nobody chose", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic transport selection", () => {
   let world: World;
   const servers: SshdProcess[] = [];
 
@@ -177,7 +177,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a login wh
     return (await node.read("echo reached", limits)).stdout;
   };
 
-  it("reaches by the system's ssh a host that takes a security device's key alone, and asks the built-in client first", async () => {
+  it("tries the built-in client first, then uses the system ssh for a host that accepts only a security key", async () => {
     const directory = world.scratch();
     const device = await startFakeDeviceAgent(join(directory, "device.sock"));
     writeFileSync(join(directory, "device.pub"), `${device.line}\n`);
@@ -196,14 +196,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a login wh
     const bastion = ["Host bastion", ...lines.slice(1)];
     const behind = world.reach("built-in", [...hostLines(world, "plain", ["ProxyJump bastion"]), ...bastion]).node;
     expect(await saidOf(behind.ready())).toMatch(/^bastion refused what was tried.* Choose the system's ssh for node /);
-    // What the others take is taken of them, whether or not there is a device.
+    // If a host accepts an ordinary key, the built-in client uses that key even when a security key is present.
     const ordinary = world.reach("auto", hostLines(world, "plain", [...keys, `IdentityAgent ${device.path}`])).node;
     await ordinary.ready();
     expect([ordinary.transport()?.how.code, device.signed()]).toEqual(["ssh/transport.built-in", 1]);
     device.close();
   });
 
-  it("falls back on the built-in client where there is no ssh and there are other ways to log in", async () => {
+  it("falls back to the built-in client if ssh is missing and other authentication methods exist", async () => {
     const environment = { PATH: "/nowhere" };
     const reached = async (lines: readonly string[]): Promise<readonly unknown[]> => {
       const { node } = world.reach("auto", hostLines(world, "plain", lines), { environment });
@@ -230,7 +230,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a login wh
     expect(await reached(["GSSAPIAuthentication yes", "PreferredAuthentications gssapi-with-mic"])).toEqual(refused);
   });
 
-  it("does without one way to log in where the built-in client was chosen by hand, says so, and names it in a refusal", async () => {
+  it("skips an unsupported authentication method if the built-in client was chosen manually, and reports this, also on failure", async () => {
     const card = "PKCS11Provider /usr/lib/none.so";
     const { node } = world.reach("built-in", hostLines(world, "plain", [card]));
     await node.ready();
@@ -249,14 +249,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a login wh
     expect(await kindOf(alone.ready())).toBe("system-ssh-unavailable");
   });
 
-  it("takes a setting that ssh knows and was built without for no fault of the config", async () => {
+  it("does not report a config error for a setting that ssh recognizes but was built without", async () => {
     const { node } = world.reach("system", hostLines(world, "plain", ["AFSTokenPassing no"]), {
       login: { identityFile: world.key("stranger") },
     });
     expect(await kindOf(node.ready())).toBe("login-refused");
   });
 
-  it("says that a key was not tried where the ssh that could ask its device is missing", async () => {
+  it("reports that a security key was not tried if the system ssh is missing", async () => {
     const directory = world.scratch();
     writeFileSync(join(directory, "device"), securityKeyFile(), { mode: 0o600 });
     const { node } = world.reach("auto", hostLines(world, "plain"), {
@@ -267,13 +267,13 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a login wh
     expect(node.transport()?.how.code).toBe("ssh/transport.built-in-instead");
   });
 
-  it("reaches by the system's ssh a host of post-quantum key exchange alone, where the config says so", async () => {
+  it("uses the system ssh if the config allows only post-quantum key exchange", async () => {
     const exchange = "KexAlgorithms sntrup761x25519-sha512@openssh.com";
     const sshd = await start([exchange]);
     expect(await hears(at(sshd, [exchange]))).toBe("reached\n");
   });
 
-  it("reaches by the system's ssh a host whose key a KnownHostsCommand tells", async () => {
+  it("uses the system ssh if the host key comes from KnownHostsCommand", async () => {
     const [key = ""] = world.servers.plain.hostKeys;
     const told = join(world.scratch(), "told");
     writeFileSync(told, `[127.0.0.1]:${world.servers.plain.port} ${key}\n`);
@@ -281,7 +281,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a login wh
     expect(await hears(hostLines(world, "plain", lines))).toBe("reached\n");
   });
 
-  it("reaches by the system's ssh a host that shows certificates only, known by their authority", async () => {
+  it("uses the system ssh for a host that presents only certificates from a trusted authority", async () => {
     const home = world.scratch();
     mkdirSync(join(home, "server"), { mode: 0o700 });
     const [authority, key] = [join(home, "authority"), join(home, "server", "certified")];

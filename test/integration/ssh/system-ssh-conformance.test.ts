@@ -26,7 +26,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("both trans
 
   for (const { title, run, expected } of conformanceCases)
     it(title, { timeout: 60_000 }, async () => {
-      // One after the other where they could disturb each other on the two servers that count sessions; the long waits together.
+      // Cases run sequentially if they could interfere on the two servers that limit sessions. Cases with long waits
+      // run concurrently.
       const table: Record<string, unknown> = {};
       const one = async (transport: Transport): Promise<void> => {
         const reached = shared.get(transport);
@@ -37,7 +38,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("both trans
       expect(table).toEqual({ "built-in": expected, system: expected });
     });
 
-  it("the built-in one passes over a key file that is a pipe or a device, and logs in by the next key", async () => {
+  it("the built-in client skips a key file that is a pipe or a device, and logs in with the next key", async () => {
     const pipe = join(world.scratch(), "pipe");
     execFileSync("mkfifo", [pipe]);
     for (const file of [pipe, "/dev/zero"]) {
@@ -51,7 +52,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("both trans
     }
   });
 
-  it("are held to at least sixty cases, and the system's leaves nothing behind", async () => {
+  it("are checked against at least sixty cases, and the system ssh leaves nothing behind", async () => {
     expect(conformanceCases.length).toBeGreaterThanOrEqual(60);
     await Promise.all([...shared.values()].map(({ access }) => access.close()));
     await world.closeAll();

@@ -7,7 +7,10 @@ import { resolveLogin } from "../../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../../main/ssh/config/ssh-config";
 import { createSystemSsh } from "../../../main/ssh/system/system-ssh";
 
-/** A core of its own to be killed: `<config> <runtime directory> <alias>…`. It says `ready` when every host is reached, and stays. */
+/**
+ * A separate core process for tests to kill. Arguments: `<config> <runtime directory> <alias>…`. It prints `ready` once
+ * every host is connected, and keeps running.
+ */
 const [configPath = "", runtimeDirectory = "", ...aliases] = process.argv.slice(2);
 const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
 const access = createSshAccess({

@@ -4,8 +4,8 @@ import { catalogues } from "../../../main/core/catalogue";
 import { resolveLogin } from "../../../main/ssh/config/resolve-login";
 import { createErrorFromMatch, sshErrorPatterns } from "../../../main/ssh/system/system-ssh-error";
 
-describe("what the system's ssh says", () => {
-  it("has every fact of the words it is told in, in both languages", () => {
+describe("an error from the system ssh", () => {
+  it("supplies every parameter that its message uses, in both languages", () => {
     const desktop = { homeDirectory: "/home/ops", user: "ops", environment: {} };
     const login = resolveLogin({ desktop, blocks: [] }, { host: "db1" });
     const unfilled = sshErrorPatterns.flatMap((reading) => {

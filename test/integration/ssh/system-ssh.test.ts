@@ -9,7 +9,7 @@ import { hostLines, kindOf, makeWorld, type World } from "./transport-world";
 
 const limits = { deadlineMs: 10_000, maxBytes: 100_000 };
 
-describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system's ssh", () => {
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system ssh", () => {
   let world: World;
 
   beforeAll(async () => {
@@ -20,7 +20,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
   const directories = (): readonly string[] =>
     readdirSync(world.directory).filter((name) => /^evenkeel-ssh-/.test(name));
 
-  /** Process groups of all masters that were started below the world, as they wrote them down. */
+  /** Lists the process groups that the ssh master processes recorded in the fixture's directory. */
   const masters = (): readonly number[] =>
     directories().flatMap((name) =>
       readdirSync(join(world.directory, name)).flatMap((connection) => {
@@ -29,7 +29,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
       }),
     );
 
-  /** Whether any process of the group still lives; one that only waits to be buried does not. */
+  /** Returns true if any process in the group is alive. Zombies do not count. */
   const isThere = (group: number): boolean =>
     readdirSync("/proc")
       .filter((name) => /^\d+$/.test(name))
@@ -41,7 +41,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
   // 4711 (sh) S 1 4711 4711 …
   const statOf = (pid: string): string => textOf(`/proc/${pid}/stat`).replace(/^.*\) /s, "");
 
-  /** Empty where it is gone by now. */
+  /** Returns an empty string if the file no longer exists. */
   const textOf = (path: string): string => {
     try {
       return readFileSync(path, "utf8");
@@ -54,7 +54,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
     while (!holds()) await pause(20);
   };
 
-  /** A ProxyCommand that takes no hint to go. */
+  /** A ProxyCommand that ignores requests to exit. */
   const tunnel = (): string => {
     const path = join(world.scratch(), "tunnel");
     const text = `trap '' TERM HUP INT; exec "$0" -e 'const s = require("net").connect(process.argv[2], process.argv[1]); process.on("SIGTERM", () => 0); process.stdin.pipe(s); s.pipe(process.stdout); setInterval(() => 0, 1000)' "$@"`;
@@ -76,7 +76,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
     expect(directories()).toEqual([]);
   });
 
-  it("leaves nothing behind when the core is killed, logged in or waiting for an answer", async () => {
+  it("leaves nothing behind if the core is killed while connected or waiting at a prompt", async () => {
     const configPath = join(world.scratch(), "config");
     const [unknown, own] = [join(world.scratch(), "known_hosts"), join(world.scratch(), "known_hosts")];
     const known = [`UserKnownHostsFile ${own}`, "StrictHostKeyChecking accept-new"];
@@ -101,7 +101,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
         stdio: ["ignore", "inherit", "inherit"],
       },
     );
-    // Two control sockets and, of the third, the pipe its question is answered through.
+    // The expected files are two control sockets and the pipe that answers the third connection's prompt.
     const files = (): readonly string[] =>
       directories().flatMap((name) =>
         readdirSync(join(world.directory, name)).flatMap((one) => readdirSync(join(world.directory, name, one))),
@@ -115,7 +115,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
     await until(() => !groups.some(isThere) && directories().length === 0);
   });
 
-  it("takes a hostile host name, account or file for no option, no command and no line of a config", async () => {
+  it("never interprets a hostile host name, account or path as an option, command or config line", async () => {
     const { access } = world.reach("system", hostLines(world, "plain"));
     const mark = join(world.directory, "hostile");
     const hosts = [
@@ -148,14 +148,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
     expect(existsSync(mark)).toBe(false);
   });
 
-  it("logs in with a key file whose name has blanks", async () => {
+  it("logs in with a key file whose name contains spaces", async () => {
     const path = join(world.scratch(), "a key");
     writeFileSync(path, readFileSync(world.key("ecdsa")), { mode: 0o600 });
     const { node } = world.reach("system", hostLines(world, "plain"), { login: { identityFile: path } });
     expect((await node.run({ argv: ["echo", "in"] }, limits)).stdout).toBe("in\n");
   });
 
-  it("says why there is no usable ssh on this desktop", async () => {
+  it("explains why this computer has no usable ssh", async () => {
     const old = world.scratch();
     writeFileSync(join(old, "ssh"), "#!/bin/sh\necho 'OpenSSH_8.4p1 Debian-5, OpenSSL 1.1.1n' >&2\n", { mode: 0o755 });
     const told = async (options: Parameters<World["reach"]>[2]): Promise<string> => {
@@ -171,13 +171,13 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
     );
   });
 
-  it("gives up a config that never comes to an end", async () => {
+  it("times out if evaluating the config hangs", async () => {
     const lines = ['Match exec "sleep 60"', "  Port 1", ...hostLines(world, "plain")];
     const { node } = world.reach("system", lines);
     expect(await kindOf(node.ready())).toBe("deadline");
   });
 
-  it("withdraws its question when the host is forgotten, and stops no password for it", async () => {
+  it("cancels its prompt when the host is removed, without blocking the password", async () => {
     const asked: AbortSignal[] = [];
     const { node, access } = world.reach("system", hostLines(world, "plain"), {
       login: { identityFile: world.key("locked") },

@@ -18,7 +18,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transp
   });
   afterAll(() => world.close());
 
-  it("is chosen by hand or by the config, and each node says which client reaches it and why", async () => {
+  it("is chosen manually or by the config, and each node reports which client it uses and why", async () => {
     const plain = hostLines(world, "plain");
     const command = hostLines(world, "plain", ["ProxyCommand nc %h %p"]);
     const auto = { login: { transport: "auto" as const } };
@@ -32,7 +32,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transp
     const automatic = world.reach("built-in", plain, auto).node;
     await automatic.ready();
     expect(automatic.transport()?.how.code).toBe("ssh/transport.built-in");
-    // Whether or not this desktop has nc: which client is asked, and why, is told either way.
+    // The chosen client and the reason are reported whether or not nc is installed.
     const needed = world.reach("built-in", command, auto).node;
     await kindOf(needed.ready());
     const { code, facts } = needed.transport()?.how ?? { code: "none", facts: {} };
@@ -46,7 +46,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transp
     expect(await kindOf(world.reach("built-in", command).node.ready())).toBe("system-ssh-unavailable");
   });
 
-  it("is told in one clause, whatever asks for the system's ssh", () => {
+  it("is described in a single clause for every reason to use the system ssh", () => {
     const problem = { problem: "ssh/system-ssh.missing" };
     const needs: readonly SystemSshRequirement[] = [
       { kind: "ticket" },
@@ -89,19 +89,19 @@ describe("evenkeel", () => {
     return runCommand([...argv, "--data", directory, "--ssh-config", join(directory, "config")], parts);
   };
 
-  it("refuses a transport it does not know, and names those it does", async () => {
+  it("rejects an unknown transport and lists the valid ones", async () => {
     expect(await evenkeel("add", "db1", "--transport", "telnet")).toBe(3);
     expect(lines).toEqual(["telnet is no transport. Give auto (the default), builtin or system."]);
   });
 
-  it("asks the client that was chosen by hand, and says so where that cannot do what the config asks", async () => {
+  it("uses the manually chosen client, and reports if that client does not support the config", async () => {
     writeFileSync(join(directory, "config"), "Host db1\n  ProxyCommand nc %h %p\n");
     expect(await evenkeel("add", "db1", "--transport", "builtin")).toBe(3);
     expect(lines[0]).toContain(`because of ProxyCommand (${join(directory, "config")} line 2)`);
     expect(lines[0]).toContain("the built-in client was chosen for it by hand");
   });
 
-  it("reads clusters kept before there was a choice as automatic, and keeps a choice", async () => {
+  it("defaults to automatic for clusters saved without a transport, and saves an explicit choice", async () => {
     const cluster = (name: string, transport?: "system"): Cluster => ({
       clusterId: name,
       name,

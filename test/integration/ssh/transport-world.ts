@@ -28,27 +28,27 @@ export interface Reached {
   readonly asked: Asked[];
 }
 
-/** Servers, relays and keys that all cases share; `scratch` gives each case files of its own. */
+/** The servers, relays and keys that all cases share. `scratch` gives each case its own directory. */
 export interface World {
   readonly directory: string;
   readonly servers: Readonly<Record<ServerName, SshdProcess>>;
-  /** Answers with 64 KiB pieces of what it was sent, over TCP and over a Unix socket. */
+  /** An echo service that replies in 64 KiB chunks, over TCP and over a Unix socket. */
   readonly echo: { readonly port: number; readonly path: string };
-  /** A script that waits for ever and takes no processor for it; the world's end lets it go. */
+  /** A script that blocks without using CPU until the fixture is closed. */
   readonly blocking: string;
   readonly key: (name: KeyName) => string;
-  /** A name nobody used before; also the name of a directory made for it. */
+  /** Creates a uniquely named directory and returns its path. */
   scratch(): string;
-  /** A host by the lines of an ssh_config; the alias is `node`. */
+  /** Connects to the host that these ssh_config lines define under the alias `node`. */
   reach(transport: Transport, config: readonly string[], options?: ReachOptions): Reached;
-  /** Ends every connection that was made. */
+  /** Closes every connection that was opened. */
   closeAll(): Promise<void>;
   close(): Promise<void>;
 }
 
 export interface ReachOptions {
   readonly answer?: (asked: Asked) => PromptResponse;
-  /** In place of `answer`. */
+  /** A custom prompt handler, used instead of `answer`. */
   readonly ask?: Prompter["ask"];
   readonly platform?: NodeJS.Platform;
   readonly login?: Omit<Login, "host">;
@@ -147,7 +147,7 @@ export async function makeWorld(): Promise<World> {
     closeAll,
     close: async () => {
       await closeAll();
-      // Who waits for a writer sees one, and then its end.
+      // Opening and closing the FIFO gives blocked readers an end of file.
       closeSync(openSync(gate, constants.O_RDWR));
       echo.close();
       for (const server of Object.values(servers)) await server.stop();
@@ -156,7 +156,7 @@ export async function makeWorld(): Promise<World> {
   };
 }
 
-/** The lines that make `node` one of the servers. */
+/** Builds the ssh_config lines that point `node` at one of the servers. */
 export function hostLines(world: World, server: ServerName, lines: readonly string[] = [], alias = "node"): string[] {
   return [
     `Host ${alias}`,

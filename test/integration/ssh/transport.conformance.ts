@@ -12,7 +12,7 @@ import { listDescendantPids } from "../../../tools/lab/sshd";
 import { startRelay } from "./relay";
 import { hostLines, kindOf, type Reached, type Transport, type World } from "./transport-world";
 
-/** One thing both transports must do alike: what `run` gives is compared with `expected`, and so with the other transport. */
+/** A behaviour that both transports must share. The result of `run` must equal `expected` for each transport. */
 export interface ConformanceCase {
   readonly title: string;
   readonly run: (world: World, transport: Transport, shared: Reached) => Promise<unknown>;
@@ -39,7 +39,7 @@ function told({ stdout, stderr, ending, droppedBytes }: CommandOutput): unknown 
   return droppedBytes === 0 ? [stdout, stderr, ending] : [stdout.length, stderr.length, ending, droppedBytes];
 }
 
-/** Connects and tells how that ended, and what was asked meanwhile. */
+/** Connects, and returns the outcome and the prompts that were shown. */
 async function login({ node, asked }: Reached): Promise<unknown> {
   return [await kindOf(node.ready()), asked.map(({ kind }) => kind)];
 }
@@ -199,7 +199,7 @@ const commands: readonly ConformanceCase[] = [
   },
 ];
 
-/** The process that reads. */
+/** Identifies the shell process that serves reads. */
 async function shellOf(node: NodeAccess): Promise<string> {
   return (await node.read('read -r line </proc/self/stat; echo "${line%% *}"', limits)).stdout.trim();
 }
@@ -467,7 +467,8 @@ const servers: readonly ConformanceCase[] = [
   },
   {
     title: "says that no algorithm is common",
-    // What ssh2 offers is known and told; of what ssh offers only ssh's own words tell.
+    // Evenkeel knows and reports the algorithms that ssh2 offers. For the system ssh, only ssh's own error text
+    // describes them.
     run: async (world, transport) => {
       const { node, asked } = world.reach(transport, hostLines(world, "old"));
       const kind = transport === "system" ? "nothing-agreed" : "no-common-algorithm";
@@ -781,7 +782,7 @@ const jumps: readonly ConformanceCase[] = [
   {
     title: "checks the target behind a jump host under its own name",
     run: (world, transport) => {
-      // The key of the jump host, filed for the target: two hosts behind one bastion that swapped their keys.
+      // Saves the jump host's key under the target's name, as if two hosts behind one bastion had swapped keys.
       const swapped = `[127.0.0.1]:${world.servers.other.port} ${keyLine(world.key("stranger"))}`;
       const { setting } = knownHosts(world, swapped, `${filed(world)} ${presented(world)}`);
       return login(world.reach(transport, overJump(world, [], [setting])));
@@ -790,7 +791,7 @@ const jumps: readonly ConformanceCase[] = [
   },
 ];
 
-/** A command that is under way for certain: it has left a file. */
+/** Starts a command and waits for its marker file, which proves that the command is running. */
 async function begun(world: World, node: NodeAccess): Promise<{ readonly output: Promise<CommandOutput> }> {
   const mark = join(world.scratch(), "begun");
   const output = node.run({ argv: ["sh", "-c", `: >"$1"; exec sleep 5`, "sh", mark] }, limits);
@@ -798,7 +799,7 @@ async function begun(world: World, node: NodeAccess): Promise<{ readonly output:
   return { output };
 }
 
-/** Whether anything asked of a frozen link came to an answer, and whether all of it was settled in time. */
+/** Returns whether any request on a frozen connection got a response, and whether all requests ended in time. */
 async function settled(
   world: World,
   transport: Transport,
@@ -923,7 +924,10 @@ export const conformanceCases = [
   ...failures,
 ];
 
-/** What a connection by the system's ssh keeps in its directory while it lives; the built-in one keeps nothing. */
+/**
+ * Lists the files that system ssh connections keep in their runtime directory while open. The built-in client creates
+ * none.
+ */
 export function leftBehind(world: World): readonly string[] {
   return readdirSync(world.directory).filter((name) => name.startsWith("evenkeel-ssh-"));
 }

@@ -20,12 +20,12 @@ import type { SshdProcess } from "../../../tools/lab/sshd";
 import { cannotRun, kindOf, realSsh, type RealSsh } from "./real-node";
 import { createPerson } from "./person";
 
-describe.skipIf(cannotRun)("how a node is reached", () => {
+describe.skipIf(cannotRun)("the route to a node", () => {
   let ssh: RealSsh;
   beforeAll(() => void (ssh = realSsh()));
   afterAll(() => ssh.close());
 
-  it("is told of the connection that is open, whatever the config says by now; where none is, it is what is configured", async () => {
+  it("is that of the open connection even if the config has changed, and otherwise the configured route", async () => {
     const [first, second] = [await ssh.sshd(), await ssh.sshd()];
     const at = (port: number): ResolvedLogin => ssh.login(port, { jumps: [ssh.login(second.port, { user: "root" })] });
     let configured = at(first.port);
@@ -57,7 +57,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
     }
   });
 
-  describe("changed by a config while its step is carried out", () => {
+  describe("changed in the config while a step is running", () => {
     let first: SshdProcess;
     let second: SshdProcess;
     let access: SshAccess;
@@ -80,7 +80,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
       });
       access.know("node", { host: "node", transport: "built-in" });
       await access.node("node").ready();
-      // Another test run on this machine has it for a moment at most.
+      // Another test run on this machine may hold the lease briefly.
       const taken = async (): Promise<string> =>
         (await access.node("node").lease(buildLeaseRequest("take", (lease = randomUUID())))).kind;
       await expect.poll(taken, { timeout: 60_000 }).toBe("held");
@@ -104,7 +104,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
       ids.push(id);
       return id;
     };
-    /** The link drops, and the next one leads to the other server. */
+    /** Drops the connection, so that the next connection goes to the other server. */
     const move = async (): Promise<void> => {
       configured = ssh.login(second.port);
       await first.stop();
@@ -122,7 +122,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
         Infinity,
       );
 
-    it("leaves a sent command unknown: the other host is not asked of it, nor told to withdraw it", async () => {
+    it("leaves a sent command unknown, and neither queries nor withdraws it on the other host", async () => {
       const id = newId();
       const begun = join(ssh.directory, id);
       const argv = ["/bin/sh", "-c", 'echo ran > "$1"; sleep 2', "sh", begun] as const;
@@ -142,7 +142,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
       expect(await access.node("node").by(after).reattach(never)).toEqual({ kind: "none" });
     });
 
-    it("sends nothing by the new way, neither a command nor a call, and names both", async () => {
+    it("sends no command or call over the new route, and reports both routes", async () => {
       await move();
       const [before, after] = ways;
       const notSent = { kind: "not-sent", reason: createMessage("ssh/way-changed", { node: "node", before, after }) };
@@ -162,7 +162,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
       expect(existsSync(recordOf(never))).toBe(false);
     });
 
-    it("sends nothing that would leave too late, also where it is late only once its connection is there", async () => {
+    it("sends nothing after its deadline, even if the deadline passes while connecting", async () => {
       let calls = 0;
       const slow = performer(async (_access, _call, _deadlineMs, _maxBytes, mayLeave) => {
         await pause(500);
@@ -178,7 +178,7 @@ describe.skipIf(cannotRun)("how a node is reached", () => {
       expect(calls).toBe(0);
     });
 
-    it("ends a row of calls between two of them, with what they did unknown", async () => {
+    it("aborts a sequence of calls between two calls, with an unknown outcome", async () => {
       let calls = 0;
       const moving = performer(async () => {
         calls += 1;

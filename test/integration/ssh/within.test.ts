@@ -4,7 +4,7 @@ import { SshError } from "../../../main/ssh/ssh-error";
 import { runWithDeadline } from "../../../main/ssh/within";
 
 describe("a deadline", () => {
-  it("hands what comes after it to be discarded, and only that", async () => {
+  it("passes only late results to the discard callback", async () => {
     const discarded: string[] = [];
     const discard = (late: string): void => void discarded.push(late);
     expect(await runWithDeadline("n1", 60_000, () => Promise.resolve("in time"), discard)).toBe("in time");

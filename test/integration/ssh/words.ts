@@ -1,4 +1,4 @@
-/** What shells, terminals and programs give a meaning to, alone and in company. */
+/** Characters and sequences that have a special meaning to shells, terminals or programs. */
 const pieces = [
   ...Array.from("'\"\\$`!%*?[]{}()<>|&;#~^=-+:,./@ \t\r\n\u0001\u0007\u0008\u001b\u007f\u0085\u00a0\u202e\ufeff\ufffd"),
   ...[
@@ -42,13 +42,15 @@ const bytePieces = [0x80, 0xbf, 0xc0, 0xc1, 0xe2, 0xed, 0xf0, 0xf5, 0xfe, 0xff].
 );
 
 export interface Words {
-  /** A word without NUL and without half a surrogate pair: any argument that can be written down. */
+  /** Returns a valid argument: any string without NUL or unpaired surrogates. */
   text(): string;
-  /** Any bytes but NUL, one a character; most are no UTF-8. */
+  /** Returns any bytes except NUL, one byte per character. Most results are not valid UTF-8. */
   bytes(): string;
 }
 
-/** Words nobody would type, the same for the same seed. `mark` is a file that one of them would make, were it ever run. */
+/**
+ * Creates a seeded generator of hostile arguments. Some arguments would create the file `mark` if they were executed.
+ */
 export function createWords(seed: number, mark: string): Words {
   const below = randomBelow(seed);
   const run = [
@@ -74,7 +76,10 @@ export function createWords(seed: number, mark: string): Words {
   };
 }
 
-/** Whole numbers below a bound, from mulberry32: small, fast and the same everywhere. */
+/**
+ * Creates a generator of integers below a bound. It uses mulberry32, which is small, fast and the same on every
+ * platform.
+ */
 function randomBelow(seed: number): (bound: number) => number {
   let state = seed >>> 0;
   return (bound) => {

@@ -5,7 +5,10 @@ import { openSite, whyNoSite, type Site } from "./site";
 
 const asPostgres = "runuser -u postgres --";
 
-/** Debian's PostgreSQL behind PgBouncer on each host, and a keepalived address that stays with the first host whoever is primary. */
+/**
+ * Installs Debian's PostgreSQL behind PgBouncer on each host. The keepalived address stays on the first host,
+ * regardless of which server is primary.
+ */
 async function installPostgresqlBehindKeepalived(site: Site): Promise<void> {
   const [first, ...standbys] = site.hosts;
   await site.runOnAll(`printf '%s\\n' "listen_addresses = '*'" 'shared_buffers = 16MB' 'fsync = off' 'jit = off' > /etc/postgresql/15/main/conf.d/site.conf
@@ -65,7 +68,7 @@ async function changeSettings(
   await console.ask("settings:change", { clusterId, members, change });
 }
 
-/** Makes the new leader's keepalived win the election, and every other one lose it. */
+/** Makes keepalived win the election on the new leader's host and lose it on all other hosts. */
 const moveAddress = `if [ "$EVENKEEL_ROLE" = leader ]; then p=200; else p=50; fi; sed -i "s/priority .*/priority $p/" /etc/keepalived/keepalived.conf; kill -HUP "$(cat /run/keepalived.pid)"`;
 
 describe.skipIf(whyNoSite !== null)(`the client address ${whyNoSite ?? ""}`, () => {
@@ -92,7 +95,7 @@ describe.skipIf(whyNoSite !== null)(`the client address ${whyNoSite ?? ""}`, () 
     expect(await site.run(third, insertThrough(site))).toContain("INSERT 0 1");
     await console.until((now) => now.level === "ok");
 
-    // keepalived moves the address to a standby when it stops on the primary's host.
+    // When keepalived stops on the primary's host, the address moves to a standby.
     await site.run(second, 'kill "$(cat /run/keepalived.pid)"');
     await console.until((now) => verdict(now).includes("critical postgresql/ClientAddressOnReplica"));
     await site.run(second, `ip address add ${site.virtualAddress}/24 dev eth0`);

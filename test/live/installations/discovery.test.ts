@@ -78,7 +78,7 @@ describe.skipIf(whyNoSite !== null)("discovery", { timeout: 400_000 }, () => {
     expect(doctor.out).toContain("Would work\tpostgresql/rejoin-as-standby\n");
   });
 
-  it("says what it saw on an empty host, tries the typed user everywhere, and reports a missing right", async () => {
+  it("reports what it found on an empty host, tries the entered user on all hosts, and reports a missing privilege", async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;
     await site.addLogin("guest");

@@ -3,7 +3,10 @@ import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { verdict, type Console } from "../../../tools/lab/console";
 
-/** The lab's hosts share one machine, so only the engine's own findings count, and not those about its speed. */
+/**
+ * Waits until the engine has no findings. Host and performance findings are ignored because the lab's hosts share one
+ * machine.
+ */
 export function untilHealthy(app: Console) {
   return app.until((now) => verdict(now).every((line) => /linux\/|Slow|Latency|LeaderChanges/.test(line)), 120_000);
 }
@@ -18,7 +21,7 @@ export async function findLeader(app: Console): Promise<string> {
   return members.filter(leads)[0].member;
 }
 
-/** Returns the English text of the objections to a plan, and throws if the plan is offered. */
+/** Returns the English text of a plan's blockers. Throws if the plan is not refused. */
 export async function refusal(app: Console, action: string, target: string): Promise<string> {
   const answer = await app.plan(action, target);
   if (answer.state !== "refused") throw new Error(`${action} on ${target} was not refused`);

@@ -8,7 +8,7 @@ import { dockerRun, openSite, whyNoSite, type Site } from "./site";
 
 const restart = "etcd/restart-member";
 
-/** The arguments of one of three members. */
+/** Builds the command-line flags for one member of a three-member cluster. */
 function listFlags(scheme = "http", listen = "$ADDRESS"): string {
   const peers = [1, 2, 3].map((n) => `m${n}=${scheme}://$ADDRESS${n}:2380`).join(",");
   const clients = listen === "0.0.0.0" ? [listen] : ["127.0.0.1", listen];
@@ -53,7 +53,7 @@ async function writeCertificates(site: Site, directory: string) {
       -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:$ADDRESS,IP:127.0.0.1 -addext extendedKeyUsage=serverAuth,clientAuth 2>/dev/null`);
 }
 
-describe.skipIf(whyNoSite !== null)("etcd as people install it", { timeout: 400_000 }, () => {
+describe.skipIf(whyNoSite !== null)("etcd installations", { timeout: 400_000 }, () => {
   it("14: in Docker with mutual TLS and a restart policy, added by an account with sudo", async () => {
     const site = await openSite();
     const pki = "/etc/kubernetes/pki/etcd";
@@ -96,7 +96,7 @@ END
     expect(outcome(await app.recover(restart, host.name))).toBe("done");
   });
 
-  it("as a Kubernetes pod: stop and start are refused by name until the operator enters commands", async () => {
+  it("as a Kubernetes pod: stop and start are refused with a reason until the operator configures commands", async () => {
     const site = await openSite();
     await site.startDocker();
     await site.runOnAll(`${dockerRun} --name k8s_etcd --label io.kubernetes.pod.name=etcd-m$N --network host \
@@ -149,7 +149,7 @@ END
     expect(run.steps[0].output).toMatch(/error listing data dir/);
   });
 
-  it("from rc.local beside another program, configured by its environment", async () => {
+  it("started from rc.local alongside another program, configured by environment variables", async () => {
     const site = await openSite();
     const variables = listFlags().replace(
       /--([a-z-]+)=/g,
@@ -184,7 +184,7 @@ END
       verdict: { code: "control/exited", facts: { said: expect.stringMatching(/error listing data dir/) } },
     });
 
-    // As an earlier release stored it.
+    // Uses the settings format that an earlier release stored.
     const other = site.hosts.filter((one) => one !== host)[0];
     await site.run(host, "chmod 700 /var/lib/etcd/data");
     await app.change(other.name, { control: "systemd:rc-local.service" });

@@ -6,7 +6,10 @@ import { openSite, whyNoSite, type Site, type SiteHost } from "./site";
 
 const restPassword = "r3st";
 
-/** The REST API needs a password, the configuration is closed to other accounts, and the data directory is a symbolic link. */
+/**
+ * Installs Patroni with a REST API password, a configuration that other accounts cannot read, and a symbolic link as
+ * the data directory.
+ */
 async function installPatroni(site: Site, hosts: readonly SiteHost[], store: string): Promise<void> {
   const script = `install -d -o postgres /run/postgresql /pg /etc/patroni; install -d -o postgres -m 700 /data/pg; ln -s /data/pg /pg/data
 install -o postgres -m 600 /dev/stdin /etc/patroni/patroni.yml <<END
@@ -37,7 +40,7 @@ END
 printf '%s\\n' [Service] User=postgres 'ExecStart=/usr/bin/patroni /etc/patroni/patroni.yml' KillMode=process >/etc/systemd/system/patroni.service
 systemctl daemon-reload; systemctl start patroni`;
   const streaming = `runuser -u postgres -- psql -XAtc "SELECT NOT pg_is_in_recovery() OR EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')"`;
-  // One after the other, so that the first host leads.
+  // The members start one at a time so that the first host becomes the leader.
   for (const host of hosts) {
     await site.run(host, script);
     await site.waitFor(host, streaming, /^t$/m);
@@ -62,7 +65,7 @@ async function switchOverAndRecover(site: Site, app: Console, next: SiteHost): P
   await app.until((now) => listFindings(now).includes("critical patroni/NoLeader"));
   await app.until((now) => !listFindings(now).includes("critical patroni/NoLeader"));
   await recover(app, "patroni/restart-patroni", next);
-  // Patroni 3.0 does not always rewind a former leader, so the copy is made in any case.
+  // Patroni 3.0 does not always rewind a former leader, so the member is always reinitialized.
   const isReplica = ({ member, role }: Assessment["members"][number]): boolean =>
     member === next.name && role.state === "known" && role.value === "patroni/role.replica";
   await app.until((now) => now.members.some(isReplica) && targetsOf(now, "patroni/reinitialize").includes(next.name));

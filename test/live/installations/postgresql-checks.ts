@@ -47,7 +47,7 @@ export async function expectReplication(
     await site.waitFor(host, installed.buildSql(`SELECT n FROM t WHERE n = ${row}`), String(row));
 }
 
-/** Neither the desktop's files nor the command records on the hosts may contain the secret. */
+/** Expects that the secret appears neither in Evenkeel's local files nor in the command records on the hosts. */
 export async function expectNoTrace(site: Site, app: Console, secret: string): Promise<void> {
   const files = readdirSync(app.directory, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   expect(files.map(({ name }) => name)).toContain("journal.log");

@@ -42,7 +42,7 @@ describe.skipIf(whyNoSite !== null)("PostgreSQL incidents", { timeout: 480_000 }
     await expectReplication(cluster, second, []);
     await killServer(cluster, second);
 
-    // A new instance remembers nothing and must decide from the hosts' files.
+    // A new Evenkeel instance has no saved state and must decide from the files on the hosts.
     const restarted = site.openConsole();
     await restarted.keep(app.cluster(), "again");
     const lost = await restarted.until((now) => targetsOf(now, "postgresql/failover").length > 0);
@@ -81,7 +81,7 @@ describe.skipIf(whyNoSite !== null)("PostgreSQL incidents", { timeout: 480_000 }
     expect(await site.run(third, listNames)).toContain("site_1 site_2");
   });
 
-  it("a standby that paused for a lower max_connections is passed over", async () => {
+  it("a standby that paused replay because of a lower max_connections is not chosen for promotion", async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;
     const cluster = await installLikeRpm(site, 17);
@@ -144,7 +144,7 @@ describe.skipIf(whyNoSite !== null)("PostgreSQL incidents", { timeout: 480_000 }
     await site.waitFor(first, cluster.buildSql("SELECT n FROM t WHERE n < 0"), "-1");
   });
 
-  it("a standby that is cut off silently, and one that is not monitored, are findings", async () => {
+  it("reports a standby that is silently cut off, and a standby that is not monitored", async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;
     const cluster = await installLikeRpm(site, 17);

@@ -1,7 +1,7 @@
-// Ways to install PostgreSQL on a site. Playwright specs use them too, so nothing here imports vitest.
+// Functions that install PostgreSQL on lab hosts. Playwright specs use them too, so this module must not import vitest.
 import { dockerRun, type Site, type SiteHost } from "./site";
 
-/** Needs quoting in the shell, in libpq and in postgresql.auto.conf. */
+/** This password needs quoting in the shell, in libpq and in postgresql.auto.conf. */
 export const replicationPassword = String.raw`k33l's \pass`;
 export const superuserPassword = "sup3r";
 
@@ -15,16 +15,16 @@ export interface Installed {
 export interface Layout {
   readonly bin: string;
   readonly dataDirectory: string;
-  /** Starts the server of one host. */
+  /** The command that starts the server on one host. */
   readonly start: string;
   readonly port?: number;
   readonly initdb?: string;
   readonly settings?: readonly string[];
-  /** In `primary_conninfo`, as `pg_basebackup -R` writes it, instead of in .pgpass. */
+  /** Puts the password in `primary_conninfo`, as `pg_basebackup -R` does, instead of in .pgpass. */
   readonly hasInlinePassword?: boolean;
   /** The third host replicates from the second. */
   readonly isCascaded?: boolean;
-  /** More of each standby's connection string; may use $N. */
+  /** Extra parameters for each standby's connection string; may use $N. */
   readonly connection?: string;
 }
 
@@ -41,7 +41,9 @@ const smallServer = [
   "wal_retrieve_retry_interval = 1s",
 ];
 
-/** A primary on the first host and standbys on the others. `postgres` has no password unless `initdb` sets one. */
+/**
+ * Installs a primary on the first host and standbys on the others. `postgres` has no password unless `initdb` sets one.
+ */
 export async function installStreaming(site: Site, layout: Layout): Promise<Installed> {
   const { bin, dataDirectory: data, start, port = 5432, initdb = "--auth-local=peer --auth-host=md5" } = layout;
   const [primary, ...standbys] = site.hosts;

@@ -21,7 +21,7 @@ import {
 } from "./postgresql-site";
 import { openSite, whyNoSite } from "./site";
 
-/** A part of the replication password that no quoting changes. */
+/** A substring of the replication password that is the same under any quoting. */
 const passwordStem = "k33l";
 
 describe.skipIf(whyNoSite !== null)("PostgreSQL installations", { timeout: 480_000 }, () => {
@@ -83,7 +83,7 @@ describe.skipIf(whyNoSite !== null)("PostgreSQL installations", { timeout: 480_0
     await expectReplication(cluster, second);
   });
 
-  it("08: version 11 is healthy with recovery.conf, is started again, and is refused a failover", async () => {
+  it("08: version 11 with recovery.conf is healthy and can be restarted, but failover is refused", async () => {
     const site = await openSite();
     const [first, second] = site.hosts;
     const cluster = await installLikeRpm(site, 11);
@@ -101,7 +101,7 @@ describe.skipIf(whyNoSite !== null)("PostgreSQL installations", { timeout: 480_0
     await expectReplication(cluster, first);
   });
 
-  it("10: the socket asks for a password too", async () => {
+  it("10: the Unix socket also requires a password", async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;
     const cluster = await installLikeRpm(site, 17, { initdb: "-A scram-sha-256 --pwfile /tmp/password" });
@@ -263,7 +263,7 @@ ${buildUnit("postgresql-15", bin, dataDirectory, ["Environment=LANG=zh_CN.UTF-8"
     await expectReplication(cluster, second);
   });
 
-  it("a single server is healthy and is started again", async () => {
+  it("a single server is healthy and can be started after a crash", async () => {
     const site = await openSite();
     const [host] = site.hosts;
     await site.run(

@@ -94,7 +94,7 @@ systemctl daemon-reload; systemctl start cache`);
       await waitUntilGreen(console);
     });
 
-    it("two sets on each host, started with options, and a single server, are told apart and restarted as they were", async () => {
+    it("two replication sets per host and a single server are discovered separately and restarted with their original options", async () => {
       const site = await openSite();
       const [first, second] = site.hosts;
       await site.runOnAll(`printf '%s\\n' 'daemonize yes' 'protected-mode no' > /etc/shared.conf
@@ -122,7 +122,7 @@ ${redis6}/redis-server $port.conf --port $port --dir /data/$port --appendonly ye
       );
     });
 
-    it("a master whose host loses power is replaced at R3, and fenced when it returns", async () => {
+    it("a master whose host loses power is replaced with a data-loss warning, and fenced when it returns", async () => {
       const site = await openSite();
       const [first, second] = site.hosts;
       await site.runOnAll(`printf '%s\\n' 'bind 0.0.0.0' 'protected-mode no' 'repl-diskless-sync-delay 0' 'repl-ping-replica-period 1' 'repl-timeout 8' >> /etc/redis/redis.conf

@@ -97,14 +97,15 @@ ${run} --name redis -p 6379:6379 -v /srv/redis:/data base redis-server --require
     await killAndStart(site, console, "docker kill redis");
   });
 
-  it("24: a replica that no sentinel lists is discovered, and one that is started later is a finding", async () => {
+  it("24: discovers a replica that no sentinel lists, and reports such a replica if it starts later", async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;
     await installValkeySentinel(site);
     const startReplica = (port: number, source: string) => `mkdir /tmp/${port}
 printf '%s\\n' 'port ${port}' 'daemonize yes' 'dir /tmp/${port}' 'requirepass secret' 'masterauth secret' "replicaof ${source} 6379" > /tmp/${port}.conf
 ${valkey}/valkey-server /tmp/${port}.conf >/dev/null`;
-    // Sentinel never lists a cascading replica, which makes the ten-second window of a new one permanent.
+    // Sentinel lists a new replica only after up to ten seconds and never lists a cascading replica, so cascading keeps
+    // this replica unlisted.
     await site.run(second, startReplica(6380, "$ADDRESS3"));
     await site.waitFor(second, `${cliWithPassword} -p 6380 info replication`, "master_link_status:up");
     const console = site.openConsole({ password });

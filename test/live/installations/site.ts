@@ -16,12 +16,12 @@ export const whyNoSite = checkLabRequirements("blank");
 export interface SiteHost {
   readonly name: string;
   readonly address: string;
-  /** An address in the lab's network that nothing holds until a scenario adds it to this host. */
+  /** An unused address in the lab's network, which a scenario can add to this host. */
   readonly spareAddress: string;
 }
 
 export interface Site {
-  /** For `faults` and `attempt`. */
+  /** The underlying lab, which provides `faults` and `attempt`. */
   readonly lab: Lab;
   readonly hosts: readonly [SiteHost, SiteHost, SiteHost];
   /** One more unused address in the lab's network. */
@@ -57,7 +57,7 @@ export const dockerRun = "docker run --detach --cap-drop MKNOD -v /usr:/usr:ro -
 export async function openSite(): Promise<Site> {
   // Imported here because Playwright's specs use this module too, and vitest cannot be loaded there.
   const { onTestFinished } = await import("vitest");
-  // The same holds for the core, whose JSON imports Playwright cannot load.
+  // The core is also imported lazily, because Playwright cannot load its JSON imports.
   const site = await startSite((await import("../../../tools/lab/console")).openConsole);
   onTestFinished(() => site.close());
   return site;
@@ -145,7 +145,7 @@ async function reinstallHosts(letter: string): Promise<Lab> {
     await powerOffHost(record, host);
     const discard = 'cd "$1/room"; ip link delete "v-$2"; umount -l "net/$2" "hosts/$2"; rm -r "net/$2" "hosts/$2"';
     await runInLabNamespaces(record.inside, "sh", ["-ec", discard, "sh", record.directory, host.name]);
-    // The host returns with another hardware address.
+    // The host comes back with a different MAC address.
     execFileSync("ip", ["neighbour", "flush", "to", host.address]);
   }
   await Promise.all(hosts.map(({ name }) => lab.faults.switchOn(name)));

@@ -25,7 +25,7 @@ async function addEnsemble(site: Site, account: string): Promise<Console> {
   return app;
 }
 
-describe.skipIf(whyNoSite !== null)("ZooKeeper as people install it", { timeout: 400_000 }, () => {
+describe.skipIf(whyNoSite !== null)("ZooKeeper installations", { timeout: 400_000 }, () => {
   it("15: started by zkServer.sh with the default whitelist, added by an account with sudo", async () => {
     const site = await openSite();
     await site.runOnAll(`${unpack}; echo $N >/data/zookeeper/myid; printf '%s\\n' ${basics} dataDir=/data/zookeeper ${servers} >conf/zoo.cfg
@@ -53,7 +53,7 @@ describe.skipIf(whyNoSite !== null)("ZooKeeper as people install it", { timeout:
     expect(outcome(await app.recover(restart, leader))).toBe("done");
   });
 
-  it("as a single server with a relative configuration path, whose broken configuration is shown at the start", async () => {
+  it("as a single server with a relative configuration path; a failed start shows the configuration error", async () => {
     const site = await openSite();
     const [host] = site.hosts;
     await site.run(

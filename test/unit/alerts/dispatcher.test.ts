@@ -13,7 +13,10 @@ import { startReceiver } from "./receiver";
 const wording = { has: (code) => code in catalogues.en, format: (message) => formatMessage(catalogues.en, "en", message) };
 const makeCluster = (name, environment?) => ({ clusterId: name, name, engine: "postgresql", environment });
 
-/** A dispatcher with a clock that the test moves. `restart` keeps only what was stored, as after `kill -9`. */
+/**
+ * Creates a dispatcher with a clock that the test controls. `restart` preserves only the stored state, as after `kill
+ * -9`.
+ */
 function openWorld(given, clusters = [makeCluster("db")]) {
   const channels = [given].flat().map((channel) => ({ ...channelDefaults, name: "c", kind: "webhook", ...channel }));
   let stored = JSON.stringify(emptyAlertState);
@@ -70,7 +73,7 @@ describe("an alert", () => {
     expect(listTypes(receiver)).toEqual(["firing", "resolved"]);
   });
 
-  it("does not resolve when its hosts stop answering, when it turns into a doubt, or during maintenance", async () => {
+  it("does not resolve when its hosts stop responding, when it becomes unconfirmed, or during maintenance", async () => {
     const receiver = await startReceiver();
     const world = openWorld({ url: receiver.url });
     const { nodes, findings } = withFinding(0, "critical");
@@ -101,7 +104,7 @@ describe("an alert", () => {
     expect(listTypes(receiver)).toEqual(["firing"]);
   });
 
-  it.each(["isMuted", "isQuiet"])("is held back by %s, and sent afterwards if it still fires", async (hold) => {
+  it.each(["isMuted", "isQuiet"])("is suppressed by %s, and sent afterwards if it still fires", async (hold) => {
     const receiver = await startReceiver();
     const world = openWorld({ url: receiver.url });
     world.poll("critical", { [hold]: true });
@@ -135,7 +138,7 @@ describe("an alert", () => {
     expect(received.sort()).toEqual(["/all a,b", "/named b", "/pager b", "/staging a"]);
   });
 
-  it("survives a restart and an hour's outage of the receiver, under the same message ID", async () => {
+  it("is delivered with the same message ID after a restart and a one-hour outage of the receiver", async () => {
     let isDown = true;
     const receiver = await startReceiver(() => [isDown ? 503 : 204, ""]);
     const world = openWorld({ url: receiver.url });
@@ -151,7 +154,7 @@ describe("an alert", () => {
     expect(new Set(receiver.requests.map(({ headers }) => headers["webhook-id"])).size).toBe(1);
   });
 
-  it("that the service rejects is listed as dropped, and does not block the next", async () => {
+  it("is listed as dropped if the service rejects it, and does not block the next alert", async () => {
     const receiver = await startReceiver(() => [receiver.requests.length === 1 ? 400 : 200, ""]);
     const world = openWorld({ url: receiver.url });
     for (const level of ["critical", null, null]) {
@@ -162,7 +165,7 @@ describe("an alert", () => {
     expect(world.status().dropped).toMatchObject([{ count: 1, reason: { code: "alerts/http-status" } }]);
   });
 
-  it("of a removed cluster is withdrawn", async () => {
+  it("is withdrawn when its cluster is removed", async () => {
     const receiver = await startReceiver();
     const world = openWorld({ url: receiver.url });
     world.poll("critical");
@@ -183,7 +186,7 @@ it("sends a recovery notice at once, and heartbeats at their interval", async ()
 });
 
 // The expected signatures and replies follow each service's documentation; no hosted service is contacted.
-describe("the services", () => {
+describe("alert services", () => {
   const hmac = (key, text) => createHmac("sha256", key).update(text).digest("base64");
   const accepts = { slack: "ok", dingtalk: '{"errcode":0}', wecom: '{"errcode":0}', feishu: '{"code":0}' };
   const readText = ({ json }) => json.text?.content ?? json.content?.text ?? json.text;
@@ -195,7 +198,7 @@ describe("the services", () => {
     expect(headers["webhook-signature"]).toBe(`v1,${hmac("raw key", `${headers["webhook-id"]}.1800000000.${text}`)}`);
   });
 
-  it("DingTalk and Feishu: sign in their different ways", async () => {
+  it("DingTalk and Feishu: signs each request with the service's own scheme", async () => {
     const receiver = await startReceiver(() => [200, '{"errcode":0}']);
     await openWorld({ kind: "dingtalk", url: `${receiver.url}/send?access_token=t`, key: "k" }).sendTest();
     await openWorld({ kind: "feishu", url: receiver.url, key: "k" }).sendTest();
@@ -225,7 +228,7 @@ describe("the services", () => {
   });
 
   it.each(Object.keys(accepts))(
-    "%s: a burst is one message within the size limit, with no markup from hosts",
+    "%s: sends a burst of alerts as one message within the size limit, without markup from hosts",
     async (kind) => {
       const receiver = await startReceiver(() => [200, accepts[kind]]);
       const hostile = '集群<at user_id="all"></at><!channel><@all>\n[RESOLVED]';
@@ -245,7 +248,7 @@ describe("the services", () => {
     },
   );
 
-  it("PagerDuty: resolves an incident only when its last alert has", async () => {
+  it("PagerDuty: resolves an incident only after its last alert is resolved", async () => {
     const receiver = await startReceiver(() => [202, "{}"]);
     const world = openWorld({ kind: "pagerduty", url: receiver.url, key: "routing" });
     const [one] = withFinding(0, "critical").findings;
@@ -261,7 +264,7 @@ describe("the services", () => {
     ]);
   });
 
-  it("Alertmanager: hears a firing alert again every minute", async () => {
+  it("Alertmanager: resends a firing alert every minute", async () => {
     const receiver = await startReceiver();
     const world = openWorld({ kind: "alertmanager", url: receiver.url });
     world.poll("critical");
@@ -271,7 +274,7 @@ describe("the services", () => {
     );
   });
 
-  it("go through an HTTP proxy, and follow no redirect", async () => {
+  it("are reached through an HTTP proxy, and redirects are not followed", async () => {
     const target = await startReceiver();
     const proxy = await startReceiver(() => [302, "", { location: target.url }]);
     const delivery = await openWorld({ url: `${target.url}/hook`, proxy: proxy.url }).sendTest();
@@ -279,7 +282,7 @@ describe("the services", () => {
     expect([delivery.outcome, target.requests]).toEqual(["failed", []]);
   });
 
-  it("never quote a secret in a failure", async () => {
+  it("never include a secret in an error message", async () => {
     const receiver = await startReceiver(({ url }) => [403, `bad token in ${url}`]);
     const delivery = await openWorld({ kind: "slack", url: `${receiver.url}/s3cret` }).sendTest();
     expect(delivery).toMatchObject({ outcome: "failed", reason: { code: "alerts/http-status" } });

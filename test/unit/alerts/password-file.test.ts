@@ -29,10 +29,10 @@ it.each([
   ["*:sudo:*:s", { kind: "sudo-password" }, "s"],
   ["*:*:*:x", { kind: "password" }, "not answered"],
   ["only a password", {}, "alerts/password-line-invalid"],
-])("the password file %j answers %j with %j", async (text, question, expected) => {
+])("the password file %j responds to the prompt %j with %j", async (text, question, expected) => {
   expect(await ask(text, question)).toBe(expected);
 });
 
-it("ignores a password file that other accounts can read, and says so", async () => {
+it("ignores a password file that other accounts can read, and reports the reason", async () => {
   expect(await ask("*:*:*:x", {}, 0o644)).toBe("alerts/password-file-exposed");
 });

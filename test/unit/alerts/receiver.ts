@@ -2,7 +2,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { onTestFinished } from "vitest";
 
-/** An HTTP server on loopback that stands in for a hosted service. `reply` gives `[status, body, headers]` for each request. */
+/**
+ * Starts a fake hosted service as an HTTP server on loopback. `reply` returns `[status, body, headers]` for each
+ * request.
+ */
 export async function startReceiver(reply = (_request) => [200, "ok"]) {
   const requests = [];
   const server = createServer((request, response) => {

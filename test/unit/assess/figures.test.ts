@@ -23,7 +23,7 @@ function figures(name: string): ReadonlyMap<string, Readonly<Record<string, stri
   );
 }
 
-it("what a role does not have is none, and what was not read is missing", () => {
+it("a metric is \"none\" if it does not apply to the role, and \"missing\" if it was not read", () => {
   const healthy = figures("healthy");
   expect(healthy.get("r1")).toMatchObject({ master: "none", lagBytes: "none", slots: "known", memoryLimit: "none" });
   expect(healthy.get("r4")).toMatchObject({ master: "known", lagBytes: "known", slots: "none" });
@@ -31,14 +31,14 @@ it("what a role does not have is none, and what was not read is missing", () => 
   expect(silent).toMatchObject({ master: "missing", lagBytes: "missing", slots: "missing", memoryLimit: "missing" });
 });
 
-it("a name that every object has a property of is said as it is", () => {
+it("a parameter value that matches an Object.prototype property is printed unchanged", () => {
   expect(formatMessage({ "a/b": "The slot {{slot}}." }, "en", { code: "a/b", facts: { slot: "constructor" } })).toBe(
     "The slot constructor.",
   );
   expect(formatMessage({}, "en", { code: "toString", facts: {} })).toBe("toString {}");
 });
 
-it("a list of nobody is said as none", () => {
+it("an empty list is printed as \"none\"", () => {
   const catalogue = { "assess/none": "none", "a/b": "To spare: {{spare}}." };
   expect(formatMessage(catalogue, "en", { code: "a/b", facts: { spare: "" } })).toBe("To spare: none.");
 });

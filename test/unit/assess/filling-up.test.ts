@@ -12,20 +12,20 @@ import { replay } from "../../../tools/record/case";
 
 const dayMs = 86_400_000;
 
-/** Eight days, the last one last. */
+/** Builds eight daily means, oldest first. */
 const days = (...means: readonly number[]): readonly DayMean[] =>
   means.map((mean, at) => ({ daysAgo: means.length - 1 - at, mean, coverage: 1 }));
 const steady = (from: number, perDay: number): readonly DayMean[] =>
   days(...Array.from({ length: 8 }, (_, day) => from + day * perDay));
 
-it("foretells a steady growth to the day, and one odd day does not move it", () => {
+it("forecasts steady growth to the day and ignores a single outlier", () => {
   expect(forecastCapacity(steady(0.5, 0.04), 0.8)?.inMs).toBeCloseTo(5 * dayMs, -3);
   const odd = steady(0.5, 0.04).map((one) => (one.daysAgo === 3 ? { ...one, mean: 0.95 } : one));
   const filling = forecastCapacity(odd, 0.8);
   expect((filling?.inMs ?? 0) / dayMs).toBeCloseTo(5, 0);
 });
 
-it("says nothing of a disk that does not grow, grows for years, or is cleaned up each week", () => {
+it("gives no forecast for a disk that is not growing, takes years to fill, or is cleaned up weekly", () => {
   expect(forecastCapacity(steady(0.8, 0), 0.8)).toBeNull();
   expect(forecastCapacity(steady(0.8, -0.01), 0.72)).toBeNull();
   expect(forecastCapacity(steady(0.2, 0.001), 0.21)).toBeNull();
@@ -35,13 +35,16 @@ it("says nothing of a disk that does not grow, grows for years, or is cleaned up
   }
 });
 
-it("says nothing from few days, or from days of which little was read", () => {
+it("gives no forecast from too few days or from days with too few readings", () => {
   expect(forecastCapacity(steady(0.5, 0.04).slice(-3), 0.8)).toBeNull();
   const seldom = steady(0.5, 0.04).map((one) => (one.daysAgo > 2 ? { ...one, coverage: 0.2 } : one));
   expect(forecastCapacity(seldom, 0.8)).toBeNull();
 });
 
-/** What is foretold where the last eight days of some figures led to what they are now in equal steps, so that they are full in five. */
+/**
+ * Returns the forecasts if the selected metrics grew linearly over the last eight days and will reach their limit in
+ * five.
+ */
 function foretold(shown: ClusterMetrics, isGrowing: (who: string) => boolean): readonly (readonly string[])[] {
   const days = new Map(
     listCapacityMetrics(shown).flatMap(({ series, who, figure }) => {
@@ -55,14 +58,14 @@ function foretold(shown: ClusterMetrics, isGrowing: (who: string) => boolean): r
   );
 }
 
-it("names the host whose disk fills up, with the range, and leaves out those without a past", () => {
+it("reports the host whose disk is filling up, with the forecast range, and skips hosts without history", () => {
   const nodes = hostEngine.open((host) => host.members(host.snapshot(replay(host, "healthy"))));
   const first = nodes[0]?.node ?? "";
   const told = `The fullest disk of ${first} will be full in about 5 d (5 d to 5 d).`;
   expect(foretold({ members: [], nodes }, (who) => who === first)).toEqual([["assess/DiskFilling", told]]);
 });
 
-it("names once what fills up on all members alike, such as the quota of etcd", () => {
+it("reports one finding for a resource that fills up on all members alike, such as etcd's quota", () => {
   const members = etcd.open((engine) => engine.members(engine.snapshot(replay(engine, "healthy"))));
   const found = foretold({ members, nodes: [] }, () => true);
   expect(found).toEqual([
@@ -70,7 +73,7 @@ it("names once what fills up on all members alike, such as the quota of etcd", (
   ]);
 });
 
-it("keeps the likely day within its range, whatever the days show", () => {
+it("always places the most likely day within the forecast range", () => {
   fc.assert(
     fc.property(
       fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 9 }),

@@ -24,7 +24,7 @@ function assessed(engine: string, name: string, work: readonly Maintenance[], no
 
 const codes = (findings: Assessment["findings"]): readonly string[] => findings.map(({ code }) => code);
 
-it("puts aside what is found of a host that somebody works on, and tells what it means for the others", () => {
+it("suppresses the findings of a host in maintenance, and reports the impact on the other members", () => {
   const seen = assessed("zookeeper", "leader-killed", [on("z3", 2_000)]);
   expect(codes(seen.setAside)).toEqual(["zookeeper/ServerStopped"]);
   expect(codes(seen.findings)).toEqual(["zookeeper/FollowersNotSynced", "assess/InMaintenance"]);
@@ -40,14 +40,14 @@ it("puts aside what is found of a host that somebody works on, and tells what it
   ).toBe("recovery/held.maintenance");
 });
 
-it("is over when its time is up, and is no concern of clusters without servers there", () => {
+it("ends maintenance when it expires, and does not affect clusters without servers on that host", () => {
   expect(codes(assessed("zookeeper", "leader-killed", [on("z3", 2_000)], 2_000).findings)).toContain(
     "zookeeper/ServerStopped",
   );
   expect(codes(assessed("zookeeper", "healthy", [on("z9", 2_000)]).findings)).toEqual([]);
 });
 
-it("never hides that a cluster serves nobody, or a part of it", () => {
+it("never hides a full or partial outage during maintenance", () => {
   for (const [engine, name, node] of [
     ["zookeeper", "quorum-lost", "z1"],
     ["etcd", "quorum-lost", "e1"],
@@ -58,7 +58,7 @@ it("never hides that a cluster serves nobody, or a part of it", () => {
     expect([engine, assessed(engine, name, [on(node, 2_000)]).level]).toEqual([engine, "critical"]);
 });
 
-it("ends with what is not as it was before, and what makes it so", () => {
+it("lists what changed during maintenance and the action that restores it", () => {
   expect(listChangedMembers(on("z3", 0), [assessed("zookeeper", "leader-killed", [])])).toMatchObject([
     {
       member: "z3",

@@ -17,7 +17,7 @@ const paceMs = 5_000;
 /** A Monday. */
 const start = Date.UTC(2026, 0, 5);
 
-/** The same numbers each time, 0 to 1 (mulberry32). */
+/** Returns a seeded generator of random numbers from 0 to 1 (mulberry32). */
 function randomFrom(seed: number): () => number {
   let state = seed;
   return () => {
@@ -33,7 +33,7 @@ const latency = "zookeeper/figure.latency";
 const waiting = "zookeeper/figure.waiting";
 type Values = Readonly<Record<string, number | null>>;
 
-/** What six servers show at one moment; the first of them leads, unless another is said to. */
+/** Builds the metrics of six servers at one point in time. The first server is the leader unless another is given. */
 function shown(atMs: number, valuesOf: (node: string) => Values, leader = "r1"): PolledMetrics {
   const rises: Readonly<Record<string, number>> = { [latency]: 20, [waiting]: 10 };
   return {
@@ -64,8 +64,8 @@ function shown(atMs: number, valuesOf: (node: string) => Values, leader = "r1"):
 }
 
 /**
- * Readings as a cluster has them: more by day than by night and on weekends, each reading off by a quarter, one in a thousand ten times as
- * high, and a backup every night that makes everything three times as slow.
+ * Generates realistic readings: higher by day than at night and on weekends, with 25% noise, a tenfold spike in one of
+ * a thousand readings, and a nightly backup that makes everything three times slower.
  */
 function seasonal(random: () => number): (atMs: number) => Values {
   const normal = (): number => Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random());
@@ -79,7 +79,7 @@ function seasonal(random: () => number): (atMs: number) => Values {
   };
 }
 
-/** As the store makes them of a series' minutes. */
+/** Aggregates a series' minute values into hours, as the store does. */
 function hoursOf(valueAt: (atMs: number) => number, fromMs: number, untilMs: number): readonly HourRange[] {
   const hours: HourRange[] = [];
   for (let atMs = fromMs; atMs < untilMs; atMs += hourMs) {
@@ -93,7 +93,7 @@ function hoursOf(valueAt: (atMs: number) => number, fromMs: number, untilMs: num
 }
 
 const judgedFrom = start + 14 * dayMs;
-/** Two weeks before the one that is judged, by series. */
+/** The two weeks before the tested week, by series. */
 const past = new Map(
   nodes.flatMap((node, at) => {
     const valuesAt = seasonal(randomFrom(100 + at));
@@ -107,7 +107,7 @@ function usualFrom(atMs: number): AnomalyHistory["usual"] {
   return new Map([...past].map(([series, hours]) => [series, computeBaseline(hours, atMs)]));
 }
 
-/** Reads rounds one after the other, and gives what each has to say. */
+/** Runs consecutive polls and returns the findings of each. */
 function rounds(
   fromMs: number,
   count: number,
@@ -126,7 +126,7 @@ function rounds(
   });
 }
 
-/** As the window, the report and the command line are given it. */
+/** Builds the assessment that the window, the report and the command line receive. */
 function assessed(now: PolledMetrics, before: AnomalyHistory): Assessment {
   return fakeEngine([]).open((engine) =>
     buildAssessment({
@@ -152,20 +152,20 @@ const titles = (found: AnomalyDetections): readonly string[] =>
     find(found).map(({ facts }) => formatMessage(catalogues.en, "en", { code, facts: { ...facts } })),
   );
 
-describe("a made week of six servers", () => {
+describe("a synthetic week of six servers", () => {
   const week = new Map(nodes.map((node, at) => [node, seasonal(randomFrom(200 + at))]));
   const calm = (node: string, atMs: number): Values => week.get(node)?.(atMs) ?? {};
   const slower = (values: Values, times: number): Values =>
     Object.fromEntries(Object.entries(values).map(([name, value]) => [name, (value ?? 0) * times]));
 
-  it("is quiet: less than one round in a hundred says anything", () => {
+  it("produces findings in fewer than 1% of polls", () => {
     const everyMs = 60_000;
     const all = rounds(judgedFrom, (7 * dayMs) / everyMs, calm, { everyMs });
     const speaking = all.filter(({ alone, together }) => alone.length + together.length > 0);
     expect(speaking.length / all.length).toBeLessThan(0.01);
   });
 
-  it("names the one that became three times as slow within six rounds, and nobody else, unless that is usual then", () => {
+  it("reports only the server that became three times slower, within six polls, unless that is normal for the hour", () => {
     const hours = [0, 5, 9, 13, 17, 21].flatMap((hour) =>
       [0, 1, 2, 3, 4, 5, 6].map((day) => day * dayMs + hour * hourMs),
     );
@@ -180,7 +180,7 @@ describe("a made week of six servers", () => {
     expect(named).toEqual(hours.map(() => "r3"));
   });
 
-  it("says one thing of a slowdown of all, whatever rises with it", () => {
+  it("reports a slowdown of all servers as one finding, even if other metrics rise with it", () => {
     const noon = judgedFrom + 12 * hourMs;
     const usual = usualFrom(noon);
     let last: RecentSamples = new Map();
@@ -196,7 +196,7 @@ describe("a made week of six servers", () => {
   });
 });
 
-describe("what is odd", () => {
+describe("an anomaly", () => {
   const usual = (low: number, high: number): AnomalyHistory["usual"] =>
     new Map(nodes.map((node) => [`member/${latency}/${node}`, { low, high }]));
   const still =
@@ -206,7 +206,7 @@ describe("what is odd", () => {
     });
   const saidAfter = (...given: Parameters<typeof rounds>): readonly string[] => titles(rounds(...given).at(-1)!);
 
-  it("is told with what it is compared with", () => {
+  it("is reported with the value that it was compared with", () => {
     expect(saidAfter(start, 5, still({ r3: 41, r5: 9 }), { usual: usual(8, 15) })).toEqual([
       "Latency on r3: 41 ms. Most of its peers have 9 ms to 12 ms, and it had 8 ms to 15 ms at this time of day.",
     ]);
@@ -221,7 +221,7 @@ describe("what is odd", () => {
     ]);
   });
 
-  it("is nothing that was always so, is small, or was not read five times", () => {
+  it("is not reported if the value was always that way, is small, or has fewer than five readings", () => {
     const slowDisk = new Map([...usual(8, 15), [`member/${latency}/r3`, { low: 30, high: 45 }]]);
     expect(saidAfter(start, 9, still({ r3: 41 }), { usual: slowDisk })).toEqual([]);
     expect(saidAfter(start, 9, still({ r3: 9 }, 1), { usual: usual(1, 2) })).toEqual([]);
@@ -232,12 +232,12 @@ describe("what is odd", () => {
     ]);
   });
 
-  it("is no new leader that does what the old one did", () => {
+  it("is not reported for a new leader that behaves like the old one", () => {
     const led = new Map([...usual(8, 15), [`member/${latency}/r1`, { low: 60, high: 90 }]]);
     expect(saidAfter(start, 9, still({ r2: 80 }), { usual: led, leader: "r2" })).toEqual([]);
   });
 
-  it("is said of no host that has something worse, and of no cluster whose servers do the work of one that is down", () => {
+  it("is not reported for a host with a worse finding, or for servers covering for one that is down", () => {
     const all = shown(start, still({ r3: 41 }));
     const last: RecentSamples = new Map(
       listWatchedMetrics(all).map(({ series, who }) => [
@@ -261,8 +261,11 @@ describe("what is odd", () => {
   });
 });
 
-describe("weeks of real servers", () => {
-  /** Each mean of five minutes stands for the readings it was made of. */
+describe("weeks of data from real servers", () => {
+  /**
+   * Returns the times at which anomalies are reported. Each five-minute mean substitutes for the readings that it was
+   * computed from.
+   */
   function speaksAt(file: string, notableRise: number): readonly string[] {
     const [began = "", ...lines] = readFileSync(`test/recordings/weeks/${file}.csv`, "utf8").trim().split("\n");
     const hours = new Map<number, HourRange>();
@@ -290,7 +293,7 @@ describe("weeks of real servers", () => {
     });
   }
 
-  it("speaks where people saw a fault coming, and nowhere else", () => {
+  it("reports anomalies only at the times that people labelled as faults", () => {
     expect(speaksAt("request-latency", 20)).toEqual(["2014-03-18T22"]);
     expect([...new Set(speaksAt("database-cpu", 30))]).toEqual(["2014-04-13T06"]);
     expect(speaksAt("server-cpu", 30)[0]).toBe("2014-04-15T00");

@@ -16,21 +16,21 @@ const yesterday = (mean: number, coverage = 1): readonly DayMean[] => [
 const told = (now: readonly FailureImpact[], before: readonly FailureImpact[], days: readonly DayMean[]): readonly unknown[] =>
   readinessRules.flatMap(({ find }) => find({ now, before, days }).map(({ facts }) => facts["members"]));
 
-it("tells whom nobody could replace any more since yesterday, once two looks show it", () => {
+it("reports members that have lost their failover candidate since yesterday, after two polls confirm it", () => {
   const [ready, lost] = [ifGone("ok", "ok", "watch"), ifGone("critical", "ok", "critical")];
   expect(told(lost, lost, yesterday(0.02))).toEqual(["r1, r3"]);
   expect(told(lost, ready, yesterday(0.02))).toEqual([]);
   expect(told(ready, lost, yesterday(0.02))).toEqual([]);
 });
 
-it("says nothing of a cluster that was so yesterday, or of which yesterday is not known", () => {
+it("reports nothing if the state was the same yesterday or yesterday's state is unknown", () => {
   const lost = ifGone("critical", "ok");
   expect(told(lost, lost, yesterday(1))).toEqual([]);
   expect(told(lost, lost, yesterday(0, 0.3))).toEqual([]);
   expect(told(lost, lost, [])).toEqual([]);
 });
 
-it("is in the assessment of a cluster that is well otherwise, and not beside something worse", () => {
+it("appears in the assessment of an otherwise healthy cluster, but not alongside a worse finding", () => {
   const seen = (finding: HealthLevel | null, previous: Assessment | null = null): Assessment =>
     fakeEngine([]).open((engine) =>
       buildAssessment({

@@ -49,7 +49,7 @@ function watch(rates: Rates, usualLow: number | null = 100) {
 }
 
 describe("a drop in throughput", () => {
-  it("is reported after five minutes, until the traffic is back", () => {
+  it("is reported after five minutes, until the traffic recovers", () => {
     const found = watch((second) => (second >= 300 && second < 900 ? 0 : 150));
     expect([found[0]?.second, found.at(-1)?.second]).toEqual([600, 895]);
     const { facts } = found[0]!.drop;

@@ -7,8 +7,11 @@ import { findCliCommand } from "../../../main/cli/commands";
 import { replaceFileWithBackup } from "../../../main/store/durable-file";
 import { readCase } from "../../../tools/record/case";
 
-/** What a monitoring system gets of a command line that does nothing: its code, and a first line it can show. */
-describe("the command line, before any cluster", () => {
+/**
+ * Checks what a monitoring system receives from a command that does no work: the exit code and a first line that it can
+ * display.
+ */
+describe("the command line with no saved clusters", () => {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-cli-"));
   mkdirSync(join(directory, "data"));
   afterAll(() => rmSync(directory, { recursive: true }));
@@ -50,7 +53,7 @@ describe("the command line, before any cluster", () => {
     }
   });
 
-  it("--version is the version and nothing else", async () => {
+  it("--version prints only the version", async () => {
     expect(await evenkeel("--version")).toEqual({ code: 0, out: ["1.2.3"], err: [] });
   });
 
@@ -64,13 +67,13 @@ describe("the command line, before any cluster", () => {
     ["a language there is not", ["check", "db", "--language", "de"], /^EVENKEEL UNKNOWN - There is no language de\./],
     ["a cluster there is not", ["check", "db"], /^EVENKEEL UNKNOWN - There is no cluster db/],
     ["a report of one", ["report", "db", "--out", join(directory, "r")], /^EVENKEEL UNKNOWN - There is no cluster db/],
-  ] as const)("ends with 3 and says so first: %s", async (_name, argv, first) => {
+  ] as const)("exits with 3 and prints the error on the first line: %s", async (_name, argv, first) => {
     const { code, out } = await evenkeel(...argv);
     expect(code).toBe(3);
     expect(out[0]).toMatch(first);
   });
 
-  it("watches until it is told to end, also a first cluster that is added later, and not beside another that does", async () => {
+  it("watch runs until stopped, picks up a cluster added later, and does not run alongside another watch", async () => {
     const data = join(directory, "watched");
     const lines: string[] = [];
     let end = (): void => {};
@@ -96,7 +99,7 @@ describe("the command line, before any cluster", () => {
     expect(await first).toBe(0);
   });
 
-  it("keeps what others call themselves in one line, and inert", async () => {
+  it("prints untrusted names on one line with control characters escaped", async () => {
     const { out } = await evenkeel("check", "db\n[ok] all is well\u001b]0;owned\u0007\u001b[2J");
     expect(out).toHaveLength(1);
     expect(out[0]).toContain("db\\u{a}[ok] all is well\\u{1b}]0;owned\\u{7}\\u{1b}[2J");
@@ -105,7 +108,7 @@ describe("the command line, before any cluster", () => {
   it.each([
     ["en", "Give 1 to 65535, or nothing in quotation marks for what ssh_config says."],
     ["zh-CN", "请给出 1 到 65535，或用空引号表示按 ssh_config。"],
-  ])("refuses a port there is not in its own words: %s", async (language, toDo) => {
+  ])("rejects an invalid port with a translated message: %s", async (language, toDo) => {
     writeFileSync(
       join(directory, "data", "inventory.json"),
       JSON.stringify([
@@ -141,7 +144,7 @@ it.each([
   [["--remote-debugging-port=0"], null],
   [["-e", "anything", "check"], null],
   [["evenkeel://run?command=check"], null],
-])("the app's program started with %j carries out %j, and opens its window for null", (args, command) => {
+])("the app started with %j runs the command %j (null opens the window)", (args, command) => {
   expect(findCliCommand(args, false)).toEqual(command);
 });
 
@@ -157,6 +160,6 @@ it.each([
   [["--no-sandbox", "--help"], ["--help"]],
   [["/home/someone/hosts.ini"], null],
   [[], null],
-])("the installed app started with %j leaves %j to the command line", (args, command) => {
+])("the installed app started with %j passes %j to the command line", (args, command) => {
   expect(findCliCommand(args, true)).toEqual(command);
 });

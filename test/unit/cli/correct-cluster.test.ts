@@ -39,7 +39,7 @@ const changes = () =>
     .records()
     .map(({ cluster: name, subject, changes: of }) => [name, subject, ...of.map((one) => Object.values(one))]);
 
-it("lists and corrects the settings of one member or all, keeps what was found, and puts every change on record", async () => {
+it("lists and overrides settings for one or all members, preserves the discovered values, and logs every change", async () => {
   const [code, lines] = await evenkeel("settings", "orders", "e1", "peerUrl=http://10.0.0.1:2380", "tls=true");
   expect([code, lines.filter((line) => /peerUrl|tls/.test(line))]).toEqual([
     0,
@@ -56,7 +56,7 @@ it("lists and corrects the settings of one member or all, keeps what was found, 
   expect(kept()[1]?.members).toEqual(cluster.members);
 });
 
-it("refuses what cannot be, says why, and changes nothing", async () => {
+it("rejects invalid settings with a reason and changes nothing", async () => {
   const before = kept();
   for (const [word, said] of [
     ["port=0", "takes a port"],
@@ -74,7 +74,7 @@ it("refuses what cannot be, says why, and changes nothing", async () => {
   expect(changes()).toEqual([]);
 });
 
-it("renames and removes a cluster, and neither while its recovery is open", async () => {
+it("renames and removes a cluster, but refuses both while a recovery is open", async () => {
   expect((await evenkeel("rename", "orders", "other"))[0]).toBe(3);
   expect(await evenkeel("rename", "orders", "sales")).toEqual([0, ["orders is named sales now."]]);
   expect((await evenkeel("remove", "sales"))[0]).toBe(0);

@@ -20,7 +20,7 @@ async function runBare(argv: string[], more = {}) {
 }
 
 describe("a mistake on the command line", () => {
-  it("is named, with a suggestion where one is close, and changes nothing", async () => {
+  it("is reported with a suggestion if a similar name exists, and changes nothing", async () => {
     const fixture = openFixture(2);
     const before = fixture.digests();
     for (const [line, expected] of [
@@ -56,7 +56,7 @@ describe("a mistake on the command line", () => {
     expect(fixture.digests()).toEqual(before);
   });
 
-  it("in --data creates no directory, and a directory is not taken for a log", async () => {
+  it("creates no directory for a mistyped --data, and does not accept a directory as a log file", async () => {
     const { work, evenkeel } = openFixture(1);
     const { code, out } = await runBare(["list", "--data", join(work, "dtaa")]);
     expect([code, out, existsSync(join(work, "dtaa"))]).toEqual([3, expect.stringContaining("does not exist"), false]);
@@ -66,7 +66,7 @@ describe("a mistake on the command line", () => {
     });
   });
 
-  it("is not an option before the command, or an argument after --", async () => {
+  it("is not reported for an option before the command or an argument after --", async () => {
     const { data } = openFixture(1);
     expect(await runBare(["--damage-seen", `--data=${data}`, "list"])).toEqual({
       code: 0,
@@ -75,7 +75,7 @@ describe("a mistake on the command line", () => {
     expect((await runBare(["check", "--data", data, "--", "--odd"])).out).toContain("There is no cluster --odd");
   });
 
-  it("exits with 3 when the fault is Evenkeel's own", async () => {
+  it("exits with 3 on an internal error", async () => {
     const write = () => {
       throw new TypeError("broken");
     };
@@ -146,7 +146,7 @@ describe("output", () => {
     }
   });
 
-  it("of check for all clusters has performance data after the only bar", async () => {
+  it("of check for all clusters has a single | separator, followed by performance data", async () => {
     const fixture = openFixture(2);
     fixture.editJson("inventory.json", (all) => all.push({ ...all[0], clusterId: "2", name: "a|b" }));
     const { code, out } = await fixture.evenkeel("check");
@@ -163,7 +163,7 @@ describe("output", () => {
     expect(out).toMatch(/: not sent[^]*evenkeel runs resolve \w{8}/);
   });
 
-  it("of report goes to standard output, follows the extension, and keeps a symbolic link", async () => {
+  it("of report goes to standard output, uses the format of the file extension, and preserves a symbolic link", async () => {
     const { work, evenkeel } = openFixture(2);
     const piped = await evenkeel("report", "orders", "--format", "json", "--out", "-", "--since", "1w");
     expect([JSON.parse(piped.out).report.cluster.name, existsSync("-")]).toEqual(["orders", false]);
@@ -267,7 +267,7 @@ describe("approval without a prompt", () => {
   });
 });
 
-describe("the shortcuts", () => {
+describe("the shortcut commands", () => {
   it.each([
     ["postgresql", "failover", "switchover"],
     ["patroni", "failover", "switchover"],
@@ -286,7 +286,7 @@ describe("the shortcuts", () => {
     expect(names).toEqual(expected);
   });
 
-  it("choose the best target only among successors of one leader", () => {
+  it("choose a target automatically only if all candidates would replace the same leader", () => {
     const offer = (...leaders: string[]) =>
       ({
         objections: [],

@@ -8,7 +8,7 @@ import { systemClock } from "../../../main/clock";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { world } from "../recovery/world";
 
-/** The lines of a run with its undo, as the runner writes them, on a real disk. */
+/** The tests use a real journal file that contains a run and its undo, as the runner writes them. */
 describe("evenkeel verify-audit", () => {
   let directory: string;
   let path: string;
@@ -47,12 +47,12 @@ describe("evenkeel verify-audit", () => {
   }
   const textOf = (edited: readonly string[]): string => edited.map((line) => `${line}\n`).join("");
 
-  it("finds an untouched journal whole and prints its head", async () => {
+  it("reports an unmodified journal as intact and prints its head hash", async () => {
     const [code, said] = await verify(textOf(lines), "--head", head);
     expect([code, said.includes(head)]).toEqual([0, true]);
   });
 
-  it("detects a flipped byte, a deleted, a doubled and a swapped line, at every line", async () => {
+  it("detects a flipped byte and a deleted, duplicated or swapped line at every position", async () => {
     let edits = 0;
     for (const [at, line] of lines.entries()) {
       const middle = Math.floor(line.length / 2);
@@ -72,19 +72,19 @@ describe("evenkeel verify-audit", () => {
     expect(edits).toBe(lines.length * 5 - 2);
   });
 
-  it("detects every cut of the tail by the head that was kept elsewhere, and only by it", async () => {
+  it("detects a truncated journal only when given a head hash that was saved elsewhere", async () => {
     for (let length = 0; length < lines.length; length += 1) {
       expect((await verify(textOf(lines.slice(0, length))))[0]).toBe(0);
       expect((await verify(textOf(lines.slice(0, length)), "--head", head))[0]).toBe(2);
     }
   });
 
-  it("takes an older head for what it is: lines were added since", async () => {
+  it("accepts an older head hash if lines were only appended since", async () => {
     const older = lines[2]?.slice(0, 64) ?? "";
     expect((await verify(textOf(lines), "--head", older))[0]).toBe(0);
   });
 
-  it("detects a journal written wholly anew by the head that was kept", async () => {
+  it("detects a completely rewritten journal by the saved head hash", async () => {
     const anew = join(directory, "anew.log");
     const journal = openJournal(anew, { nowMs: () => 1, monotonicMs: () => 1 });
     for (const line of lines) {
@@ -95,7 +95,7 @@ describe("evenkeel verify-audit", () => {
     expect((await verify(readFileSync(anew, "utf8"), "--head", head))[0]).toBe(2);
   });
 
-  it("says what is missing when there is no file", async () => {
+  it("reports a missing journal file", async () => {
     const out: string[] = [];
     const say = (line: string): void => void out.push(line);
     const parts = { version: "0", standardDirectory: directory, out: say, err: say };

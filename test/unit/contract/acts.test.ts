@@ -13,8 +13,8 @@ function actsOf(engine: string, name: string, of = listSuggestedActions): readon
   );
 }
 
-describe("what helps against a finding", () => {
-  it("stands first where it can be done, the others after it with their reasons", () => {
+describe("the suggested actions for a finding", () => {
+  it("list available actions first, then blocked actions with their reasons", () => {
     expect(actsOf("postgresql", "primary-killed")).toEqual([
       "start-primary pg-1",
       "failover pg-2",
@@ -28,12 +28,12 @@ describe("what helps against a finding", () => {
     expect(actsOf("redis-cluster", "master-killed")[0]).toBe("forced-failover r5");
   });
 
-  it("is narrowed to a choice without what may lose data beside a safe way, and without what comes later", () => {
+  it("omit follow-up actions from the short list, and omit data-loss actions if a safe one exists", () => {
     expect(actsOf("postgresql", "primary-killed", selectTopActions)).toEqual(["start-primary pg-1", "failover pg-2"]);
     expect(actsOf("redis-cluster", "majority-killed", selectTopActions).join()).toMatch(/(?<!not )takeover/);
   });
 
-  it("concerns the finding's own subject", () => {
+  it("target the finding's own subject", () => {
     const assess = (engine: string, name: string) =>
       engines.find(({ id }) => id === engine)!.open((opened) => assessCase(opened, name));
     const shards = assess("redis-cluster", "majority-killed");
@@ -60,7 +60,7 @@ describe("what helps against a finding", () => {
     expect(dropped(["other"])).toEqual([]);
   });
 
-  it("is nothing where the finding is a doubt", () => {
+  it("are empty for an unconfirmed finding", () => {
     for (const engine of engines)
       for (const name of ["one-node-silent", "garbled"]) {
         const { findings, recoveries } = engine.open((opened) => assessCase(opened, name));
@@ -69,7 +69,7 @@ describe("what helps against a finding", () => {
       }
   });
 
-  it("has a title with its target and words for what it brings, in both languages", () => {
+  it("have a title with the target and a description of the effect, in both languages", () => {
     const codes = engines.flatMap(({ recoveries }) => recoveries.flatMap((code) => [`${code}.on`, `${code}.effect`]));
     for (const catalogue of Object.values(catalogues))
       expect(codes.filter((code) => catalogue[code] === undefined)).toEqual([]);

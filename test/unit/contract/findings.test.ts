@@ -15,7 +15,7 @@ const finding = (code: FindingCode, by: FindingCode | null): Finding => ({
   explainedBy: by,
 });
 
-it("tells the first of findings that explain one another in a circle, and the others under it", () => {
+it("shows the first of several findings that explain each other in a cycle, and nests the others under it", () => {
   const alone = finding("x/Alone", null);
   const circle = [finding("x/A", "x/C"), finding("x/B", "x/A"), finding("x/C", "x/B")];
   const findings = [...circle, alone];
@@ -24,7 +24,7 @@ it("tells the first of findings that explain one another in a circle, and the ot
   expect(listConsequences(alone, findings)).toEqual([]);
 });
 
-it("tells a member that is not read under its own host, whatever cut the asking, and not under another's", () => {
+it("nests an unreadable member under its own unreachable host only, even if their errors differ", () => {
   const host = (node: string): Finding => ({
     ...finding("linux/NodeUnreachable", null),
     subject: { kind: "node", node },
@@ -38,7 +38,7 @@ it("tells a member that is not read under its own host, whatever cut the asking,
   expect(findings.map((one) => listConsequences(one, findings))).toEqual([[], [member], []]);
 });
 
-it("looks again at once at what turned critical, and at a silence that is new", () => {
+it("polls again immediately after a finding becomes critical or a member first stops responding", () => {
   const because = (code: FindingCode | "x/silent.once" | "assess/seen-once.reason"): readonly Finding[] => [
     { ...finding("x/NotRead", null), level: "unknown", reason: { code, facts: {} } },
   ];
@@ -49,7 +49,7 @@ it("looks again at once at what turned critical, and at a silence that is new", 
   expect(shouldPollAgain([finding("x/Stopped", null)], [])).toBe(false);
 });
 
-it("begins a chain with the server that is gone, unless something else was seen before", () => {
+it("starts a cause chain with the stopped server, unless another finding was seen earlier", () => {
   const { findings } = kafka.open((opened) => assessCase(opened, "last-copy-killed"));
   const first = (all: readonly Finding[]): string | undefined => listConsequenceChain(listRootFindings(all)[0]!, all)[0]?.code;
   expect(first(findings)).toBe("kafka/ServerStopped");
@@ -57,7 +57,7 @@ it("begins a chain with the server that is gone, unless something else was seen 
   expect(first(findings.map((one) => (one.code === lacking ? { ...one, firstSeenAt: -1 } : one)))).toBe(lacking);
 });
 
-it("tells first that writes may have stopped, where standbys receive nothing from a host that is lost", () => {
+it("lists a possible write outage first if standbys receive nothing from an unreachable primary host", () => {
   const { findings } = postgresql.open((engine) => assessCase(engine, "primary-host-gone"));
   expect(listRootFindings(findings)[0]).toMatchObject({ code: "postgresql/NoPrimary", level: "unknown" });
 });

@@ -13,7 +13,7 @@ it.each([
   [-2048, "-2 KiB"],
   [150.4 * 2 ** 30, "150 GiB"],
   [3 * 2 ** 60, "3,072 PiB"],
-])("says %d bytes as %s", (value, said) => {
+])("formats %d bytes as %s", (value, said) => {
   expect(formatUnit(value, "bytes", "en")).toBe(said);
   expect(formatUnit(value, "bytes-per-second", "en")).toBe(`${said}/s`);
 });
@@ -23,16 +23,16 @@ it.each([
   [Number.POSITIVE_INFINITY, "duration", "∞", "∞"],
   [Number.NEGATIVE_INFINITY, "bytes", "−∞", "−∞"],
   [-90_000, "duration", "−1 min 30 s", "−1 分 30 秒"],
-  // A Redis that told 99999999999999999999 as the time of its last save.
+  // A Redis server reported 99999999999999999999 as the time of its last save.
   [1e23, "instant", "no date (1e+23 ms)", "不是日期（1e+23 毫秒）"],
   [8.64e15, "instant", "+275760-09-13 00:00:00 UTC", "+275760-09-13 00:00:00 UTC"],
   [1e300, "count", "1E300", "1E300"],
-] as const)("says %d as %s, though no host should tell it", (value, unit, en, zh) => {
+] as const)("formats the implausible value %d with unit %s", (value, unit, en, zh) => {
   expect(formatUnit(value, unit, "en")).toBe(en);
   expect(formatUnit(value, unit, "zh-CN")).toBe(zh);
 });
 
-it("has short words for every number there is", () => {
+it("formats every possible number as short text", () => {
   const number = fc.oneof(
     fc.double(),
     fc.integer(),

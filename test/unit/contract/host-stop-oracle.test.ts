@@ -8,12 +8,12 @@ import { replay } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/judged";
 import { chooseLength } from "../../../tools/setup/property-runs";
 
-/** How many of these members are on other hosts. */
+/** Counts how many of these members run on other hosts. */
 type Left = (...members: readonly string[]) => number;
 
 const needs = (isEnough: boolean, otherwise: HealthLevel = "ok"): HealthLevel => (isEnough ? otherwise : "critical");
 
-/** What becomes of each recorded healthy cluster, by counting who is left. */
+/** The expected level of each recorded healthy cluster, computed by counting the remaining members. */
 const oracles: Readonly<Record<string, (left: Left) => HealthLevel>> = {
   etcd: (left) => needs(left("e1", "e2", "e3") >= 2),
   zookeeper: (left) => needs(left("z1", "z2", "z3") >= 2),
@@ -28,7 +28,7 @@ const oracles: Readonly<Record<string, (left: Left) => HealthLevel>> = {
   cassandra: (left) => needs(left("cs1", "cs2", "cs3") >= 2),
 };
 
-/** Each cluster with its members on the hosts given. */
+/** Each cluster, with its members assigned to the given hosts. */
 const placings = engines
   .filter(({ id }) => id in oracles)
   .map((engine) =>
@@ -41,7 +41,7 @@ const placings = engines
     }),
   );
 
-it("tells of every host of a generated fleet what counting the servers that are left tells", () => {
+it("the impact of stopping each host of a generated fleet matches a count of the remaining servers", () => {
   const hosts = ["a", "b", "c"];
   fc.assert(
     fc.property(fc.infiniteStream(fc.constantFrom(...hosts)), (chosen) => {

@@ -5,7 +5,7 @@ import { catalogues } from "../../../main/core/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { assessCase } from "../../../tools/record/judged";
 
-/** What is told of one host of a recorded cluster that was read a moment ago. */
+/** Returns the impact of stopping one host of a recorded cluster that was polled recently. */
 function told(engineId: string, name: string, node: string, nowMs = 1_000): readonly string[] {
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
@@ -17,7 +17,7 @@ function told(engineId: string, name: string, node: string, nowMs = 1_000): read
   ]);
 }
 
-it("tells what the stop of a host means for all of a cluster's servers there, and what hands their roles over first", () => {
+it("reports the impact of stopping a host on all its servers, and the actions that hand over their roles", () => {
   expect({
     etcd: told("etcd", "healthy", "e3"),
     hdfs: told("hdfs", "healthy", "h1"),
@@ -87,7 +87,7 @@ it("tells what the stop of a host means for all of a cluster's servers there, an
   `);
 });
 
-it("foretells nothing from old readings", () => {
+it("predicts nothing from stale readings", () => {
   expect(told("postgresql", "healthy", "pg-1", 60_000)).toEqual([
     "unknown",
     "pg-1: unknown: cannot be told: its last reading is too old",

@@ -9,7 +9,7 @@ it.each<[HealthLevel, ...HealthLevel[]]>([
   ["unknown", "watch", "unknown", "watch"],
   ["degraded", "unknown", "degraded", "watch"],
   ["critical", "unknown", "degraded", "critical"],
-])("is %s as a whole: a doubt hides what is small, never what is certainly bad", (level, ...found) => {
+])("the overall level is %s: unknown outranks minor findings, but not degraded or critical ones", (level, ...found) => {
   expect(getMostSevereLevel(found.map((one) => ({ level: one })))).toBe(level);
 });
 
@@ -19,10 +19,10 @@ it.each<[HealthLevel, HealthLevel]>([
   ["unknown", "unknown"],
   ["degraded", "degraded"],
   ["critical", "critical"],
-])("of what was %s when it was last read says %s once that is too long ago", (level, now) => {
+])("the level %s becomes %s when its reading is stale", (level, now) => {
   const seen = { level, takenAt: 1_000, staleAfterMs: 500 };
   expect([getCurrentLevel(seen, 1_500), getCurrentLevel(seen, 1_501)]).toEqual([level, now]);
-  // The desktop was away: nothing that was read before it holds.
+  // After this computer was suspended, all earlier readings are stale.
   expect(getCurrentLevel({ ...seen, staleAfterMs: 0 }, 1_000)).toBe(now);
   expect(getCurrentLevel({ ...seen, takenAt: null }, 1_000)).toBe(now);
   expect([getCurrentLevel(seen, seen.takenAt - 2_000), getCurrentLevel(seen, seen.takenAt - 2_001)]).toEqual([level, now]);

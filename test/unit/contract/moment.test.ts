@@ -19,7 +19,10 @@ const episode = (fromMs: number, untilMs: number, end: EventEpisode["end"], told
   end,
   told,
 });
-/** Well from 0, without a primary from 100 to 200, when pg-2 took over; nobody looked from 300 to 400. */
+/**
+ * The cluster is healthy from 0 and has no primary from 100 to 200, when pg-2 takes over. It is not monitored from 300
+ * to 400.
+ */
 const past = {
   watched: [
     { fromMs: 0, untilMs: 300 },
@@ -45,7 +48,7 @@ it.each([
   [300, "ok", 0, { "pg-2": "primary" }],
   [350, null, 0, {}],
   [500, "watch", 0, {}],
-  // The next reading is still to come.
+  // This time is after the latest reading.
   [501, "watch", 0, {}],
 ])("at %i the cluster was %s with %i findings", (atMs, level, findings, roles) => {
   const moment = getHistoricalState(past, atMs);

@@ -4,7 +4,7 @@ import type { EventHistory } from "../../../contract/model/past";
 
 const dayMs = 86_400_000;
 
-/** A week in which a well cluster was watched for its first days. */
+/** Builds a week in which a healthy cluster was monitored only for the first days. */
 function weekWatchedFor(days: number): EventHistory {
   const stretch = { fromMs: 0, untilMs: days * dayMs };
   return {
@@ -15,13 +15,13 @@ function weekWatchedFor(days: number): EventHistory {
 }
 
 describe("a week without an incident", () => {
-  it("is well only where somebody looked for most of it", () => {
+  it("is healthy only if the cluster was monitored for most of it", () => {
     const levels = [0, 1, 3, 4, 7].map((days) => getPeriodLevel(summarizePeriod(weekWatchedFor(days), [])));
     expect(levels).toEqual(["unknown", "unknown", "unknown", "ok", "ok"]);
   });
 });
 
-it("counts of an incident that began before the time only what lay in it, and keeps its beginning", () => {
+it("counts only the part of an earlier incident that falls in the period, and preserves its start time", () => {
   const critical = {
     fromMs: -dayMs,
     untilMs: 60_000,

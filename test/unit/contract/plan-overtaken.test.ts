@@ -3,7 +3,7 @@ import { findNewPlanBlockers } from "../../../contract/logic/acts";
 import { postgresql } from "../../../main/engine/postgresql";
 import { assessCase } from "../../../tools/record/judged";
 
-it("tells of an open plan what a later reading has against it, and nothing of an earlier one", () => {
+it("reports blockers for an open plan from newer readings and ignores older readings", () => {
   const plan = { action: "postgresql/failover", target: "pg-2", madeAt: 10, undoes: null };
   const told = (name: string, takenAt: number): readonly string[] =>
     findNewPlanBlockers(plan, { ...postgresql.open((opened) => assessCase(opened, name)), takenAt }).map(

@@ -19,7 +19,7 @@ it("finds the clusters on the same hosts, likely dependencies first", () => {
   ]);
 });
 
-it("lists each host once with its worst level, and gives no values from stale or absent readings", () => {
+it("lists each host once with its worst level, and shows no values from stale or missing readings", () => {
   const [healthy, down] = ["postgresql/healthy", "postgresql/primary-killed"].map((id) =>
     buildClusterSummary(buildCaseCluster(id), buildCaseAssessment(id, 0), null),
   );

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { redact } from "../../../contract/logic/redact";
 
-/** The forms are those of the named files, commands and answers; the secret is ours. */
+/** The samples use the formats of real configuration files, commands and responses, with a made-up secret. */
 it.each([
   "password=hunter2",
   "password: 'hunter2'",
@@ -42,12 +42,12 @@ it.each([
   '{"headers":{"authorization":"Basic hunter2"}}',
   "Set-Cookie: session=hunter2; Path=/",
   "-----BEGIN OPENSSH PRIVATE KEY-----\nhunter2\n-----END OPENSSH PRIVATE KEY-----",
-])("takes the secret out: %s", (text) => {
+])("redacts the secret: %s", (text) => {
   expect(redact(text)).toContain("[removed]");
   expect(redact(text)).not.toContain("hunter2");
 });
 
-/** What commands and answers say that only sounds like a secret; a plan that shows one would be refused. */
+/** Text in commands and responses that only resembles a secret. Redacting it would cause valid plans to be refused. */
 it.each([
   "password_encryption = scram-sha-256",
   "passfile=/var/lib/postgresql/.pgpass host=p1",
@@ -60,11 +60,11 @@ it.each([
   "https://example.org:8008/patroni",
   "user@10.0.0.1:/var/lib",
   "requirepass is not set".replace(" is not set", ""),
-])("leaves what is none: %s", (text) => {
+])("does not change text without a secret: %s", (text) => {
   expect(redact(text)).toBe(text);
 });
 
-it("takes its time over no text, however it is made", () => {
+it("finishes quickly on pathological input", () => {
   for (const hostile of ["a_".repeat(30_000), "password".repeat(8_000), "'".repeat(60_000), "x://".repeat(15_000)])
     expect(redact(hostile)).toBe(hostile);
 });

@@ -8,7 +8,7 @@ const catalogue = {
   "assess/not-told": "(not told)",
 };
 
-it("never shows a slot, whatever facts are missing or lead back to their own sentence", () => {
+it("never shows a raw placeholder, even if parameters are missing or refer to their own message", () => {
   const said = (code: string, facts: Record<string, string>): string => formatMessage(catalogue, "en", { code, facts });
   expect(said("x/failed", {})).toBe("It failed: (not told).");
   expect(said("x/failed", { problem: "x/answers" })).toBe("It failed: It answers: It answers: (not told).");
@@ -17,7 +17,7 @@ it("never shows a slot, whatever facts are missing or lead back to their own sen
   expect(listUnfilledPlaceholders(catalogue, { code: "x/failed", facts: { problem: "no room" } })).toEqual([]);
 });
 
-it("chooses its words by a number or a text, as the language has it", () => {
+it("chooses plural and select forms by the rules of the language", () => {
   const words = {
     "x/left":
       "{{count, plural, one {# server is} other {# servers are}}} left on {{disk, select, full {a full} other {its}}} disk.",
@@ -28,7 +28,7 @@ it("chooses its words by a number or a text, as the language has it", () => {
   expect(listUnfilledPlaceholders(words, { code: "x/left", facts: { count: 1 } })).toEqual(["disk"]);
 });
 
-it("shows by its number what cannot be seen or turns the direction of other characters", () => {
+it("shows invisible and bidirectional control characters as code points", () => {
   const hidden = [
     [0x00, 0x08],
     [0x0b, 0x1f],
@@ -55,7 +55,7 @@ it("shows by its number what cannot be seen or turns the direction of other char
   expect(escapeInvisibleChars(seen)).toBe(seen);
 });
 
-it("words a closed port plainly, and keeps the SSH client's words for any other refusal", () => {
+it("describes a closed port in plain words, and preserves the SSH client's text for other connection errors", () => {
   const words = { "ssh/dial-refused": "{{target}}: {{problem}}", "report/port-closed": "{{target}} is closed" };
   const refused = (problem: string) =>
     formatMessage(words, "en", { code: "ssh/dial-refused", facts: { target: "127.0.0.1:5432", problem } });

@@ -9,7 +9,7 @@ const minuteMs = 60_000;
 function finding(code: Finding["code"], level: Finding["level"], explainedBy: Finding["explainedBy"] = null): Finding {
   return { code, level, subject: { kind: "cluster" }, facts: {}, evidence: [], firstSeenAt: 0, explainedBy };
 }
-/** From and until in minutes. */
+/** Builds a finding episode. `from` and `until` are in minutes. */
 function found(from: number, until: number, one: Finding): EventEpisode {
   return { fromMs: from * minuteMs, untilMs: until * minuteMs, end: "over", told: { kind: "finding", finding: one } };
 }
@@ -18,7 +18,7 @@ function role(from: number, member: string, name: string): EventEpisode {
   return { fromMs: from * minuteMs, untilMs: 100 * minuteMs, end: "lasts", told };
 }
 
-it("takes what goes for a moment and comes back, better or worse, for one course", () => {
+it("merges a finding that clears briefly and returns, at any level, into one occurrence", () => {
   const disk = "linux/DiskFull";
   const courses = listFindingSpans({
     episodes: [
@@ -45,7 +45,7 @@ it.each([
   ["hdfs/role.standby", "hdfs/role.active"],
   ["kafka/role.combined", "kafka/role.combined-leader"],
   ["redis-cluster/role.replica", "redis-cluster/role.master"],
-])("knows a takeover by the roles %s and then %s", (before, after) => {
+])("detects a takeover when the role changes from %s to %s", (before, after) => {
   const told = (fromMs: number, one: string): EventEpisode => ({
     fromMs,
     untilMs: fromMs + 1,
@@ -57,7 +57,7 @@ it.each([
   ]);
 });
 
-it("tells from whom a member took over and after how long, and nobody where it may have been either of two", () => {
+it("reports the previous leader and the gap before a takeover, unless the previous leader is ambiguous", () => {
   const led = (member: string, until: number): EventEpisode => ({
     ...role(0, member, "primary"),
     untilMs: until * minuteMs,
@@ -71,7 +71,7 @@ it("tells from whom a member took over and after how long, and nobody where it m
   expect(listTakeovers({ episodes: next })[0]?.before).toBeNull();
 });
 
-it("tells who took over, and neither what follows from something else nor a doubt that went by itself", () => {
+it("lists takeovers, but omits secondary findings and unconfirmed findings that cleared", () => {
   const happened = buildEventTimeline(
     {
       episodes: [
@@ -109,7 +109,7 @@ function logged(at: number, member: string, code: string): EventEpisode {
   };
 }
 
-it("tells of each of two failovers in a row who led, who noticed and what was found", () => {
+it("reports the previous leader, the detecting member and the findings for each of two consecutive failovers", () => {
   const led = (from: number, until: number, member: string): EventEpisode => ({
     ...role(from, member, "primary"),
     untilMs: until * minuteMs,
@@ -134,7 +134,7 @@ it("tells of each of two failovers in a row who led, who noticed and what was fo
   ]);
 });
 
-it("takes no link that broke minutes before for the first sign of a failover", () => {
+it("does not treat a link that broke minutes earlier as the first sign of a failover", () => {
   const episodes: EventEpisode[] = [
     { ...role(0, "p1", "primary"), untilMs: 5 * minuteMs, end: "over" },
     role(0, "p2", "standby"),
@@ -145,12 +145,12 @@ it("takes no link that broke minutes before for the first sign of a failover", (
   expect(explainTakeover(listTakeovers({ episodes })[0]!, { episodes }, []).noticed?.member).toBe("p2");
 });
 
-it("tells a line that is written again and again where it began", () => {
+it("lists a repeating log line once, at its first occurrence", () => {
   const episodes = [1, 2, 9, 40].map((at) => logged(at, `p${at}`, "lost"));
   expect(buildEventTimeline({ episodes }, []).map(({ fromMs }) => fromMs / minuteMs)).toEqual([1, 40]);
 });
 
-it("looks for the cause of a failover that nobody watched in all the time in which nobody did", () => {
+it("searches the entire monitoring gap for the cause of an unobserved failover", () => {
   const asleep: EventEpisode = { ...role(0, "p2", "standby"), untilMs: 10 * minuteMs, end: "unwatched" };
   const episodes = [asleep, logged(180, "p2", "postgresql/log.link-lost"), role(480, "p2", "primary")];
   const [takeover] = listTakeovers({ episodes });

@@ -4,7 +4,10 @@ import { engines } from "../../../main/engine/registry";
 import { takeMostSevere } from "../../../renderer/components/topology/topology-model";
 import { assessCase } from "../../../tools/record/judged";
 
-/** `a→b` flows, `a✗b` is cut, `a?b` cannot be told; who would take over has a star. */
+/**
+ * Formats the topology as text: `a→b` is replicating, `a✗b` is broken and `a?b` is unknown. A star marks the failover
+ * candidate.
+ */
 function drawn(engine: string, name: string): readonly string[] {
   const found = engines.find(({ id }) => id === engine)!;
   const { groups } = buildTopology(found.open((opened) => assessCase(opened, name)));
@@ -17,7 +20,7 @@ function drawn(engine: string, name: string): readonly string[] {
   );
 }
 
-describe("who copies from whom", () => {
+describe("the replication topology", () => {
   it.each([
     ["postgresql", "healthy", ["pg-1,pg-2*,pg-3 pg-1→pg-2 pg-1→pg-3"]],
     ["postgresql", "primary-killed", ["pg-1,pg-2*,pg-3 pg-1✗pg-2 pg-1✗pg-3"]],
@@ -30,13 +33,13 @@ describe("who copies from whom", () => {
     ["yarn", "healthy", ["y1:resourcemanager,y2:resourcemanager", "y1:nodemanager,y2:nodemanager,y3:nodemanager"]],
     ["cassandra", "node-killed", ["cs1,cs2,cs3"]],
     ["etcd", "quorum-lost", ["e1", "e2", "e3"]],
-  ])("is told of %s, %s", (engine, name, expected) => expect(drawn(engine, name)).toEqual(expected));
+  ])("is built correctly for %s, %s", (engine, name, expected) => expect(drawn(engine, name)).toEqual(expected));
 
-  it("leaves out those that are well where not all can be drawn", () => {
+  it("omits healthy members if not all members fit", () => {
     expect(takeMostSevere([1, 2, 3, 4], 2, (one) => (one === 4 ? "critical" : "ok"))).toEqual([1, 4]);
   });
 
-  it("has every member once, also those that were not read", () => {
+  it("contains every member once, including members that could not be read", () => {
     for (const engine of engines)
       for (const name of ["one-node-silent", "refused"]) {
         const assessment = engine.open((opened) => assessCase(opened, name));

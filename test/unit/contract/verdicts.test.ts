@@ -29,7 +29,7 @@ describe("the status of a cluster", () => {
   );
 
   it.each(listRecordedClusterIds().filter((id) => /\/(?:refused|garbled|one-node-silent)$/.test(id)))(
-    "is not all green for %s",
+    "is not fully healthy for %s",
     (id) => {
       const { balance, consistency } = assessStatus(read(id));
       expect([balance, consistency]).not.toEqual(["ok", "ok"]);
@@ -45,7 +45,7 @@ describe("the status of a cluster", () => {
     ["postgresql/two-primaries", "critical"],
     ["redis-cluster/shard-gone", "critical"],
     ["zookeeper/healthy-own-wildcard", "ok"],
-  ])("gives the consistency of %s as %s", (id, level) => {
+  ])("rates the consistency of %s as %s", (id, level) => {
     expect(assessStatus(read(id)).consistency).toBe(level);
   });
 
@@ -58,7 +58,7 @@ describe("the status of a cluster", () => {
     expect(evaluateConsistency({ ...now, findings: [] }).level).toBe("critical");
   });
 
-  it("has complete words in every recorded case", () => {
+  it("has a message for every verdict in every recorded case", () => {
     const has = (code: string) => code in catalogues.en;
     const wrong = listRecordedClusterIds()
       .flatMap((id) => [evaluateBalance(read(id)), evaluateConsistency(read(id))])
@@ -80,7 +80,7 @@ describe("an uneven cluster", () => {
     expect(Math.max(...predicted)).toBeLessThanOrEqual(used.limits!.high! + 1e-6);
   });
 
-  it("offers no rebalancing that is refused", () => {
+  it("does not offer a rebalance that is blocked", () => {
     const uneven = read("hdfs/healthy-uneven");
     const objections = [{ code: "hdfs/no-one-active", facts: {} }];
     const recoveries = uneven.recoveries.map((offer) => ({ ...offer, objections }));

@@ -15,7 +15,7 @@ const cluster: Cluster = { clusterId: "one", name: "db", engine: "postgresql", n
 
 const never = (): boolean => false;
 
-it("calls once for what turned critical and once for its end, and never for a doubt alone", () => {
+it("notifies once when a cluster becomes critical and once when it recovers, but never for an unconfirmed finding", () => {
   const alarms = createAlarms(never, never);
   const levels = [
     null,
@@ -33,7 +33,7 @@ it("calls once for what turned critical and once for its end, and never for a do
   expect(given).toEqual([null, null, "critical", null, null, null, null, null, "critical-over", null]);
 });
 
-it("does not call for one look alone, nor on what was read before the desktop slept", () => {
+it("does not notify for a single poll, or for readings taken before the computer slept", () => {
   const alarms = createAlarms(never, never);
   const seen = withFinding(0, "critical");
   const once = seen.findings.map((one) => ({ ...one, reason: createMessage("assess/seen-once.reason") }));
@@ -51,7 +51,7 @@ it("notifies of each new kind of critical finding once, however soon after the l
   expect(bodies).toEqual([["postgresql/NoPrimary"], ["postgresql/TwoPrimaries"]]);
 });
 
-/** What a person is told while recorded cases follow one another, each for a minute. */
+/** Returns the notifications sent while the recorded cases are replayed in order, each for one minute. */
 function callsOver(...cases: readonly string[]): readonly string[] {
   const alarms = createAlarms(never, never);
   return cases.flatMap((name, at) => {
@@ -75,22 +75,22 @@ it.each([
   ],
   [["primary-killed", "primary-host-gone", "primary-host-gone", "primary-killed"], ["db is critical"]],
   [["healthy", "one-node-unreachable", "standby-stopped"], []],
-])("when a primary's host is lost, %j gives %j", (cases, calls) => {
+])("when a primary's host is lost, the cases %j produce the notifications %j", (cases, calls) => {
   expect(callsOver(...cases)).toEqual(calls);
 });
 
-it("calls for a second outage, though a host stayed out of reach after the first", () => {
+it("notifies of a second outage even if a host stayed unreachable after the first", () => {
   const calls = callsOver("primary-killed", "one-node-unreachable", "one-node-unreachable", "primary-killed");
   expect(calls).toEqual(["db is critical", "db is critical"]);
 });
 
-it("does not say that it is over because the host that showed it is out of reach", () => {
+it("does not report a problem as resolved just because the affected host became unreachable", () => {
   const alarms = createAlarms(never, never);
   alarms(withFinding(0, "critical"));
   expect([5_000, 10_000].map((atMs) => alarms(withFinding(atMs, "degraded", { nodes: [] })))).toEqual([null, null]);
 });
 
-it("tells what began in quiet hours when they are over, if it is still so", () => {
+it("notifies after quiet hours of a problem that started during them and persists", () => {
   let isQuiet = true;
   const alarms = createAlarms(() => isQuiet, never);
   expect(alarms(withFinding(0, "critical"))).toBeNull();
@@ -99,7 +99,7 @@ it("tells what began in quiet hours when they are over, if it is still so", () =
   expect(alarm && buildAlarmNotification(alarm, catalogues.en, "en")).toMatchObject({ clusterId: "one", title: "db is critical" });
 });
 
-it("calls anew when a mute ends and it is still so", () => {
+it("notifies again when a mute ends and the problem persists", () => {
   let isMuted = false;
   const alarms = createAlarms(never, () => isMuted);
   expect(alarms(withFinding(0, "critical"))?.kind).toBe("critical");
@@ -109,7 +109,7 @@ it("calls anew when a mute ends and it is still so", () => {
   expect(alarms(withFinding(10_000, "critical"))?.kind).toBe("critical");
 });
 
-it("a mute ends by itself, when it is taken back and when another one begins, and is kept for the report", () => {
+it("a mute ends when it expires, is cancelled or is replaced, and is saved for the report", () => {
   const mute = (fromMs: number, untilMs: number): Mute => ({
     clusterId: "one",
     fromMs,
@@ -134,7 +134,7 @@ it.each([
   ["before midnight", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 1_400, true],
   ["after midnight", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 419, true],
   ["in the morning", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 420, false],
-])("is quiet %s: %j at minute %i: %s", (_when, given, minute, isQuiet) => {
+])("quiet hours %s: %j at minute %i is quiet: %s", (_when, given, minute, isQuiet) => {
   expect(isQuietNow({ ...defaultPreferences, ...given }, minute)).toBe(isQuiet);
 });
 
@@ -143,13 +143,13 @@ it.each([
   ["all well", [null, null], ["ok", 0, "Evenkeel: all well"]],
   ["what is down alone", ["critical", "unknown", "watch", null], ["critical", 1, "1 down, 2 to look at"]],
   ["what needs a look", ["watch", "unknown", null], ["unknown", 2, "0 down, 2 to look at"]],
-] as const)("the icon beside the clock counts %s", (_what, levels, expected) => {
+] as const)("the tray icon counts %s", (_what, levels, expected) => {
   const fleet = levels.map((level) => buildClusterSummary(cluster, withFinding(0, level), null));
   const { level, count, title } = buildAttentionSummary(fleet, 1_000, catalogues.en, "en");
   expect([level, count, title]).toEqual(expected);
 });
 
-it("what was well and has not been read since is looked at", () => {
+it("a healthy cluster with stale readings is counted as needing attention", () => {
   const fleet = [buildClusterSummary(cluster, withFinding(0, null), null)];
   expect(buildAttentionSummary(fleet, 3_600_000, catalogues.en, "en")).toMatchObject({ level: "unknown", count: 1 });
 });

@@ -38,8 +38,11 @@ const leftInDoubt: RunRecord = {
   acknowledgement: null,
 };
 
-/** What a core starts from may be damaged, or of another version; what is not of that file goes on all the same. */
-describe("the start of the core", () => {
+/**
+ * The core's data files may be corrupt or from another version. Features that do not depend on the affected file must
+ * still work.
+ */
+describe("core startup", () => {
   let directory: string;
   let core: Core | null;
   beforeEach(() => {
@@ -82,7 +85,7 @@ describe("the start of the core", () => {
     return reply.value;
   }
 
-  /** One host each, where nobody listens. */
+  /** Saves one cluster per engine, each with a single host that refuses connections. */
   function keep(...engines: readonly string[]): void {
     const clusters = engines.map((engine) => ({
       clusterId: engine,
@@ -107,7 +110,7 @@ describe("the start of the core", () => {
     return { code, out, err };
   }
 
-  it("reads on beside a damaged journal, and says why nothing is recovered", async () => {
+  it("continues monitoring with a corrupt journal, and reports why recoveries are disabled", async () => {
     keep("etcd");
     writeFileSync(join(directory, "journal.log"), "not what was written\n");
     const refused = { ok: false, sentence: { code: "recovery/journal-damaged", facts: { line: 1 } } };
@@ -124,7 +127,7 @@ describe("the start of the core", () => {
     expect([code, out[0]]).toEqual([3, expect.stringMatching(/^EVENKEEL UNKNOWN - etcd: /)]);
   });
 
-  it("refuses what an open run keeps from being done with what to do about the journal, where that keeps it from being settled", async () => {
+  it("reports the corrupt journal as the blocker when it prevents an open run from being resolved", async () => {
     keep("etcd");
     writeFileSync(join(directory, "hosts.conf"), "Host etcd\n  HostName 127.0.0.1\n");
     const journal = openJournal(join(directory, "journal.log"), systemClock);
@@ -155,14 +158,14 @@ describe("the start of the core", () => {
     expect(await core?.handle("cluster:forget", { clusterId })).toMatchObject(damaged);
     expect(await core?.handle("recovery:acknowledge", { runId: "left", note: "seen" })).toMatchObject(damaged);
     await close();
-    // The app settles it, so the command line goes on telling to wait for that.
+    // The app is responsible for resolving the run, so the command line still tells the user to wait for that.
     open(false);
     expect(await core?.handle("logins:change", change)).toMatchObject({
       sentence: { code: "request/login-recovering" },
     });
   });
 
-  it("reads on where the journal cannot be opened at all", async () => {
+  it("continues monitoring if the journal cannot be opened", async () => {
     keep("etcd");
     mkdirSync(join(directory, "journal.log"));
     const reply = await open().handle("recovery:plan", {
@@ -178,7 +181,7 @@ describe("the start of the core", () => {
     expect(await ask("recovery:runs", { clusterId: "etcd" })).toEqual([]);
   });
 
-  it("shows a cluster of an engine it does not know as unknown, with the reason, and reads the others", async () => {
+  it("shows a cluster with an unsupported engine as unknown, with the reason, and monitors the other clusters", async () => {
     keep("etcd", "futuredb");
     open();
     const unread = await ask("fleet:read", undefined);
@@ -201,7 +204,7 @@ describe("the start of the core", () => {
         reason: { code: "request/engine-unknown", facts: { engine: "futuredb" } },
       }),
     );
-    // Its hosts are hosts like any other.
+    // The hosts of that cluster are still monitored normally.
     expect(read?.findings.map(({ subject }) => subject)).toContainEqual({ kind: "node", node: "futuredb" });
     const plan = { clusterId: "futuredb", action: "futuredb/x", target: "futuredb" };
     expect(await core?.handle("recovery:plan", plan)).toMatchObject({ ok: true, value: { state: "refused" } });
@@ -219,7 +222,7 @@ describe("the start of the core", () => {
   it.each([
     ["en", "EVENKEEL UNKNOWN - Evenkeel cannot use "],
     ["zh-CN", "EVENKEEL UNKNOWN - Evenkeel 无法使用 "],
-  ])("the command line says first what kept it from starting: %s", async (language, first) => {
+  ])("the command line prints the startup error on its first line: %s", async (language, first) => {
     const data = join(directory, "ssh_config", "below-a-file");
     const { code, out, err } = await evenkeel("check", "etcd", "--data", data, "--language", language);
     expect([code, out.length, err]).toEqual([3, 1, []]);
@@ -232,7 +235,7 @@ describe("the start of the core", () => {
   const told = async (): Promise<readonly string[]> =>
     (await ask("damage:read", undefined)).map(({ sentence }) => sentence.code);
 
-  it("only reads after its settings were damaged, with or without a good copy, until a person says otherwise", async () => {
+  it("stays read-only after its settings were corrupted, with or without a backup, until the user changes that", async () => {
     for (const copy of [settings(false), "{", null]) {
       rmSync(join(directory, "damaged"), { recursive: true, force: true });
       writeFileSync(join(directory, "preferences.json"), settings(true).slice(0, 30));
@@ -245,7 +248,7 @@ describe("the start of the core", () => {
         open();
         expect(await ask("preferences:read", undefined)).toMatchObject({ readOnly: true, cycleSeconds });
         expect(await told()).toEqual(start < 3 ? [code] : []);
-        // Seen is not the same as switched off.
+        // Acknowledging the corruption does not turn off read-only mode.
         if (start === 2)
           for (const { damageId } of await ask("damage:read", undefined)) await ask("damage:acknowledge", { damageId });
         await close();
@@ -260,7 +263,7 @@ describe("the start of the core", () => {
     }
   });
 
-  it("says that its inventory was damaged, in the window and on the command line, until a person has seen it", async () => {
+  it("reports a corrupt inventory in the window and on the command line until the user acknowledges it", async () => {
     keep("etcd");
     writeFileSync(join(directory, "inventory.json"), "[{");
     for (const [language, said] of [
@@ -269,7 +272,7 @@ describe("the start of the core", () => {
     ] as const) {
       const { code, out, err } = await evenkeel("check", "etcd", "--language", language);
       expect([code, out, err]).toEqual([3, [expect.stringContaining(said)], [expect.stringContaining(said)]]);
-      // What is not known of it may have been in it.
+      // The unknown cluster may have been in the corrupt inventory.
       expect(out[0]).toMatch(/^EVENKEEL UNKNOWN - (There is no cluster etcd|清单中没有集群 etcd).*inventory\.json/);
     }
     open();
@@ -282,7 +285,7 @@ describe("the start of the core", () => {
     expect((await evenkeel("check", "etcd")).out[0]).toMatch(/^EVENKEEL UNKNOWN - There is no cluster etcd/);
   });
 
-  it("says only that a mistyped cluster is unknown once the inventory was written anew, though its damage was not seen", async () => {
+  it("reports a mistyped cluster only as unknown once the inventory is rewritten, even if the corruption is unacknowledged", async () => {
     keep("etcd");
     writeFileSync(join(directory, "inventory.json"), "[{");
     expect((await evenkeel("list")).err).toHaveLength(1);
@@ -292,7 +295,7 @@ describe("the start of the core", () => {
     expect(err).toEqual([expect.stringContaining("begins empty")]);
   });
 
-  it("tells a damage on a desktop without the window until the command line was told that it was seen", async () => {
+  it("reports corruption on a headless computer until it is acknowledged on the command line", async () => {
     keep("etcd");
     writeFileSync(join(directory, "inventory.json"), "[{");
     for (const seen of [[], ["--damage-seen"]]) {
@@ -306,13 +309,13 @@ describe("the start of the core", () => {
       expect((await evenkeel("help", "--language", language)).out[0]).toContain("list [--damage-seen]");
   });
 
-  it("tells at once what is damaged while it runs", async () => {
+  it("immediately reports a file that is corrupted while the core is running", async () => {
     keep("etcd", "zookeeper");
     const heard: string[] = [];
     open().onEvent((name) => void heard.push(name));
     await ask("cluster:forget", { clusterId: "zookeeper" });
     writeFileSync(join(directory, "inventory.json"), "not what was written");
-    // The copy before it is one change older.
+    // The backup does not include the latest change.
     expect((await ask("fleet:read", undefined)).map(({ clusterId }) => clusterId)).toEqual(["etcd", "zookeeper"]);
     expect(heard).toContain("damage:changed");
     expect(await told()).toEqual(["store/damaged.copy-before"]);

@@ -36,7 +36,7 @@ const passphrase = { kind: "passphrase", node: "db-1", identityFile: "/key", att
 const sudo = { kind: "sudo-password", node: "db-1", user: "admin", attempt: 1 } as const;
 const engine = { kind: "engine-password", node: "db-1", engine: "postgresql", user: "admin", attempt: 1 } as const;
 
-/** A person gives this answer to the question, and it is judged so. */
+/** Simulates the user's response to a prompt, followed by reports of whether it was accepted. */
 async function answered(
   question: Parameters<typeof desk.ask>[0],
   answer: PromptResponse,
@@ -54,9 +54,9 @@ const kept = async (): Promise<readonly string[]> => {
   return Promise.all(found.map(async ({ name }) => (await vault.find(name))?.toString() ?? "–"));
 };
 
-describe("what is kept answers before a person is asked", () => {
+describe("a saved secret is used before the user is prompted", () => {
   it.each([password("db-1"), passphrase, sudo, { ...engine, target: "127.0.0.1:5432" }])(
-    "$kind, at the next start and for that name alone",
+    "$kind is reused at the next start, only for the same user or key",
     async (question) => {
       await answered(question, typed("kept"), true);
       start();
@@ -69,16 +69,16 @@ describe("what is kept answers before a person is asked", () => {
     },
   );
 
-  it("a password for every host answers for each, but a host's own goes first", async () => {
+  it("a password saved for all hosts is used for each, but a host's own password takes precedence", async () => {
     await answered(password("db-1"), typed("of all", true), true);
-    // Asked again: the one of every host was wrong there.
+    // This is the second prompt, because this host rejected the shared password.
     await answered(password("db-2", 2), typed("of db-2"), true);
     start();
     expect(await desk.ask(password("db-3"))).toMatchObject({ secret: "of all", forAllHosts: true });
     expect(await desk.ask(password("db-2"))).toMatchObject({ secret: "of db-2", forAllHosts: false });
   });
 
-  it("nothing is kept that the person did not say, and nothing of other questions", async () => {
+  it("saves nothing unless the user asks, and nothing from other kinds of prompt", async () => {
     await answered(password("db-1"), typed("not to be kept", false, false), true);
     const prompts = { kind: "prompts" as const, node: "db-1", title: "", instruction: "", prompts: [] };
     await answered(prompts, typed("one-time code"), true);
@@ -89,27 +89,27 @@ describe("what is kept answers before a person is asked", () => {
   });
 });
 
-describe("what a person chose to keep", () => {
-  it("is kept once it was right, and not while that is not known", async () => {
+describe("a secret that the user chose to save", () => {
+  it("is saved only after it has been accepted", async () => {
     await answered(password("db-1"), typed("of nobody knows what"));
     expect(await kept()).toEqual([]);
     await answered(password("db-1"), typed("right"), true, true);
     expect(await kept()).toEqual(["right"]);
   });
 
-  it("is not kept when it was wrong, however it is judged after that", async () => {
+  it("is not saved if it was rejected, regardless of later results", async () => {
     await answered(password("db-1"), typed("wrong"), false);
     expect(await kept()).toEqual([]);
     await answered(password("db-1", 2), typed("wrong too"), false, true);
     expect(await kept()).toEqual([]);
   });
 
-  it("is forgotten when it was right once and is wrong now", async () => {
+  it("is deleted if it was accepted earlier and is now rejected", async () => {
     await answered(sudo, typed("of last year"), true, false);
     expect(await kept()).toEqual([]);
   });
 
-  it("and cannot be kept is told, and is good for this session all the same", async () => {
+  it("still works for this session if saving fails, and the failure is reported", async () => {
     const storage = fakeKeyStorage("me");
     storage.is = { kind: "none", why: "unavailable" };
     start(typed("right"), storage);
@@ -120,8 +120,8 @@ describe("what a person chose to keep", () => {
   });
 });
 
-describe("what is kept of a service", () => {
-  it("answers for every server of its cluster, and for no other cluster on the same hosts", async () => {
+describe("a saved service password", () => {
+  it("is used for every server of its cluster, but not for another cluster on the same hosts", async () => {
     const at = (node: string, port: number) => ({ ...engine, node, target: `127.0.0.1:${port}` });
     await answered(at("db-1", 5432), typed("kept"), true);
     start();
@@ -134,8 +134,8 @@ describe("what is kept of a service", () => {
   });
 });
 
-describe("what is kept and turns out wrong", () => {
-  it("is forgotten and asked for, so that it is not tried at every start", async () => {
+describe("a saved secret that is rejected", () => {
+  it("is deleted and prompted for, so that it is not retried at every start", async () => {
     await answered(password("db-1"), typed("old"), true);
     start();
     (await desk.ask(password("db-1"))).judged?.(false);
@@ -145,7 +145,7 @@ describe("what is kept and turns out wrong", () => {
     expect(await kept()).toEqual([]);
   });
 
-  it("is not another host's: what was not tried stays", async () => {
+  it("does not affect the saved secrets of other hosts", async () => {
     await answered(password("db-1"), typed("one"), true);
     await answered(password("db-2"), typed("two"), true);
     start();

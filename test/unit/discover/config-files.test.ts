@@ -16,7 +16,7 @@ import { defineSiteFilter } from "../../../main/engine/shared/hadoop/site-filter
 import { zookeeperDiscovery } from "../../../main/engine/zookeeper/discovery";
 import type { Command } from "../../../main/ssh/access";
 
-/** `@` in a file or an argument stands for the folder. */
+/** In file contents and arguments, `@` is replaced by the folder's path. */
 function writeFiles(files: Record<string, string>) {
   const folder = mkdtempSync(join(tmpdir(), "config-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -27,7 +27,9 @@ function writeFiles(files: Record<string, string>) {
   return folder;
 }
 
-/** Runs a discovery's real scripts on these files. The server does not answer, so every setting comes from the files. */
+/**
+ * Runs the real discovery scripts on these files. The server does not respond, so every setting comes from the files.
+ */
 async function discover(discovery: EngineDiscovery, name: string, argv: string[], files: Record<string, string>) {
   const folder = writeFiles(files);
   let sent = "";
@@ -85,13 +87,13 @@ describe("the YAML filter", () => {
       "a file with CRLF and a document marker",
       "\uFEFF---\r\ndb:\r\n    password: hunter2\r\n    host:\r\n      h1\r\n",
     ],
-  ])("withholds a secret in %s and keeps the wanted value", (_, text) => {
+  ])("withholds a secret in %s and returns the requested value", (_, text) => {
     const sent = filter(text);
     expect(sent).not.toContain("hunter2");
     expect(parseFilteredYaml("file", sent).text("db", "host")).toBe("h1");
   });
 
-  it("removes credentials from a wanted URL", () => {
+  it("removes credentials from a requested URL", () => {
     expect(filter("host: https://ops:hunter2@h1:2379")).toBe("file host: https://h1:2379\n");
   });
 
@@ -261,7 +263,7 @@ describe("Hadoop's site files", () => {
   it.each([
     property("dfs.ha.fencing.methods", "<![CDATA[sshfence\nshell(/sbin/fence -p 'hunter2</value>')]]>"),
     '<property name="dfs.ha.fencing.methods" value="sshfence&#10;shell(/sbin/fence\t-p hunter2)"/>',
-  ])("lose the arguments of a fencing command: %s", (site) => {
+  ])("are read without the arguments of a fencing command: %s", (site) => {
     expect(read(site).setting("dfs.ha.fencing.methods")).toBe("sshfence\nshell(/sbin/fence ...)");
   });
 
@@ -290,7 +292,7 @@ describe("Hadoop's site files", () => {
     ]);
   });
 
-  it("give a Hadoop 2 NameNode its deprecated keys, default port and Kerberos in capitals", async () => {
+  it("support a Hadoop 2 NameNode with deprecated keys, the default port and upper-case Kerberos", async () => {
     const argv = ["java", "-Dhadoop.home.dir=@/home", "org.apache.hadoop.hdfs.server.namenode.NameNode"];
     const core = [
       property("fs.default.name", "hdfs://localhost:9000"),

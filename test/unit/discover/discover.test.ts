@@ -7,12 +7,15 @@ import type { NodeAccess } from "../../../main/ssh/access";
 type Settings = Readonly<Record<string, SettingValue>>;
 
 interface FakeHost {
-  /** What it says to who asks which host it is. */
+  /** The host's response to the host identity query. */
   readonly says?: string;
   readonly peers?: readonly string[];
 }
 
-/** A fake engine that sights the same processes on every host, and fake hosts that only answer. */
+/**
+ * Runs discovery with a fake engine that detects the same processes on every host, and fake hosts with canned
+ * responses.
+ */
 function seen(
   host: string,
   sightings: readonly Settings[],
@@ -52,8 +55,8 @@ function seen(
   );
 }
 
-describe("members of one host", () => {
-  it("are two when they share a directory and serve ports of their own, as a data server and its sentinel do", async () => {
+describe("members on one host", () => {
+  it("are distinct if they share a directory but use different ports, like a Redis server and its sentinel", async () => {
     const { clusters } = await seen("s1", [
       { port: 6379, dataDirectory: "/var/lib/redis" },
       { port: 26_379, dataDirectory: "/var/lib/redis" },
@@ -61,7 +64,7 @@ describe("members of one host", () => {
     expect(clusters[0]?.members.map(({ member }) => member)).toEqual(["s1", "s1:26379"]);
   });
 
-  it("are one when the same port of the same directory is sighted twice", async () => {
+  it("are merged if the same port and directory are detected twice", async () => {
     const { clusters } = await seen("s1", [
       { port: 6379, dataDirectory: "/var/lib/redis" },
       { port: 6379, dataDirectory: "/var/lib/redis" },
@@ -73,7 +76,7 @@ describe("members of one host", () => {
 describe("a host with two addresses", () => {
   const server = [{ port: 5432, dataDirectory: "/var/lib/postgresql/15/main" }];
 
-  it("is looked at once where another host speaks of it by its second one", async () => {
+  it("is visited only once when another host refers to it by its second address", async () => {
     const visited: string[] = [];
     const hosts = {
       "10.0.0.1": { says: "host boot-1 pid:[1]\naddress 10.0.0.1\naddress 172.16.0.1", peers: ["10.0.0.2"] },
@@ -84,7 +87,7 @@ describe("a host with two addresses", () => {
     expect(visited).toEqual(["10.0.0.1", "10.0.0.2"]);
   });
 
-  it("has its server once where it does not tell the second, as behind a gateway that translates it", async () => {
+  it("has its server listed once even if it does not report the second address, as behind NAT", async () => {
     const hosts = {
       "10.0.0.1": { says: "host boot-1 pid:[1]", peers: ["192.0.2.7"] },
       "192.0.2.7": { says: "host boot-1 pid:[1]" },
@@ -93,7 +96,7 @@ describe("a host with two addresses", () => {
     expect(clusters[0]?.members.map(({ member }) => member)).toEqual(["10.0.0.1"]);
   });
 
-  it("is no other host: containers on one machine, and hosts that do not tell who they are, stay two", async () => {
+  it("is not confused with containers on one machine or with hosts that report no identity", async () => {
     for (const [first, second] of [
       ["host boot-1 pid:[1]", "host boot-1 pid:[2]"],
       ["", ""],

@@ -11,7 +11,7 @@ import type { Command, NodeAccess } from "../../../main/ssh/access";
 import { readResponse } from "../../../tools/record/case";
 
 let folder = "";
-/** What left the host. */
+/** The output that was sent from the host. */
 let said = "";
 
 beforeAll(() => {
@@ -38,7 +38,7 @@ log.dirs=${folder}/data
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function discovered(): Promise<{ readonly process: HostProcess; readonly settings: KafkaMemberConfig["settings"] }> {
-  // Started as Kafka's own quick start says, in its directory.
+  // A broker started from its installation directory, as in Kafka's quick start.
   const process: HostProcess = {
     pid: 214,
     parentPid: 1,
@@ -69,17 +69,17 @@ async function discovered(): Promise<{ readonly process: HostProcess; readonly s
   return { process, settings: members[0]?.member.settings as KafkaMemberConfig["settings"] };
 }
 
-it("looks for a broker's process by words that its command line has, also where it was started beside its configuration", async () => {
+it("finds a broker's process by strings in its command line, even if it was started with a relative configuration path", async () => {
   const { process, settings } = await discovered();
   const { liveness } = createKafkaProbes({ member: "k1", node: "k1", settings });
   const script = liveness.ask.kind === "read" ? liveness.ask.script : "";
   const wanted = [...script.matchAll(/case \$line in \*'?([^'*]+)'?\*\)/g)].map(([, word = ""]) => word);
   expect(wanted).toHaveLength(2);
-  // A shell reads the command line without the zero bytes between its words.
+  // The shell reads the command line without the NUL bytes between the arguments.
   for (const word of wanted) expect(process.argv.join("")).toContain(word);
 });
 
-it("reads of the configuration what it needs, and takes no password off the host", async () => {
+it("reads only the required settings and sends no password from the host", async () => {
   const { settings } = await discovered();
   expect(settings).toMatchObject({
     nodeId: 1,

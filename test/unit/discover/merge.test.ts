@@ -18,7 +18,7 @@ function server(member: string, settings: Member["settings"] = {}): Member {
 const listKinds = ({ changes }: ReturnType<typeof mergeDiscovery>) => changes.map((one) => `${one.member} ${one.kind}`);
 
 describe("discovering a saved cluster again", () => {
-  it("adds new members, refreshes the control and preserves stopped members", () => {
+  it("adds new members, refreshes the process control and preserves stopped members", () => {
     const merged = mergeDiscovery(save(server("a"), server("b")), [
       find(server("a", { control: "systemd:new" }), server("c")),
     ]);
@@ -32,7 +32,7 @@ describe("discovering a saved cluster again", () => {
     expect(merged.cluster.members).toEqual([{ ...corrected, found: { port: 7000, stopCommand: null } }]);
   });
 
-  it("does not replace a credential or a control with an empty value", () => {
+  it("does not replace a credential or a process control with an empty value", () => {
     const saved = save(server("a", { user: "monitor" }));
     expect(mergeDiscovery(saved, [find(server("a", { user: "", control: "" }))]).cluster).toEqual(saved);
   });
@@ -45,12 +45,12 @@ describe("discovering a saved cluster again", () => {
     expect(merged.cluster).toEqual(saved);
   });
 
-  it("gives a new server its own name if a stopped member has the host's", () => {
+  it("gives a new server a different name if a stopped member already uses the host's name", () => {
     const merged = mergeDiscovery(save(server("a"), server("b")), [find(server("a", { port: 7001 }), server("b"))]);
     expect(listKinds(merged)).toEqual(["a not-found", "b unchanged", "a:7001 added"]);
   });
 
-  it("takes nothing from another cluster on the same hosts", () => {
+  it("merges nothing from another cluster on the same hosts", () => {
     const saved = save(server("a"));
     expect(mergeDiscovery(saved, [find(server("a", { port: 7001 }), server("z")), find(server("a"))]).cluster).toEqual(
       saved,
@@ -78,7 +78,7 @@ describe("known hosts that are checked for an address", () => {
     expect(rankCandidates(known, cluster)).toEqual(["prod-2", "web"]);
   });
 
-  it("are twelve at most", () => {
+  it("are limited to twelve", () => {
     const known = Array.from({ length: 200 }, (_, at) => ({ alias: `prod-${at}`, hostName: `10.0.0.${at}` }));
     expect(rankCandidates(known, cluster)).toHaveLength(12);
   });

@@ -6,16 +6,16 @@ import { ValueUnavailableError, type HttpCall } from "../../../main/probe/probe"
 import type { NodeAccess } from "../../../main/ssh/access";
 import { findResponse, readCase, type RecordedCase } from "../../../tools/record/case";
 
-/** A cluster as a case has recorded it, and what of its configuration a login may read. */
+/** A recorded cluster and the parts of its configuration that the SSH user can read. */
 interface RecordedCluster {
   readonly name: string;
   readonly change: (text: string) => string;
   readonly isClosed: boolean;
-  /** Its REST API answers nobody from here, as one that wants a certificate does. */
+  /** Whether the REST API is inaccessible from this computer, for example because it requires a client certificate. */
   readonly isSilent?: boolean;
-  /** The host on which its Patroni does not run. */
+  /** The host on which Patroni is not running. */
   readonly stoppedOn?: string;
-  /** Lines of the configuration that tell the store, of each host. */
+  /** Returns the configuration lines that define the DCS on each host. */
   readonly storeOn?: (host: string) => readonly string[];
 }
 
@@ -35,13 +35,13 @@ function membersOn({ name, stoppedOn }: RecordedCluster, node: string): readonly
     .filter((member) => member.node === node && node !== stoppedOn);
 }
 
-/** Null where the recorded member did not answer. */
+/** Returns the recorded response, or null if the member did not respond. */
 function answer({ name, change, isSilent }: RecordedCluster, { member }: RecordedMember, probe: string): string | null {
   const response = findResponse("patroni", name, member, probe);
   return isSilent !== true && response !== null ? change(response) : null;
 }
 
-/** A Patroni and the server it keeps, as their host lists them. */
+/** Returns a Patroni process and its PostgreSQL server as they appear in the host's process list. */
 function processesOf({ settings }: RecordedMember): readonly HostProcess[] {
   const common = {
     pid: Number(settings.port),
@@ -65,7 +65,7 @@ function processesOf({ settings }: RecordedMember): readonly HostProcess[] {
   ];
 }
 
-/** What is read of a configuration with the settings that were found when the case was recorded. */
+/** Builds the configuration output from the settings that were discovered when the case was recorded. */
 function configurationOf({ storeOn }: RecordedCluster, { node, settings }: RecordedMember): string {
   const own = String(settings.postgresHost);
   return [
@@ -79,7 +79,7 @@ function configurationOf({ storeOn }: RecordedCluster, { node, settings }: Recor
   ].join("\n");
 }
 
-/** A fake of an engine on the same hosts that speaks of them all, as etcd does. */
+/** A fake engine on the same hosts that lists all of them as peers, as etcd does. */
 const neighbours = {
   id: "neighbours",
   discovery: {
@@ -88,7 +88,7 @@ const neighbours = {
   },
 } as unknown as AnyEngine;
 
-/** Who is found in which cluster; the hosts are fakes that only answer what was recorded. */
+/** Returns the discovered members by cluster. The hosts are fakes that replay the recorded responses. */
 async function found(
   clusters: readonly RecordedCluster[],
   { from = "t1" }: { readonly from?: string } = {},
@@ -146,16 +146,16 @@ const first = recorded("healthy-first-of-scope");
 const second = recorded("healthy-second-of-scope");
 const whole = ["t1:8008", "t2:8008", "t3:8008"];
 
-describe("members of Patroni", () => {
-  it("come together as one cluster", async () => {
+describe("Patroni members", () => {
+  it("are grouped into one cluster", async () => {
     expect(await found([recorded("healthy")])).toEqual([whole]);
   });
 
-  it("are two clusters where two have the same scope and names on the same hosts, in namespaces of their own", async () => {
+  it("form two clusters if they share scope, names and hosts but use different namespaces", async () => {
     expect(await found([first, second])).toEqual([whole, ["t1:8009", "t2:8009"]]);
   });
 
-  it("are two clusters also where one was made from the other and has its system identifier, as a standby cluster has", async () => {
+  it("form two clusters even if both have the same system identifier, as with a standby cluster", async () => {
     const identifier = /"database_system_identifier": "\d+"/;
     const [original = ""] =
       identifier.exec(
@@ -167,31 +167,31 @@ describe("members of Patroni", () => {
     expect(await found([first, copy])).toEqual([whole, ["t1:8009", "t2:8009"]]);
   });
 
-  it("stay one where one that was cut off lists those that no longer list it", async () => {
+  it("remain one cluster if a partitioned member lists members that no longer list it", async () => {
     expect(await found([recorded("minority-partition")], { from: "t2" })).toEqual([whole]);
   });
 
-  it("stay one where one of them hangs, also when its configuration may not be read", async () => {
+  it("remain one cluster if a member hangs, even if its configuration is unreadable", async () => {
     expect(await found([recorded("leader-hung")])).toEqual([whole]);
     expect(await found([{ ...recorded("leader-hung"), isClosed: true }])).toEqual([whole]);
   });
 });
 
-describe("members of Patroni that may have been missed", () => {
+describe("Patroni members that discovery may have missed", () => {
   const problems = async (cluster: RecordedCluster): Promise<readonly unknown[]> =>
     (await discovered([cluster], "t1")).problems.map(({ code, facts }) => [code, facts["node"]]);
 
-  it("are told of where a host that is listed shows none", async () => {
+  it("are reported if a listed host has no Patroni process", async () => {
     expect(await problems(recorded("healthy"))).toEqual([]);
     expect(await problems({ ...recorded("healthy"), stoppedOn: "t3" })).toEqual([["discover/none-there", "t3"]]);
   });
 
-  it("are told of where the list has lost its leader", async () => {
+  it("are reported if the member list has no leader", async () => {
     expect(await problems(recorded("no-leader"))).toContainEqual(["patroni/list-incomplete", "t1"]);
   });
 });
 
-describe("members of Patroni whose REST API answers nobody", () => {
+describe("Patroni members whose REST API does not respond", () => {
   const silent = (cluster: RecordedCluster, storeOn: RecordedCluster["storeOn"]): RecordedCluster => ({
     ...cluster,
     isSilent: true,
@@ -205,7 +205,7 @@ describe("members of Patroni whose REST API answers nobody", () => {
   const everywhere = "198.18.0.41:2379,198.18.0.42:2379,198.18.0.43:2379";
   const apart = [whole, ["t1:8009", "t2:8009"]];
 
-  it("come together by the store that their configurations name", async () => {
+  it("are grouped by the DCS in their configurations", async () => {
     const rotated: Readonly<Record<string, string>> = {
       t1: "198.18.0.41:2379,198.18.0.42:2379",
       t2: "198.18.0.42:2379,198.18.0.43:2379",
@@ -215,32 +215,32 @@ describe("members of Patroni whose REST API answers nobody", () => {
     expect(await found([one])).toEqual([whole]);
   });
 
-  it("come together by the scope alone where no configuration tells the store, or each names its own host's", async () => {
+  it("are grouped by scope alone if no configuration names a DCS, or each names a local one", async () => {
     expect(await found([silent(recorded("healthy"), undefined)])).toEqual([whole]);
     expect(await found([{ ...silent(recorded("healthy"), undefined), isClosed: true }])).toEqual([whole]);
     expect(await found([silent(recorded("healthy"), store("127.0.0.1:2379", "/service/"))])).toEqual([whole]);
   });
 
-  it("come together where some of their configurations tell the store", async () => {
+  it("are grouped together if only some configurations name the DCS", async () => {
     const some = silent(recorded("healthy"), (host) => (host === "t2" ? [] : store(everywhere, "/service/")()));
     expect(await found([some])).toEqual([whole]);
   });
 
-  it("are two clusters where they name two stores, or two namespaces of one", async () => {
+  it("form two clusters if they name different DCS clusters or different namespaces", async () => {
     const both = (one: RecordedCluster["storeOn"], other: RecordedCluster["storeOn"]): Promise<unknown> =>
       found([silent(first, one), silent(second, other)]);
     expect(await both(store(everywhere, "/service/"), store("198.18.0.51:2379", "/service/"))).toEqual(apart);
     expect(await both(store(everywhere, "/service/"), store(everywhere, "/other/"))).toEqual(apart);
   });
 
-  it("are no part of a cluster of the same scope that answers and does not list them", async () => {
+  it("are not added to a responding cluster with the same scope that does not list them", async () => {
     const seen = await found([first, silent(second, undefined)]);
     expect(seen[0]).toEqual(whole);
     expect(seen.slice(1).flat().sort()).toEqual(["t1:8009", "t2:8009"]);
     expect(await found([first, silent(second, store("198.18.0.51:2379", "/service/"))])).toEqual(apart);
   });
 
-  it("of one scope stay apart where each names its own host's store and they name two namespaces", async () => {
+  it("remain separate if they share a scope and use a local DCS but name different namespaces", async () => {
     const seen = await found([
       silent(first, store("127.0.0.1:2379", "/service/")),
       silent(second, store("127.0.0.1:2379", "/other/")),

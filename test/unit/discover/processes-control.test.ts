@@ -6,7 +6,7 @@ import { evaluateUnitCheck } from "../../../main/engine/shared/control/unit-chec
 import { parseProcessTable } from "../../../main/engine/shared/control/process-table";
 import { applyOperatorCommands, parseServiceControl, serializeControl } from "../../../main/engine/shared/service-control";
 
-/** Rows of the process table in one unit, each as `pid parent name [worker]`. */
+/** Builds process table rows for one unit. Each row is given as `pid parent name [worker]`. */
 function listRows(cgroup: string, ...rows: string[]): string {
   return rows
     .map((row) => row.split(" "))
@@ -28,7 +28,7 @@ function describeServer(cgroup: string, rows: string[], ...lines: string[]) {
   return parseProcesses(`${listRows(cgroup, ...rows)}${block.join("\n")}\n`)[0];
 }
 
-describe("a unit is the server's own", () => {
+describe("a systemd unit is treated as the server's own", () => {
   it.each([
     ["with its workers", ["20 1 postgres", "21 20 postgres worker", "22 21 gzip"]],
     ["below a wrapper script and beside a log writer", ["20 19 java", "19 1 start.sh", "21 19 tee"]],
@@ -53,7 +53,7 @@ describe("a unit is the server's own", () => {
     });
   });
 
-  it("also under a user's manager", () => {
+  it("also under a per-user service manager", () => {
     const { service } = describeServer("/user.slice/user-1000.slice/user@1000.service/app.slice/kv.service", [
       "20 9 etcd",
     ]);
@@ -84,7 +84,7 @@ it.each([
   expect(findControlBlockers(entered!, "n1")).toEqual([]);
 });
 
-it("no secret of the arguments or the environment is stored, and such arguments are not run", () => {
+it("secrets in arguments or the environment are not stored, and arguments that contained them are not run", () => {
   const lines = [
     "arg --requirepass",
     "arg hunter2",
@@ -97,20 +97,20 @@ it("no secret of the arguments or the environment is stored, and such arguments 
   expect(findControlBlockers(service, "n1")).toMatchObject([{ code: "control/arguments-withheld" }]);
 });
 
-describe("a control text", () => {
+describe("a stored process control string", () => {
   it.each([
     "systemd:rc-local.service",
     "supervisor:shop:redis",
     "runit:/etc/sv/etcd",
     'plain:["/usr/bin/etcd","a] {"] /var/lib/my etcd',
-  ])("of an earlier release opens unchanged: %s", (text) => expect(serializeControl(parseServiceControl(text)!)).toBe(text));
+  ])("from an earlier release is read unchanged: %s", (text) => expect(serializeControl(parseServiceControl(text)!)).toBe(text));
 
   it.each(["", "pg_ctl", "plain:[] /", "plain:[1] /", "container:{}", "script:null", "systemd:{", "docker:etcd"])(
-    "that is malformed names no control: %s",
+    "is parsed as null if malformed: %s",
     (text) => expect(parseServiceControl(text)).toBeNull(),
   );
 
-  it("of a Hadoop daemon without its class path is refused", () => {
+  it("is refused for a Hadoop daemon without its class path", () => {
     const control = parseServiceControl('plain:["/usr/bin/java","-Dproc_datanode","org.apache.hadoop.DataNode"] /')!;
     expect(findControlBlockers(control, "n1")).toMatchObject([{ code: "control/environment-not-stored" }]);
   });

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { parseProcesses } from "../../../main/discover/processes";
 import { parseServiceControl, serializeControl } from "../../../main/engine/shared/service-control";
 
-/** Redis 7.0.15 under supervisor 4.2.5 of Debian 12: it has written its title over its environment. */
+/** Redis 7.0.15 under supervisor 4.2.5 on Debian 12. Redis has overwritten its environment with its process title. */
 const underSupervisor = (supervised: string): string => `process 214 190 redis-server
 keeper supervisord
 supervised ${supervised}
@@ -12,7 +12,7 @@ cgroup 0::/system.slice/supervisor.service
 arg /usr/bin/redis-server 0.0.0.0:6379 [cluster]
 `;
 
-it("the unit of all that supervisor keeps is never taken for the keeper of one program", () => {
+it("supervisor's own systemd unit is never used to control one of its programs", () => {
   const controls = ["redis", "shop:redis", ""].map((name) => {
     const [process] = parseProcesses(underSupervisor(name));
     return process && parseServiceControl(serializeControl(process.service));

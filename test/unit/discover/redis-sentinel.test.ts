@@ -6,7 +6,7 @@ import { ValueUnavailableError, type RedisCall } from "../../../main/probe/probe
 import type { NodeAccess } from "../../../main/ssh/access";
 import { findResponse, readCase, type RecordedCase } from "../../../tools/record/case";
 
-/** One set of sentinels and servers as a case has recorded it, or as it is with a set of its own made out of it by `change`. */
+/** A recorded set of sentinels and servers. `change` can turn the recording into a different set. */
 interface RecordedSet {
   readonly caseOf: (node: string) => string;
   readonly change: (text: string, node: string) => string;
@@ -16,7 +16,7 @@ type RecordedMember = RecordedCase["members"][number]["member"];
 
 const unchanged = (text: string): string => text;
 const recorded = (name: string): RecordedSet => ({ caseOf: () => name, change: unchanged });
-/** The same three hosts at other ports, with run ids of its own. */
+/** Creates a second set on the same three hosts, with different ports and run IDs. */
 const twin = (text: string): string =>
   text.replaceAll("6379", "6380").replace(/\b[0-9a-f]{40}\b/g, (id) => id.slice(20) + id.slice(0, 20));
 
@@ -55,7 +55,10 @@ function processOf(member: RecordedMember): HostProcess {
   };
 }
 
-/** What the recorded servers of one host answer; a discovery asks for the list of masters, each recording holds the one it has. */
+/**
+ * Replays the recorded responses of one host. Discovery requests the list of masters, while each recording contains a
+ * single master.
+ */
 function asksOf(sets: readonly RecordedSet[], node: string): DiscoveryContext {
   const all = sets.flatMap((set) => membersOn(set, node).map((member) => ({ set, member })));
   const probes = new Map([
@@ -83,7 +86,7 @@ function asksOf(sets: readonly RecordedSet[], node: string): DiscoveryContext {
   };
 }
 
-/** Who is found in which cluster, from `s1`; the hosts are fakes that only answer what was recorded. */
+/** Returns the members discovered from `s1`, by cluster. The hosts are fakes that replay the recorded responses. */
 async function found(...sets: readonly RecordedSet[]): Promise<readonly (readonly string[])[]> {
   const accessTo = (node: string): NodeAccess =>
     ({
@@ -107,37 +110,37 @@ async function found(...sets: readonly RecordedSet[]): Promise<readonly (readonl
 const whole = (dataPort: number, sentinelPort: number): readonly string[] =>
   hosts.flatMap((host) => [`${host}:${sentinelPort}`, `${host}:${dataPort}`]);
 
-describe("sentinels and the servers they watch", () => {
-  it("come together as one cluster", async () => {
+describe("sentinels and the servers that they monitor", () => {
+  it("are grouped into one cluster", async () => {
     expect(await found(recorded("healthy"))).toEqual([whole(6379, 26_379)]);
   });
 
-  it("are two clusters where two sets give their master the same name", async () => {
+  it("form two clusters if two sets use the same master name", async () => {
     const sets = [recorded("healthy"), { ...recorded("healthy"), change: twin }];
     expect(await found(...sets)).toEqual([whole(6379, 26_379), whole(6380, 26_380)]);
   });
 
-  it("stay one while sentinels name two masters during a failover", async () => {
-    // The old master hangs and answers nobody.
+  it("remain one cluster while sentinels report two masters during a failover", async () => {
+    // The old master is hung and does not respond.
     const seen = whole(6379, 26_379).filter((one) => one !== "s2:6379");
-    // Recorded in a network of another number.
+    // This case was recorded in a different subnet.
     const change = (text: string): string => text.replaceAll("198.18.0.2", "198.18.2.2");
     expect(await found({ ...recorded("master-hung"), change })).toEqual([seen]);
   });
 
-  it("stay one when a sentinel looked at before a failover and another looked at after it are met in one walk", async () => {
+  it("remain one cluster if discovery reads one sentinel before a failover and another after it", async () => {
     const caseOf = (node: string): string => (node === "s1" ? "master-killed" : "after-master-killed");
     const seen = whole(6379, 26_379).filter((one) => one !== "s1:6379");
     expect(await found({ caseOf, change: unchanged })).toEqual([seen]);
   });
 
-  it("stay one when one sentinel names the master by its host's name and another by its address", async () => {
+  it("remain one cluster if one sentinel reports the master by host name and another by address", async () => {
     const change = (text: string, node: string): string =>
       node === "s2" ? text.replaceAll('"ip","198.18.2.21"', '"ip","s1"') : text;
     expect(await found({ ...recorded("healthy"), change })).toEqual([whole(6379, 26_379)]);
   });
 
-  it("are clusters of their own on hosts that watch nothing but themselves", async () => {
+  it("form separate clusters on hosts whose sentinels monitor only the local server", async () => {
     const change = (text: string, node: string): string =>
       twin(text)
         .replace(/198\.18\.2\.2\d/g, "127.0.0.1")

@@ -7,7 +7,7 @@ const origin = "app://evenkeel";
 const window = { isWindow: true, url: "app://evenkeel/index.html" };
 
 describe("a request to the core", () => {
-  it("is taken from the window at the app's own origin, and from nobody else", () => {
+  it("is accepted only from the main window at the app's own origin", () => {
     expect(validateIpcRequest(origin, window, "fleet:read", undefined)).toBeNull();
     const forged = [
       "",
@@ -29,7 +29,7 @@ describe("a request to the core", () => {
     expect(validateIpcRequest(origin, { ...window, isWindow: false }, "fleet:read", undefined)).not.toBeNull();
   });
 
-  it("is refused in a few words, whatever is sent by whomever", () => {
+  it("is rejected with a short message, regardless of its content or sender", () => {
     const name = fc.oneof(fc.constantFrom(...requestNames, "__proto__", "constructor", "toString"), fc.anything());
     const inner = fc.dictionary(
       fc.constantFrom("clusterId", "planId", "login", "answer", "name", "change", "__proto__", "then"),

@@ -8,8 +8,8 @@ const screens = [
 ];
 const kept = { width: 1000, height: 700, x: 50, y: 60, isMaximized: false };
 
-describe("the window's place", () => {
-  it("is where it was, on whichever screen", () => {
+describe("the restored window", () => {
+  it("has its saved position, on any screen", () => {
     expect(restoreWindowBounds(kept, screens)).toEqual(kept);
     expect(restoreWindowBounds({ ...kept, x: 2000, y: 300 }, screens)).toMatchObject({ x: 2000, y: 300 });
   });
@@ -19,15 +19,15 @@ describe("the window's place", () => {
     ["above every screen, where its bar cannot be taken hold of", { x: 50, y: -50 }],
     ["below every screen", { x: 50, y: 1500 }],
     ["left of every screen", { x: -990, y: 60 }],
-  ])("keeps its size and is put where the desktop likes when it was %s", (_where, at) => {
+  ])("keeps its size and lets the window manager position it if it was %s", (_where, at) => {
     expect(restoreWindowBounds({ ...kept, ...at }, screens)).toEqual({ width: 1000, height: 700, isMaximized: false });
   });
 
-  it("is never smaller than the app can be drawn", () => {
+  it("is never smaller than the app's minimum size", () => {
     expect(restoreWindowBounds({ ...kept, width: 10, height: 10 }, screens)).toMatchObject({ width: 900, height: 600 });
   });
 
-  it("is a place whatever was kept", () => {
+  it("has valid bounds for any saved value", () => {
     fc.assert(
       fc.property(fc.anything(), (anything) => {
         const { width, height } = restoreWindowBounds(anything, screens);

@@ -11,7 +11,7 @@ const value = (answer) => ({ kind: "value", value: answer, evidence });
 const failure = (code) => ({ kind: "failed", reason: createMessage(code), evidence });
 const reaches = (instanceId, acceptsWrites = instanceId === "a") => value({ instanceId, acceptsWrites });
 
-/** Members a (the leader), b and c, each with what its host found at the client address. */
+/** Builds members a (the leader), b and c, each with the response that its host got from the client address. */
 function cluster(answers, overrides = {}) {
   return ["a", "b", "c"].map((name, index) => ({
     member: name,

@@ -21,10 +21,13 @@ import { casesRoot, readSections } from "../../../tools/record/case-file";
 import { assessCase, judge, type Judged } from "../../../tools/record/judged";
 
 const needed = ["healthy", "one-node-silent", "refused", "garbled"];
-/** Writes what the engines say now as the expectation, to be read before it is kept: `EVENKEEL_EXPECT=write`. */
+/**
+ * With `EVENKEEL_EXPECT=write`, the engines' current results are saved as the expected results. Review them before
+ * committing.
+ */
 const writes = process.env.EVENKEEL_EXPECT === "write";
 
-/** Findings and recoveries that no recording shows, each with the reason. */
+/** Returns the findings and recoveries that no recording covers, each with the reason. */
 function notRecorded(engine: string): Readonly<Record<string, string>> {
   const file = join(casesRoot, engine, "not-recorded.json");
   return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Record<string, string>) : {};
@@ -33,26 +36,26 @@ function notRecorded(engine: string): Readonly<Record<string, string>> {
 describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine })))("$id", ({ id, engine }) => {
   const names = casesOf(id);
 
-  it("has the cases every engine needs", () => {
+  it("has the cases that every engine needs", () => {
     expect(needed.filter((name) => !names.includes(name))).toEqual([]);
   });
 
-  it.each(names)("%s is judged as expected", (name) => {
+  it.each(names)("%s is assessed as expected", (name) => {
     const judged = engine.open((opened) => judge(opened, name));
-    // What says the same is left as it stands, so that a difference is one to be read.
+    // Equivalent files are not rewritten, so that the diff shows only real changes.
     if (writes && !isDeepStrictEqual(JSON.parse(JSON.stringify(judged)), expected(id, name)))
       writeExpected(id, name, judged);
     expect(expected(id, name), `npm run record ${id} ${name} writes the expectation`).not.toBeNull();
     expect(JSON.parse(JSON.stringify(judged))).toEqual(expected(id, name));
   });
 
-  it.each(names)("%s loses no finding where one explains another: all are shown or stand under one that is", (name) => {
+  it.each(names)("%s shows every finding, either directly or under the finding that explains it", (name) => {
     const { findings } = engine.open((opened) => assessCase(opened, name));
     const told = new Set(listRootFindings(findings).flatMap((one) => [one, ...listConsequences(one, findings)]));
     expect(findings.filter((one) => !told.has(one))).toEqual([]);
   });
 
-  it.each(names)("%s names no folder of the machine it was recorded on", (name) => {
+  it.each(names)("%s contains no path from the machine that it was recorded on", (name) => {
     const paths = [...readSections(id, name).values()]
       // The pattern is quadratic in the length of a word, so it runs only on files that can match.
       .filter((text) => text.includes("/node_modules/"))
@@ -60,12 +63,12 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
     expect(paths.filter((path) => !path.startsWith(neutralRoot))).toEqual([]);
   });
 
-  it("is green on nothing but a healthy recording", () => {
+  it("is green only for healthy recordings", () => {
     const green = names.filter((name) => (expected(id, name)?.level ?? "") === "ok");
     expect(green.filter((name) => !name.startsWith("healthy") && !name.startsWith("after-"))).toEqual([]);
   });
 
-  it("has a case for every finding and every recovery, or says why not", () => {
+  it("has a case or a documented exemption for every finding and every recovery", () => {
     const seen = new Set<string>();
     for (const name of names) {
       const judged = expected(id, name);
@@ -77,11 +80,11 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
     const excused = notRecorded(id);
     const all = [...engine.findings, ...engine.recoveries];
     expect(all.filter((code) => !seen.has(code) && excused[code] === undefined)).toEqual([]);
-    // An excuse that is no longer needed must go.
+    // An exemption that is no longer needed must be removed.
     expect(Object.keys(excused).filter((code) => seen.has(code))).toEqual([]);
   });
 
-  it.each(names)("%s: no step of a plan is taken for done by what must be so before it", (name) => {
+  it.each(names)("%s: no step's postconditions are already satisfied by its preconditions", (name) => {
     const judgedBefore = engine.open((opened) => {
       const snapshot = opened.snapshot(replay(opened, name));
       return opened.recoveries.flatMap((recovery) =>
@@ -93,7 +96,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
               .flatMap(({ target }) => recovery.plan(snapshot, target).steps)
               .flatMap((step) => [
                 ...(leavesSomething(step) ? [step] : []),
-                // What leaves nothing to see, such as the end of a pause, is always sent.
+                // An undo without postconditions, such as ending a pause, is always sent.
                 ...(step.undo.kind === "by" && step.undo.postconditions.length > 0 ? [step.undo] : []),
               ])
               .filter(({ preconditions, postconditions }) => {
@@ -106,7 +109,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
     expect(judgedBefore).toEqual([]);
   });
 
-  it("reads every recording cut short at any place without a fault of its own", () => {
+  it("parses truncated recordings without an internal error", () => {
     let recordings = 0;
     for (const name of names) {
       for (const { member, probes } of readCase(id, name).members) {
@@ -122,7 +125,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
   });
 });
 
-/** What leaves nothing to take back may leave nothing to see. */
+/** A step that needs no undo may have no observable effect. */
 function leavesSomething({ changes, undo }: Step): boolean {
   return changes && undo.kind !== "needless";
 }
@@ -148,7 +151,7 @@ function parseSafely(parse: (text: string) => unknown, text: string): void {
     parse(text);
   } catch (error) {
     if (error instanceof ParseError || error instanceof ValueUnavailableError) return;
-    // A real fault: parse again to throw it with its stack trace.
+    // This is an internal error, so parse again to throw it with its stack trace.
     Error.stackTraceLimit = stackTraceLimit;
     parse(text);
     throw error;

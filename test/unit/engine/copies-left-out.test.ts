@@ -14,14 +14,14 @@ import { redisSentinelSettings } from "../../../main/engine/redis-sentinel/setti
 import { buildSentinelSnapshot } from "../../../main/engine/redis-sentinel/snapshot";
 import { replay } from "../../../tools/record/case";
 
-/** What a plan says of copies that do not answer, and its own risk. */
+/** Returns the plan's warning about replicas that do not respond, and the plan's risk. */
 const told = ({ warnings, risk }: PlannedSteps): unknown => [
   warnings.find(({ code }) => code.endsWith("/warning.copies-left-out"))?.facts,
   risk,
 ];
 
-describe("a copy that does not run may have what was acknowledged and the new master lacks, and that is said beforehand", () => {
-  it("of a PostgreSQL standby that crashed with its primary", () => {
+describe("a failover plan warns that a stopped replica may have acknowledged writes that the new primary lacks", () => {
+  it("for a PostgreSQL standby that crashed with its primary", () => {
     const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
     const recorded = (name: string): readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] =>
       replay(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
@@ -34,7 +34,7 @@ describe("a copy that does not run may have what was acknowledged and the new ma
     expect(told(failoverAction.plan(buildServersSnapshot(killed), "pg-2"))).toEqual([undefined, undefined]);
   });
 
-  it("of a Redis replica that went with its master, and not of one that was gone long before", () => {
+  it("for a Redis replica that failed with its master, but not for one that failed long before", () => {
     const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
     const killed: readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[] = replay(
       parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
@@ -42,7 +42,7 @@ describe("a copy that does not run may have what was acknowledged and the new ma
     );
     const idOf = (name: string): string => killed.find(({ memberConfig }) => memberConfig.member === name)?.memberConfig.settings.nodeId ?? "";
     const master = killed.find(({ memberConfig }) => memberConfig.member === "r1");
-    /** r6 copies r1 as well, does not run either, and was heard last so long before it. */
+    /** r6 also replicates from r1 and is also down. It was last in contact `ms` before r1 was. */
     const goneBefore = (ms: number): unknown => {
       const members = killed.map((one): (typeof killed)[number] => {
         if (one.memberConfig.member === "r6") return { ...one, readings: master?.readings ?? one.readings };
@@ -60,7 +60,7 @@ describe("a copy that does not run may have what was acknowledged and the new ma
     expect(goneBefore(3_600_000)).toEqual([undefined, undefined]);
   });
 
-  it("of one that no sentinel can promote", () => {
+  it("for a replica that no sentinel can promote", () => {
     const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
     const killed: readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] = replay(
       parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,

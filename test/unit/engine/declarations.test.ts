@@ -25,7 +25,7 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ en
     expect(isRead).toBe(true);
   });
 
-  it("reports a member that is not monitored, and is not green without any one member", () => {
+  it("reports an unmonitored member, and is not green if any one member is missing", () => {
     engine.open((opened) => {
       const codes = opened.health.filter(({ findsUnmonitored }) => findsUnmonitored).map(({ code }) => code);
       const members = replay(opened, "healthy");

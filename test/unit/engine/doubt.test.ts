@@ -4,7 +4,7 @@ import { engines } from "../../../main/engine/registry";
 import type { Reading } from "../../../main/probe/probe";
 import { replay } from "../../../tools/record/case";
 
-/** What a recording offers of an action, with one reading of one member that fails, or all of them where none is named. */
+/** Returns the targets offered for an action when one probe of a member fails, or all its probes if none is named. */
 function offeredWithout(engineId: string, name: string, action: string, member = "", probe = ""): readonly string[] {
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
@@ -27,18 +27,18 @@ function offeredWithout(engineId: string, name: string, action: string, member =
 }
 
 it.each([
-  // It may hold the only copy that is left of what would be given up.
+  // The unread node may hold the last replica of the slots that would be abandoned.
   ["redis-cluster", "master-killed", "r5", "nodes", "give-up-lost-slots", "r1"],
   ["redis-cluster", "master-killed", "r5", "", "give-up-lost-slots", "r1"],
-  // It may be a master with slots, which hands its shard over first.
+  // The unread node may be a master with slots, which must hand over its shard first.
   ["redis-cluster", "master-back", "r2", "nodes", "restart-node", "r2"],
-  // It may be the primary whose data count, and the other one's rows would be thrown away for it.
+  // The unread server may be the primary with the authoritative data, and the rewind would discard rows.
   ["postgresql", "two-primaries", "pg-1", "state", "rewind-to-primary", "pg-3"],
   ["postgresql", "two-primaries", "pg-2", "state", "rebuild-from-primary", "pg-3"],
-  // Its server may take writes beside the leader, and would lose them.
+  // The unread member's server may be accepting writes in addition to the leader, and would lose them.
   ["patroni", "split-view", "t2", "postmaster", "restart-patroni", "t2"],
 ] as const)(
-  "%s, %s: what is not read of %s (%j) is no reason to offer %s of %s",
+  "%s, %s: a failed reading of %s (%j) does not cause %s to be offered for %s",
   (engine, name, member, probe, action, target) => {
     expect(offeredWithout(engine, name, action)).not.toContain(target);
     expect(offeredWithout(engine, name, action, member, probe)).not.toContain(target);

@@ -7,7 +7,7 @@ import { ValueUnavailableError, ParseError } from "../../../main/probe/probe";
 import { createRespParser } from "../../../main/probe/wire/redis-reply-reader";
 import { casesOf, readCase, readResponse } from "../../../tools/record/case";
 
-/** What a broken, foreign or malicious service puts where something else stood. */
+/** Values that a broken, unrelated or malicious service might return in place of the expected ones. */
 const odd = fc.constantFrom(
   "",
   "\0",
@@ -51,8 +51,8 @@ function changed(text: string, by: readonly Change[]): string {
 }
 
 describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine })))("$id", ({ id, engine }) => {
-  it("makes of any changed recording a value, a reason or a ParseError, and nothing else", () => {
-    // One recording of each probe: the first case that has it.
+  it("parses any mutated recording to a value, a failure reason or a ParseError", () => {
+    // Uses one recording per probe, from the first case that has the probe.
     const recorded = new Map<string, { readonly raw: string; readonly parse: (text: string) => unknown }>();
     for (const name of casesOf(id))
       for (const { member, probes } of readCase(id, name).members)
@@ -80,7 +80,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
   });
 });
 
-describe("the reader of Redis' replies", () => {
+describe("the Redis reply reader", () => {
   const text = fc.string({ unit: "grapheme", maxLength: 30 });
   const reply: fc.Arbitrary<RedisReply> = fc.letrec<{ reply: RedisReply }>((tie) => ({
     reply: fc.oneof(
@@ -104,7 +104,7 @@ describe("the reader of Redis' replies", () => {
   };
   const cuts = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 8 });
 
-  it("gives each reply whole, wherever the stream is cut", () => {
+  it("returns each reply complete, regardless of where the stream is split", () => {
     fc.assert(
       fc.property(fc.array(reply, { maxLength: 4 }), cuts, (replies, at) => {
         const read: RedisReply[] = [];
@@ -116,7 +116,7 @@ describe("the reader of Redis' replies", () => {
     );
   });
 
-  it("holds no more than it was sent, whatever it was sent", () => {
+  it("never buffers more data than it received", () => {
     fc.assert(
       fc.property(reply, changes, cuts, (one, by, at) => {
         const bytes = Buffer.from(changed(encode(one).repeat(20), by));

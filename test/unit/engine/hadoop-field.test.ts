@@ -11,7 +11,7 @@ const setNumbers = (raw: string, values: Record<string, number>) =>
     (text, [name, value]) => text.replace(new RegExp(`("${name}" : )-?\\d+`, "g"), `$1${value}`),
     raw,
   );
-/** Also inside the JSON that a bean holds as text. */
+/** Hides the named fields, including those in JSON that a JMX bean stores as a string. */
 const hide = (raw: string, ...names: string[]) =>
   raw.replace(new RegExp(`"(${names.join("|")})(?=\\\\?" ?:)`, "g"), '"Hidden$1');
 const withNameNode = (change: (raw: string) => string, name = "healthy") =>
@@ -29,10 +29,10 @@ const withoutHa = (change = (raw: string) => raw) =>
     .set(/./, { nameNodeId: "", journalNodes: "", nameDirectories: "/var/lib/hadoop/name" })
     .forget(/./);
 
-describe("HDFS as a service", () => {
+describe("HDFS availability", () => {
   const noDataNodes = (raw: string) => raw.replace(/"LiveNodes" : ".*"/, '"LiveNodes" : "{}"');
 
-  it("is critical without any DataNode, and none may fail", () => {
+  it("is critical without any DataNode, and tolerates no DataNode failure", () => {
     const seen = withoutHa(noDataNodes)
       .keep(/namenode/)
       .assess();
@@ -74,7 +74,7 @@ describe("HDFS as a service", () => {
     );
   });
 
-  it("names the cluster IDs after a second format, and does not offer to start the DataNodes", () => {
+  it("reports both cluster IDs after the NameNode is reformatted, and does not offer to start the DataNodes", () => {
     const seen = withoutHa(noDataNodes)
       .set(/datanode/, { dataDirectories: "/data/1" })
       .kill(/datanode/)
@@ -102,7 +102,7 @@ describe("HDFS as a service", () => {
 });
 
 describe("HDFS blocks", () => {
-  it("do not count as whole while they are being copied", () => {
+  it("do not count as fully replicated while they are being copied", () => {
     const seen = withNameNode((raw) =>
       setNumbers(raw, { PendingReconstructionBlocks: 5, PendingReplicationBlocks: 5 }),
     ).assess();
@@ -117,7 +117,7 @@ describe("HDFS blocks", () => {
     expect([seen.level, seen.tolerances[2]?.tolerates]).toEqual(["degraded", 0]);
   });
 
-  it("keep a DataNode from being decommissioned if an erasure coding policy needs all of them", () => {
+  it("prevent decommissioning a DataNode if an erasure coding policy needs all DataNodes", () => {
     const coded = (raw: string) =>
       setNumbers(raw, { TotalECBlockGroups: 4 }).replaceAll("RS-6-3-1024k", "XOR-2-1-1024k");
     const seen = withNameNode(coded, "healthy-two-replicas").assess();
@@ -140,7 +140,7 @@ describe("an observer NameNode", () => {
     expect(listLevels(observe(3_600_000, "999"))).toEqual(["degraded hdfs/StandbyBehind"]);
   });
 
-  it("can be restarted, and stops a rolling restart only for want of a standby", () => {
+  it("can be restarted, and blocks a rolling restart only if there is no standby", () => {
     expect(offered(observe(0, ""))).toContain("hdfs/restart-daemon h2:namenode");
     expect(listObjections(observe(0, ""), "hdfs/rolling-restart", "all")).toEqual(["recovery/nobody-takes-over"]);
   });
@@ -174,11 +174,11 @@ describe("HDFS without high availability", () => {
     expect(readAdvice(seen)).not.toMatch(/failover|ZKFC|JournalNode|standby/i);
   });
 
-  it("leaves the advice of a stored finding as it was", () => {
+  it("preserves the advice of a previously stored finding", () => {
     expect(formatMessage(catalogues.en, "en", { code: "hdfs/NameNodeStopped.remedy", facts: {} })).toContain("as a standby");
   });
 
-  it("leaves safe mode only when the disk has room again", () => {
+  it("leaves safe mode only when the disk has free space again", () => {
     const low = () =>
       withoutHa((raw) => raw.replace('"Safemode" : ""', '"Safemode" : "Safe mode is ON. Resources are low on NN."'));
     const free = (kb: number) =>
@@ -278,7 +278,7 @@ describe("YARN", () => {
       )
       .assess();
 
-  it("takes an application's age for its wait only if it never ran", () => {
+  it("uses an application's age as its wait time only if it never ran", () => {
     expect(listLevels(waiting({ launchTime: 0 }))).toEqual(["degraded yarn/ApplicationsWait"]);
     expect([listLevels(waiting({ launchTime: 1 })), listLevels(waiting({}))]).toEqual([[], []]);
   });
@@ -317,12 +317,12 @@ it("reports a DataNode and a NodeManager that are registered under a loopback ad
   ]);
 });
 
-it("keeps the other DataNodes when the figures of one are unusable", () => {
+it("still shows the other DataNodes when one has unusable metrics", () => {
   const seen = withNameNode((raw) => raw.replace(/(\\"remaining\\":)\d+/, "$1-1")).assess();
   expect([seen.level, seen.tolerances[2]?.has]).toEqual(["ok", 3]);
 });
 
-it("stops no DataNode or JournalNode that another nameservice shares", () => {
+it("does not stop a DataNode or JournalNode that is shared with another nameservice", () => {
   const seen = editCase(hdfs, "healthy").set(/./, { otherNameNodes: "h9:8020" }).assess();
   expect(offered(seen).filter((one) => /datanode|journalnode|rolling/.test(one))).toEqual([]);
   expect(offered(seen)).toContain("hdfs/failover h2:namenode");

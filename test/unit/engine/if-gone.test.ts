@@ -15,7 +15,7 @@ function told(engineId: string, name: string): readonly string[] {
   return ifGone.map(({ member, level, outcome }) => `${member}: ${level}: ${formatMessage(catalogues.en, "en", outcome)}`);
 }
 
-it("says what the end of each server of a healthy cluster would mean", () => {
+it("reports the impact of losing each server of a healthy cluster", () => {
   expect(Object.fromEntries(engines.map(({ id }) => [id, told(id, "healthy")]))).toMatchInlineSnapshot(`
     {
       "cassandra": [
@@ -95,7 +95,7 @@ it("says what the end of each server of a healthy cluster would mean", () => {
   `);
 });
 
-it("says it of clusters that have lost something already", () => {
+it("reports the impact of a further loss in clusters that are already degraded", () => {
   const cases = [
     "cassandra/node-killed",
     "etcd/leader-killed",
@@ -199,7 +199,7 @@ it("says it of clusters that have lost something already", () => {
   `);
 });
 
-it("says of each engine that its cluster does not survive the end of all its servers", () => {
+it("reports an outage for every engine if all its servers are lost", () => {
   const without = (engine: AnyEngine): string =>
     engine.open((opened) => {
       const snapshot = opened.snapshot(replay(opened, "healthy"));
@@ -209,7 +209,7 @@ it("says of each engine that its cluster does not survive the end of all its ser
   expect(engines.filter((one) => without(one) !== "critical").map(({ id }) => id)).toEqual([]);
 });
 
-it("says of a leader how long the others would wait, what would be lost, and what stands in the way", () => {
+it("reports the failover delay, the data loss and the blockers for losing a leader", () => {
   const notes = (id: string, name: string): readonly string[] =>
     engines
       .filter((one) => one.id === id)
@@ -244,7 +244,7 @@ it("says of a leader how long the others would wait, what would be lost, and wha
 });
 
 it("warns of two primaries where Patroni's leader has neither a watchdog nor synchronous mode", () => {
-  // The recordings are older than the line about the watchdog.
+  // The recordings predate the watchdog line in the probe's output.
   const codes = (name: string): readonly string[] =>
     assessAltered("patroni", name, (raw, probe) => (probe === "postmaster" ? `no-watchdog\n${raw}` : raw))
       .ifGone.flatMap(({ notes = [] }) => notes.map(({ code }) => code))

@@ -26,7 +26,7 @@ function startByHand(words: string, environment: Record<string, string> = {}): H
   };
 }
 
-describe("a hand-started Hadoop daemon", () => {
+describe("a manually started Hadoop daemon", () => {
   const scripts = {
     configurationDirectory: "/conf",
     isHadoop2: false,
@@ -43,7 +43,7 @@ describe("a hand-started Hadoop daemon", () => {
     HADOOP_OPTS: "-Djava.library.path=/native -javaagent:/jmx.jar -Dhadoop.log.dir=/logs",
   });
 
-  it("is started by its script, without what the script added to the environment", () => {
+  it("is started by its script, without the variables that the script added to the environment", () => {
     const control = findHadoopControl(daemon, scripts);
     expect(control).toMatchObject({
       start: ["/h/bin/hdfs", "--config", "/conf", "--daemon", "start", "datanode"],
@@ -71,7 +71,7 @@ it.each([
   ["bin/../libs/a.jar", "/srv/app/bin/kafka-server-start.sh"],
   ["./../libs/a.jar", "/srv/app/./kafka-server-start.sh"],
   ["/usr/bin/../share/java/kafka/*", "/usr/bin/kafka-server-start"],
-])("starts a broker with the class path %s by %s", (classPath, script) => {
+])("starts a broker with the class path %s using %s", (classPath, script) => {
   const broker = startByHand(`-Dkafka.logs.dir=logs -cp ${classPath} kafka.Kafka config/s.properties --override a=b`);
   expect(findKafkaControl(broker, findStartScript(broker))).toMatchObject({
     start: [script, "-daemon", "config/s.properties", "--override", "a=b"],
@@ -102,7 +102,9 @@ it("maps a container's ports and volumes to its host", () => {
 });
 
 describe("nodetool", () => {
-  /** Runs a plan's first command with a stand-in for nodetool that reports `answerId`, and returns what it was asked. */
+  /**
+   * Runs a plan's first command with a fake nodetool that reports `answerId`, and returns the calls that it received.
+   */
   function runFirstStep(action: string, target: string, answerId: (own: string) => string) {
     const folder = mkdtempSync(join(tmpdir(), "nodetool-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -132,7 +134,7 @@ describe("nodetool", () => {
     ]);
   });
 
-  it("sends nothing to another node", () => {
+  it("sends no command if a different node responds", () => {
     expect(runFirstStep("cassandra/decommission-node", "cs2", () => "other")).toEqual([1, "-p 7299 info"]);
     expect(runFirstStep("cassandra/restart-node", "cs2", () => "other")).toEqual([0, "-p 7299 info", "stopped"]);
   });

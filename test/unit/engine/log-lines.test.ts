@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { etcdLogs } from "../../../main/engine/etcd/logs";
 import { zookeeperLogs } from "../../../main/engine/zookeeper/logs";
 
-/** Lines as real servers wrote them: etcd 3.4.23 and ZooKeeper 3.8.0 of Debian 12. */
+/** Real log lines from etcd 3.4.23 and ZooKeeper 3.8.0 on Debian 12. */
 const etcdLines: readonly (readonly [string, string])[] = [
   [
     "leader-elected",
@@ -29,7 +29,7 @@ const zookeeperLines: readonly (readonly [string, string])[] = [
 const codeOf = (logs: typeof etcdLogs | typeof zookeeperLogs, line: string): string | undefined =>
   logs.patterns.find(({ pattern }) => pattern.test(line))?.code;
 
-describe("lines of real logs", () => {
+describe("real log lines", () => {
   it.each(etcdLines)("recorded: etcd / G: %s", (code, line) => {
     expect(codeOf(etcdLogs, line)).toBe(`etcd/log.${code}`);
   });
@@ -38,7 +38,7 @@ describe("lines of real logs", () => {
     expect(codeOf(zookeeperLogs, line)).toBe(`zookeeper/log.${code}`);
   });
 
-  it("tell their time where they have one", () => {
+  it("have their timestamp parsed if they contain one", () => {
     expect(etcdLogs.timeOf(etcdLines[3]?.[1] ?? "")).toBe("2026-11-24T10:54:31.193937");
     expect(zookeeperLogs.timeOf(zookeeperLines[0]?.[1] ?? "")).toBe("2026-11-23T22:38:51.824");
     expect(etcdLogs.timeOf("no time")).toBeNull();

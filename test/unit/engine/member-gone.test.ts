@@ -16,7 +16,7 @@ const ran = (ranMicroseconds: number, takenAt: number): Reading<ProcessActivityS
   read({ pid: 7, ranMicroseconds, clientCount: 2 }, takenAt);
 const silence = createMessage("wire/silent", { service: "etcd", node: "a" });
 
-describe("a member that does not answer", () => {
+describe("a member that does not respond", () => {
   const still: LivenessEvidence = {
     liveness: running,
     activity: ran(90, 2_000),
@@ -28,13 +28,13 @@ describe("a member that does not answer", () => {
     return [seen.kind, "reason" in seen ? seen.reason.code : null];
   };
 
-  it("is gone where its host shows no process, or where nothing of it ran between two looks", () => {
+  it("is down if its host shows no process, or if it used no CPU time between two polls", () => {
     const refused = createMessage("ssh/dial-refused", { node: "a" });
     expect(standing({ liveness: read({ kind: "not-running" } as const) }, refused)).toEqual(["stopped", null]);
     expect(standing({})).toEqual(["hung", "wire/silent"]);
   });
 
-  it("is only silent after one look, while it works, and while others still receive from it", () => {
+  it("is only unresponsive after a single poll, while it uses CPU, or while others still receive from it", () => {
     expect(standing({ activityBefore: undefined })).toEqual(["silent", "etcd/silent.once"]);
     expect(standing({ activity: ran(91, 2_000) })).toEqual(["silent", "etcd/silent.works"]);
     expect(standing({ receivers: ["e2"] })).toEqual(["silent", "etcd/silent.feeds"]);
@@ -58,7 +58,7 @@ describe("a replaced member", () => {
     }),
   });
 
-  it("is not stopped where its unit is masked, for it would not start again, and the command that helps is told", () => {
+  it("is not stopped if its unit is masked, because it could not restart, and the fix is shown", () => {
     const told = (state: string): ServiceManagerState =>
       parseServiceManagerState(
         "systemd",
@@ -71,13 +71,13 @@ describe("a replaced member", () => {
       expect(against(state)).toEqual([createMessage("etcd/is-masked", { member: "e1", node: "a", back })]);
   });
 
-  it("is kept down by its service manager, which is told before anybody is promoted", () => {
+  it("is fenced through its service manager before another member is promoted", () => {
     const { steps, goal, risk } = planMemberFencing("etcd", keptBy({}));
     expect(steps.map(({ title }) => title.code)).toEqual(["etcd/step.keepDown"]);
     expect([goal.map(({ code }) => code), risk]).toEqual([["etcd/holds.kept-down"], undefined]);
   });
 
-  it("is a person's risk where this login may not stop its service, and is watched for longer than that waits", () => {
+  it("makes the plan a data-loss risk if its service cannot be stopped, and is monitored past its restart delay", () => {
     const { steps, warnings, risk, watchMs } = planMemberFencing("etcd", keptBy({ mayStop: "no" }));
     expect([steps, risk]).toEqual([[], "R3"]);
     expect(warnings.map(({ code }) => code)).toEqual(["etcd/warning.restarts-by-itself"]);

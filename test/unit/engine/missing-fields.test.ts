@@ -10,10 +10,13 @@ import { casesOf, findResponse, replay } from "../../../tools/record/case";
 import type { Parsed } from "../../support/field-cases";
 import { assessMembers } from "../../../tools/record/judged";
 
-/** A key of JSON, also of JSON inside a string, or the first word of a line such as `name:1`, `name\t1` or `name{…} 1`. */
+/**
+ * Matches a JSON key, also in JSON nested in a string, or the first word of a line such as `name:1`, `name\t1` or
+ * `name{…} 1`.
+ */
 const fieldPattern = /(?<=")[A-Za-z][\w.]*(?=\\*" ?:)|(?<=^|\\n)[a-z]\w+(?=[:\t {=])/gm;
 
-/** Servers state something by omitting these, so their absence is a real change of the cluster. */
+/** Servers omit these fields to signal a state, so their absence is a real change in the cluster. */
 const meaningfulAbsences = [
   // No leader is known.
   "etcd status leader",
@@ -25,7 +28,10 @@ const meaningfulAbsences = [
   "cassandra keyspaces dc1",
 ];
 
-/** A field that the source never names cannot matter, and a NameNode reports thousands. */
+/**
+ * Lists the words in the engine's source. Fields that the source never mentions cannot matter, and a NameNode reports
+ * thousands.
+ */
 function listSourceWords(id: string): ReadonlySet<string> {
   const files = [id, "shared"].flatMap((folder) => {
     const root = join("main/engine", folder);
@@ -36,7 +42,7 @@ function listSourceWords(id: string): ReadonlySet<string> {
   );
 }
 
-/** The assessments of a case with each field removed in turn from all members' answers, as an older release would omit it. */
+/** Assesses a case with each field removed in turn from all members' responses, as an older release might omit it. */
 function removeEachField(engine: AnyEngine, name: string, words: ReadonlySet<string>) {
   return engine.open((opened: Parsed) => {
     const members: Parsed[] = [...replay(opened, name)];

@@ -3,7 +3,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { assessAltered, offered } from "../../support/altered";
 import type { Alter } from "../../../tools/record/case";
 
-/** What is said of a healthy recording in which one member answers otherwise than the rest. */
+/** Assesses a healthy recording in which one member responds differently from the rest. */
 const seenWith = (engineId: string, alter: Alter): Assessment => assessAltered(engineId, "healthy", alter);
 
 function said({ findings }: Assessment): readonly string[] {
@@ -12,7 +12,7 @@ function said({ findings }: Assessment): readonly string[] {
     .map(({ code, subject }) => (subject.kind === "member" ? `${code} ${subject.member}` : code));
 }
 
-/** A server whose configuration names no others starts without them. */
+/** A server whose configuration lists no other servers starts in standalone mode. */
 const standalone =
   (who: readonly string[]): Alter =>
   (raw, probe, member) => {
@@ -31,13 +31,13 @@ const standalone =
     }
   };
 
-it("names a ZooKeeper server that runs standalone beside an ensemble, and each of several", () => {
+it("reports every ZooKeeper server that runs standalone instead of in its ensemble", () => {
   expect(said(seenWith("zookeeper", standalone(["z1"])))).toEqual(["zookeeper/ServesAlone z1"]);
   const all = ["z1", "z2", "z3"];
   expect(said(seenWith("zookeeper", standalone(all)))).toEqual(all.map((one) => `zookeeper/ServesAlone ${one}`));
 });
 
-it("names a Cassandra node that started a ring of its own, whether the others know it or not", () => {
+it("reports a Cassandra node that started its own ring, whether or not the others know it", () => {
   const isFirst = (row: { readonly address?: string; readonly peer?: string }): boolean =>
     (row.address ?? row.peer)?.endsWith(".131") === true;
   const only = (raw: string, which: typeof isFirst): string =>
@@ -51,7 +51,7 @@ it("names a Cassandra node that started a ring of its own, whether the others kn
   expect(said(seenWith("cassandra", apart))).toContain("cassandra/RingOfItsOwn cs1");
 });
 
-it("names a node of Redis Cluster that was reset, or is of another cluster, and moves it to no shard", () => {
+it("reports a Redis Cluster node that was reset or belongs to another cluster, and does not reassign it", () => {
   const reset: Alter = (raw, probe, member) => {
     if (member !== "r4") return raw;
     if (probe === "state")
@@ -68,12 +68,12 @@ it("names a node of Redis Cluster that was reset, or is of another cluster, and 
   expect(offered(seen)).not.toContain("redis-cluster/move-replica r4");
 });
 
-it("says that sentinels send clients to an address of the master's own host", () => {
+it("reports sentinels that send clients to a loopback address for the master", () => {
   const onLoopback: Alter = (raw, probe) => (probe === "master" ? raw.replace("198.18.2.21", "127.0.0.1") : raw);
   expect(said(seenWith("redis-sentinel", onLoopback))).toEqual(["redis-sentinel/MasterOnLoopback"]);
 });
 
-it("believes the partitions that most brokers tell, and names a server of another cluster", () => {
+it("uses the partition state that most brokers report, and reports a server from another cluster", () => {
   const leaderless: Alter = (raw, probe, member) =>
     probe === "layout" && member === "k1" ? raw.replace(/"leaderId":\d+/g, '"leaderId":-1') : raw;
   expect(said(seenWith("kafka", leaderless))).toEqual([]);
@@ -82,7 +82,7 @@ it("believes the partitions that most brokers tell, and names a server of anothe
   expect(said(seenWith("kafka", foreign))).toEqual(["kafka/OfAnotherCluster k1"]);
 });
 
-it("names a NameNode that was formatted by itself, and never lets it take over", () => {
+it("reports a NameNode that was formatted separately, and never lets it take over", () => {
   const foreign: Alter = (raw, probe, member) =>
     probe === "nameNode" && member === "h2:namenode" ? raw.replace(/("ClusterId" : )"[^"]*"/g, '$1"another"') : raw;
   expect(offered(seenWith("hdfs", (raw) => raw))).toContain("hdfs/failover h2:namenode");
@@ -91,7 +91,7 @@ it("names a NameNode that was formatted by itself, and never lets it take over",
   expect(offered(seen)).not.toContain("hdfs/failover h2:namenode");
 });
 
-it("calls the member of Patroni the odd one whose store is another than that of most", () => {
+it("reports the Patroni member whose DCS differs from the majority's", () => {
   const elsewhere: Alter = (raw, probe, member) => {
     if (member !== "t3") return raw;
     if (probe === "status") return raw.replace('"role": "replica"', '"role": "master"');

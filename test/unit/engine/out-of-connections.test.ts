@@ -10,29 +10,29 @@ const found = ({ findings }: Assessment): readonly unknown[] =>
 const full = (engineId: string, member: string, problem: string): Assessment =>
   assessRefusing(engineId, "healthy", member, "wire/too-many-clients", problem);
 
-describe("a server that has no connection left", () => {
-  it("is an outage for new clients where it is PostgreSQL's primary, and no doubt whether there is one", () => {
+describe("a server that has run out of connections", () => {
+  it("is reported as an outage for new clients, not as a missing primary, if it is PostgreSQL's primary", () => {
     const said = full("postgresql", "pg-1", "sorry, too many clients already");
     expect(found(said)).toEqual([["critical", "pg-1"]]);
     expect(codesOf(said)).not.toContain("postgresql/NoPrimary");
   });
 
-  it("is less than that where its files show a standby", () => {
+  it("is only degraded if its files show that it is a standby", () => {
     const said = full("postgresql", "pg-2", "remaining connection slots are reserved for superusers");
     expect(found(said)).toEqual([["degraded", "pg-2"]]);
   });
 
-  it("is not green where Patroni answers and its server refuses", () => {
+  it("is not green if Patroni responds but PostgreSQL refuses connections", () => {
     expect(found(full("patroni", "t2", "sorry, too many clients already"))).toEqual([["critical", "t2"]]);
   });
 
-  it("is not shown by a limit of the login alone", () => {
+  it("is not reported if only the login role's connection limit is reached", () => {
     const said = full("postgresql", "pg-1", 'too many connections for role "reader"');
     expect(found(said)).toEqual([]);
     expect(said.level).toBe("unknown");
   });
 
-  it("is told of Redis too, of masters and of replicas", () => {
+  it("is also reported for Redis masters and replicas", () => {
     const refusal = "ERR max number of clients reached";
     expect(found(full("redis-cluster", "r1", refusal))).toEqual([["critical", "r1"]]);
     expect(found(full("redis-sentinel", "s2:6379", refusal))).toEqual([["degraded", "s2:6379"]]);

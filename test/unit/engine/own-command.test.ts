@@ -3,7 +3,7 @@ import { engines } from "../../../main/engine/registry";
 import { listRebootBlockers, supportsCustomCommand, insertCustomCommand } from "../../../main/recovery/plan/own-command";
 import { replay } from "../../../tools/record/case";
 
-/** Of every engine's healthy cluster, what can be done on it, with the steps that it takes. */
+/** The available actions and their steps for every engine's healthy cluster. */
 const plans = engines.flatMap((engine) =>
   engine.open((one) => {
     const snapshot = one.snapshot(replay(one, "healthy"));
@@ -16,7 +16,7 @@ const plans = engines.flatMap((engine) =>
   }),
 );
 
-it("has a place in restarts alone: nowhere else is a server stopped and started by the same word", () => {
+it("allows a custom command only in actions that restart a server", () => {
   expect(plans.filter(({ steps }) => supportsCustomCommand(steps)).map(({ action }) => action)).toMatchInlineSnapshot(`
     [
       "patroni/rolling-restart-patroni",
@@ -47,7 +47,7 @@ it("has a place in restarts alone: nowhere else is a server stopped and started 
   `);
 });
 
-it("runs only while its server is down, and minds no server that it started itself", () => {
+it("runs a custom command only while its server is down, and tolerates the command starting the server", () => {
   const restart = plans.find(({ action }) => action === "postgresql/restart-server")?.steps ?? [];
   const [stop, command, start] = insertCustomCommand(restart, "true").slice(-3);
   expect(command).toMatchObject({ preconditions: stop?.postconditions, node: stop?.node });
@@ -66,7 +66,7 @@ it.each([
   ],
   ["true # later; reboot", [["true # later; reboot", false]]],
   ["echo reboot", [["echo reboot", false]]],
-])("makes a step of its own of a reboot at its end, and of nothing else: %j", (command, wanted) => {
+])("splits only a trailing reboot into a separate step: %j", (command, wanted) => {
   const restart = plans.find(({ action }) => action === "etcd/restart-member")?.steps ?? [];
   const own = insertCustomCommand(restart, command).slice(1, -1);
   expect(
@@ -81,7 +81,7 @@ it.each([
   ["etcd", "rm /run/reboot-required || exit 1\nreboot", []],
   ["postgresql", "reboot", ["recovery/reboot-of-leader"]],
 ])(
-  "is refused with a reboot that nobody would wait for, or that could make two primaries: %s, %j",
+  "refuses a reboot that would not be waited for or could cause two primaries: %s, %j",
   (engine, command, wanted) => {
     const steps = insertCustomCommand(plans.find(({ action }) => action === `${engine}/rolling-restart`)?.steps ?? [], command);
     expect(listRebootBlockers(steps, command, (node) => [node]).map(({ code }) => code)).toEqual(wanted);

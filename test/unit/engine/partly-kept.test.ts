@@ -9,7 +9,7 @@ const healthy = engines.flatMap((engine) =>
     .map((name) => ({ engine, id: engine.id, name })),
 );
 
-it.each(healthy)("$id, $name: a member that is not kept here makes a healthy cluster no worse", ({ engine, name }) => {
+it.each(healthy)("$id, $name: a member missing from the inventory does not make a healthy cluster look worse", ({ engine, name }) => {
   engine.open((opened) => {
     const all = replay(opened, name);
     for (const { memberConfig } of all) {

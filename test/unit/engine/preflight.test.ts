@@ -5,7 +5,10 @@ import { engines } from "../../../main/engine/registry";
 import { createObservation } from "../../../main/recovery/execute/look";
 import { replay, type Alter } from "../../../tools/record/case";
 
-/** By recovery, the objection codes of each trial. A trial without objections must have steps and hold its own assumptions. */
+/**
+ * Returns the blocker codes of each trial plan, by recovery. A trial without blockers must have steps and satisfy its
+ * own assumptions.
+ */
 function planTrials(engine: AnyEngine, name: string, alter?: Alter): Record<string, readonly (readonly string[])[]> {
   return engine.open((opened) =>
     Object.fromEntries(
@@ -33,7 +36,10 @@ function findEngine(id: string): AnyEngine {
   return engine;
 }
 
-/** Limits of the recordings: Redis's replicas had connected only seconds before, and the others predate probes or settings that recoveries need. */
+/**
+ * Blockers caused by the recordings themselves: Redis's replicas had connected only seconds earlier, and the other
+ * recordings predate probes or settings that recoveries need.
+ */
 const ofRecording = [
   "redis-cluster/failover: redis-cluster/linked-lately",
   "redis-cluster/rolling-restart: redis-cluster/linked-lately",
@@ -69,7 +75,7 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("preflight o
 });
 
 describe("preflight", () => {
-  it("plans PostgreSQL's failover for each standby, and the ways back for the old primary", () => {
+  it("plans PostgreSQL's failover for each standby, and the ways to rejoin the old primary", () => {
     expect(planTrials(findEngine("postgresql"), "healthy")).toMatchObject({
       "postgresql/failover": [[], []],
       "postgresql/failover-on-attestation": [[], []],
@@ -88,11 +94,11 @@ describe("preflight", () => {
     "etcd/replace-member",
     "cassandra/replace-node",
     "hdfs/take-over",
-  ])("simulates the outage that %s is for", (action) => {
+  ])("simulates the outage that %s addresses", (action) => {
     expect(planTrials(findEngine(action.split("/")[0] ?? ""), "healthy")[action]?.length).toBeGreaterThan(0);
   });
 
-  it("names an unsupported version for every recovery but the start of a stopped member", () => {
+  it("reports an unsupported version for every recovery except starting a stopped member", () => {
     const trials = planTrials(findEngine("etcd"), "healthy", (raw) => raw.replaceAll("3.4.23", "3.7.0"));
     const blocked = ["discover/version-not-recovered"];
     expect(trials["etcd/restart-member"]).toEqual([blocked, blocked, blocked, [], [], []]);

@@ -2,7 +2,10 @@ import { expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
 import { assessAltered, offered } from "../../support/altered";
 
-/** What each probe of a process answers to a login that does not see those of others, as where /proc is mounted with `hidepid`. */
+/**
+ * Simulates the process probes' output for an SSH user who cannot see other users' processes, as when /proc is mounted
+ * with `hidepid`.
+ */
 const hidden = (raw: string, probe: string): string =>
   probe !== "liveness"
     ? raw
@@ -10,7 +13,7 @@ const hidden = (raw: string, probe: string): string =>
       ? "uptime 812.90 1603.12\nhidden"
       : "closed";
 
-it("nothing is stopped of which nobody could see that it has stopped: it would not be started again", () => {
+it("offers no restart if processes are hidden, because the stop could not be verified", () => {
   const stopping = (alter?: typeof hidden): readonly string[] =>
     engines.flatMap(({ id }) =>
       offered(assessAltered(id, "healthy", alter ?? ((raw) => raw)))

@@ -31,14 +31,14 @@ function findingsWith({ finding, recording, probe, figure, member }: Changed): r
   return assessment.findings.map(({ code }) => code);
 }
 
-describe("what the lab cannot show on demand", () => {
-  it.each(changedAnswers)("$finding is found where one figure says so, and not as recorded", (changed) => {
+describe("problems that the lab cannot produce on demand", () => {
+  it.each(changedAnswers)("$finding is reported after one value is changed, and not for the original recording", (changed) => {
     expect(findingsWith({ ...changed, figure: [changed.figure[0], "$&"] })).not.toContain(changed.finding);
     expect(findingsWith(changed)).toContain(changed.finding);
   });
 });
 
-/** The findings that were seen: in a recorded case of any engine that has the rule, or on a changed answer. */
+/** The findings that are covered by a recorded case of any engine with the rule, or by a modified response. */
 const shown = new Set([
   ...changedAnswers.map(({ finding }) => nameOf(finding)),
   ...all.flatMap(({ id }) =>
@@ -53,8 +53,8 @@ function nameOf(finding: string): string {
   return finding.slice(finding.indexOf("/") + 1);
 }
 
-describe("the alerts that an engine's community publishes", () => {
-  it.each(all.map(({ id }) => id))("%s: the README answers them, and each finding it names is shown", (id) => {
+describe("the alerts that each engine's community publishes", () => {
+  it.each(all.map(({ id }) => id))("%s: the README covers them, and each finding that it names is tested", (id) => {
     const readme = readFileSync(join("main/engine", id, "README.md"), "utf8");
     const [, table = ""] = readme.split("\n## Published alerts\n");
     const rows = table.split("\n").filter((line) => line.startsWith("|"));

@@ -32,12 +32,12 @@ describe("a configuration file", () => {
     expect(dataFiles).toEqual({ snapshotAgeSeconds: expect.any(Number), hasAppendOnlyFile: false });
   });
 
-  it.each(["missing.conf", "redis.conf"])("counts as unread if it includes %s", (name) => {
+  it.each(["missing.conf", "redis.conf"])("counts as unreadable if it includes %s", (name) => {
     expect(() => parseConfigFile(readConfig({ "redis.conf": `include ${name}\n` }))).toThrow(ValueUnavailableError);
   });
 });
 
-describe("the start command of a hand-started server", () => {
+describe("the start command of a manually started server", () => {
   const reconstruct = (saved, running = {}, requiresPassword = false) =>
     reconstructLaunch({
       configFile: "/etc/redis.conf",
@@ -52,7 +52,7 @@ describe("the start command of a hand-started server", () => {
     ["./data", "/srv/7001", []],
     ["/srv/7001/data/", "/etc", []],
     ["/var/lib/redis", "/etc", ["--dir", "/srv/7001/data"]],
-  ])("reaches the same data with dir %s", (dir, workingDirectory, options) => {
+  ])("uses the same data directory with dir %s", (dir, workingDirectory, options) => {
     expect(reconstruct({ dir })).toEqual({ workingDirectory, options });
   });
 

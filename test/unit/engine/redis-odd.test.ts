@@ -8,14 +8,14 @@ import type { Engine } from "../../../main/engine/engine";
 import { assessAltered, codesOf } from "../../support/altered";
 import { replay, type Alter } from "../../../tools/record/case";
 
-/** Another value of a line in what INFO answers. */
+/** Replaces the value of one line in an INFO response. */
 const withLine = (raw: string, name: string, value: string): string =>
   raw.replace(new RegExp(String.raw`(\\n${name}:)[^\\]*`), `$1${value}`);
 
 const factsOf = ({ findings }: Assessment, code: string): readonly unknown[] =>
   findings.filter((one) => one.code === code).map(({ level, facts }) => [level, facts["next"]]);
 
-describe("a save that failed on a master", () => {
+describe("a failed save on a master", () => {
   const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
   const failing = replay(
     parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
@@ -36,7 +36,7 @@ describe("a save that failed on a master", () => {
     return rule?.find(buildRedisClusterSnapshot(told)).map(({ level }) => level);
   };
 
-  it("stops its writes where it is told to save and to stop, and else does not", () => {
+  it("blocks writes only if snapshots and stop-writes-on-bgsave-error are both enabled", () => {
     expect(levelWith("3600 1", "yes")).toEqual(["critical"]);
     expect(levelWith("3600 1", "no")).toEqual(["degraded"]);
     expect(levelWith("", "yes")).toEqual(["watch"]);
@@ -47,7 +47,7 @@ it.each([
   ["redis-cluster", "r5"],
   ["redis-sentinel", "s2:6379"],
 ])(
-  "%s: a replica that takes its first copy is waited for, and not looked into for a refused password",
+  "%s: a replica in its initial sync is reported as syncing, not as having a wrong password",
   (id, replica) => {
     const copying: Alter = (raw, probe, member) =>
       probe === "info" && member === replica
@@ -60,14 +60,14 @@ it.each([
 );
 
 describe("sentinels", () => {
-  it("that hold a master for down which answers are most likely not let in", () => {
+  it("that mark a responding master as down are reported as probably failing to authenticate", () => {
     const said = assessAltered("redis-sentinel", "healthy", (raw, probe) =>
       probe === "master" ? raw.replace('"flags","master"', '"flags","s_down,o_down,master"') : raw,
     );
     expect(factsOf(said, "redis-sentinel/ObjectivelyDown")).toEqual([["critical", "redis-sentinel/down.serves"]]);
   });
 
-  it("that are all there and too few for the quorum are not to be started but asked for less", () => {
+  it("that are all running but fewer than the quorum get the advice to lower the quorum", () => {
     const said = assessAltered("redis-sentinel", "healthy", (raw, probe) => {
       if (probe === "master") return raw.replace('"quorum","2"', '"quorum","4"');
       return probe === "quorum"
@@ -78,7 +78,7 @@ describe("sentinels", () => {
     expect(first?.facts["command"]).toBe("SENTINEL SET mymaster quorum 2");
   });
 
-  it.each([["s1"], ["s1", "s2", "s3"]])("that know nobody yet (%s …) are never advised a lower quorum", (...fresh) => {
+  it.each([["s1"], ["s1", "s2", "s3"]])("that know no other sentinel yet (%s …) are never advised to lower the quorum", (...fresh) => {
     const said = assessAltered("redis-sentinel", "healthy", (raw, probe, member) => {
       if (!fresh.includes(member)) return raw;
       if (probe === "master") return raw.replace('"num-other-sentinels","2"', '"num-other-sentinels","0"');
@@ -92,7 +92,7 @@ describe("sentinels", () => {
   });
 });
 
-it("a node of Redis Cluster without an address is named by its id", () => {
+it("a Redis Cluster node without an address is identified by its ID", () => {
   const said = assessAltered("redis-cluster", "healthy", (raw, probe, member) =>
     probe === "nodes" && member === "r1"
       ? raw.replace(

@@ -72,13 +72,13 @@ describe("a failover", () => {
     expect(made.risk).toBeUndefined();
   });
 
-  it("is R3 and says why if the fence cannot be saved", () => {
+  it("is rated R3 with a reason if the fence cannot be persisted", () => {
     const made = plan("leader-killed", "failover", findCandidate(), (raw) => raw.replace(/^writable .*\n/m, ""));
     expect(made.risk).toBe("R3");
     expect(made.warnings.map(({ code }) => code)).toContain(`${id}/unsaved.read-only`);
   });
 
-  it("offers only the replica that received the most", () => {
+  it("offers only the most up-to-date replica", () => {
     const behind = findCandidate();
     const offers = listFailovers((raw, _, member) =>
       member === behind ? raw.replace(/slave_repl_offset:\d+/, "slave_repl_offset:1") : raw,

@@ -11,13 +11,13 @@ import { replay } from "../../../tools/record/case";
 type Member = MemberReadings<typeof redisClusterSettings, RedisClusterProbes>;
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
-/** r1 hears one replica and asks for two. */
+/** r1 has one good replica and requires two. */
 const recorded: readonly Member[] = replay(
   parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
   "writes-refused",
 );
 
-/** As recorded, but read with a login that may not ask for settings. */
+/** Simulates a login that is not allowed to read settings. */
 function withoutSettings(one: Member): Member {
   const { replicasNeeded } = one.readings;
   const reason = createMessage("wire/permission-denied", { user: "reader", node: one.memberConfig.node, problem: "NOPERM" });
@@ -27,7 +27,7 @@ function withoutSettings(one: Member): Member {
   };
 }
 
-/** As recorded, but r1 hears so many replicas. */
+/** Changes the number of good replicas that r1 reports. */
 function hearing(one: Member, goodReplicaCount: number): Member {
   const { info } = one.readings;
   if (one.memberConfig.member !== "r1" || info.kind !== "value" || info.value.replication?.role !== "master") return one;
@@ -41,22 +41,22 @@ const refused = (members: readonly Member[]): readonly unknown[] =>
     .flatMap(({ find }) => find(buildRedisClusterSnapshot(members)))
     .map(({ facts, cannotTell }) => (cannotTell === undefined ? facts : { ...facts, cannotTell }));
 
-describe("a master that counts the replicas it hears", () => {
-  it("refuses writes where it hears fewer than it asks for", () => {
+describe("a master with min-replicas-to-write", () => {
+  it("is reported as refusing writes if it has fewer good replicas than required", () => {
     expect(refused(recorded)).toEqual([{ member: "r1", good: 1, needed: 2 }]);
   });
 
-  it("is not said to refuse them, with a number nobody told, where what it asks for may not be read", () => {
+  it("is not reported as refusing writes if the required number is unreadable", () => {
     expect(refused(recorded.map(withoutSettings))).toEqual([]);
   });
 
-  it("refuses them where it hears none, which is too few whatever it asks for", () => {
+  it("is reported as refusing writes if it has no good replica, even if the required number is unreadable", () => {
     const deaf = recorded.map((one) => hearing(withoutSettings(one), 0));
     expect(refused(deaf)).toEqual([{ member: "r1", good: 0, needed: 1 }]);
   });
 });
 
-it("a replica that cannot save refuses nobody's writes, and a master does", () => {
+it("a failed save blocks writes on a master but not on a replica", () => {
   const levelWith = (failing: string): string =>
     assessAltered("redis-cluster", "healthy", (raw, probe, member) =>
       probe === "info" && member === failing

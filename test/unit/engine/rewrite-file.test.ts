@@ -29,7 +29,7 @@ function run([program, ...words]: readonly [string, ...string[]]): number | null
   return spawnSync(program, words, { stdio: "ignore" }).status;
 }
 
-it("rewrites the file behind a link, keeps its mode, and takes words as they are", () => {
+it("rewrites the target of a symbolic link, preserves its mode, and passes arguments literally", () => {
   writeFileSync(file, "a\\tb\nx=1\n");
   chmodSync(file, 0o640);
   const change = "$0 == word[1] { $0 = word[2] } { print }";
@@ -39,13 +39,13 @@ it("rewrites the file behind a link, keeps its mode, and takes words as they are
   expect(statSync(file).mode & 0o777).toBe(0o640);
 });
 
-it("leaves the old file, and nothing else, where the program fails", () => {
+it("leaves the old file and no temporary file if the program fails", () => {
   writeFileSync(file, "kept\n");
   expect(run(buildRewriteFileArgv(file, "END { exit 1 }", []))).toBe(1);
   expect([readFileSync(file, "utf8"), readdirSync(directory)]).toEqual(["kept\n", ["link", "real"]]);
 });
 
-it("writes a worker into a list as Hadoop reads it, and takes it off under any of its names", () => {
+it("adds a worker to a host list in Hadoop's format, and removes it under any of its names", () => {
   const conditions = createMessage("yarn/holds.runs", { member: "y1" });
   const any = (): typeof conditions => conditions;
   const edit = (how: "exclude" | "include"): number | null => {

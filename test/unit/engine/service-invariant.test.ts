@@ -9,8 +9,9 @@ import { editCase } from "../../support/field-cases";
 type CountUp = (pattern: RegExp) => number;
 
 /**
- * What each engine needs, at the least, to serve all reads and writes in the lab's clusters. It is written from the engines' own rules
- * and shares no code with the health rules. The survivors' answers are those of the healthy cluster, as in the first seconds of an outage.
+ * The minimum that each engine needs to serve all reads and writes in the lab's clusters. It follows the engines' own
+ * rules and shares no code with the health rules. Surviving members respond as in the healthy cluster, as in the first
+ * seconds of an outage.
  */
 const canServe: Record<string, (up: CountUp, all: CountUp) => boolean> = {
   hdfs: (up, all) =>

@@ -9,14 +9,17 @@ import type { Probes } from "../../../main/probe/probe";
 import { casesOf, replay } from "../../../tools/record/case";
 import { assessCase } from "../../../tools/record/judged";
 
-/** Every text within a value that reads as a code of the engine's own messages. */
+/** Collects every string in a value that looks like one of the engine's message codes. */
 function codesIn(engine: string, value: unknown): readonly string[] {
   if (typeof value === "string") return value.startsWith(`${engine}/`) && /^[\w./-]+$/.test(value) ? [value] : [];
   if (typeof value !== "object" || value === null) return [];
   return Object.values(value).flatMap((part) => codesIn(engine, part));
 }
 
-/** Every sentence within a value; of a finding its meaning and its remedy too, also as they are said in doubt. */
+/**
+ * Collects every message in a value. For a finding, this includes its meaning, its remedy and their unconfirmed
+ * variants.
+ */
 function sentencesIn(value: unknown): readonly Message[] {
   if (typeof value !== "object" || value === null) return [];
   const inner = Object.values(value).flatMap((part) => sentencesIn(part));
@@ -26,7 +29,7 @@ function sentencesIn(value: unknown): readonly Message[] {
   return [...codes.map((part) => ({ code: `${code}${part}`, facts })), ...inner];
 }
 
-/** What a person is shown of a case: the assessment and every plan that is offered, without what its steps send. */
+/** Returns what the user sees of a case: the assessment and every offered plan, without the steps' commands. */
 function shown<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>, name: string): unknown {
   const snapshot = engine.snapshot(replay(engine, name));
   const plans = engine.recoveries
@@ -41,9 +44,10 @@ function shown<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P
   return [assessCase(engine, name), plans];
 }
 
-// Codes that are put together, such as `etcd/role.${kind}`, stand nowhere whole in the source, so only what is shown tells them.
+// Composed codes such as `etcd/role.${kind}` never appear as complete literals in the source, so they can be found only
+// in the output.
 it.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine })))(
-  "$id has words for every code that its recorded cases show, and a fact for every slot of them",
+  "$id has a message for every code in its recorded cases, and a parameter for every placeholder",
   ({ id, engine }) => {
     const wrong = casesOf(id).flatMap((name) => {
       const told = engine.open((opened) => shown(opened, name));

@@ -18,7 +18,7 @@ const problemOf = (path: string): Promise<string> =>
     (error: unknown) => (error as Error).message,
   );
 
-it("reads plain files up to a size, takes the null device for an empty one, and says what anything else is", async () => {
+it("reads regular files up to a size limit, treats /dev/null as empty, and reports other file types", async () => {
   const at = (name: string): string => join(directory, name);
   writeFileSync(at("small"), "x".repeat(100));
   writeFileSync(at("large"), "x".repeat(101));
@@ -37,7 +37,10 @@ it("reads plain files up to a size, takes the null device for an empty one, and 
   ]);
 });
 
-/** A file system whose server never says a word: the kernel waits for whoever opened /dev/fuse, as for an NFS server that is gone. */
+/**
+ * Mounts a file system that never responds. The kernel waits for the process that opened /dev/fuse, as it would for a
+ * dead NFS server.
+ */
 function mountSilence(at: string): () => void {
   const fuse = openSync("/dev/fuse", "r+");
   const options = "fd=3,rootmode=40000,user_id=0,group_id=0";
@@ -53,12 +56,12 @@ function mountSilence(at: string): () => void {
 
 const mayMount = process.platform === "linux" && process.getuid?.() === 0;
 
-it.skipIf(!mayMount)("gives up files on a mount that hangs, and everything else is read meanwhile", async () => {
+it.skipIf(!mayMount)("times out on files on a hung mount while other files remain readable", async () => {
   const silent = join(directory, "silent");
   mkdirSync(silent);
   const end = mountSilence(silent);
   try {
-    // More than there are threads for files and for the names of hosts.
+    // More reads than the thread pool for file access and DNS lookups has threads.
     const hanging = Array.from({ length: 12 }, (_, at) => problemOf(join(silent, `key-${at}`)));
     writeFileSync(join(directory, "key"), "x");
     expect([await problemOf(join(directory, "key")), (await lookup("localhost")).address !== ""]).toEqual([

@@ -6,7 +6,7 @@ import { postgresqlLogs } from "../../../main/engine/postgresql/logs";
 import { redisClusterLogs } from "../../../main/engine/redis-cluster/logs";
 import { parseLogTimestamp, parseHostTimeZone, buildTimeZoneCommand } from "../../../main/logs/host-zone";
 
-/** As GNU date told it in November 2026, where the offset changed and on the last line. */
+/** Output of GNU date in November 2026: one line for each offset change, and the last sample. */
 const newYork = parseHostTimeZone(
   "1758456000 -0400 EDT\n1762084800 -0500 EST\n1772971200 -0400 EDT\n1793512800 -0500 EST\n1793786400 -0500 EST\n",
 );
@@ -16,14 +16,14 @@ const timeOf = (written: string | null, zone: typeof newYork): string | null => 
   return at === null ? null : new Date(at).toISOString();
 };
 
-describe("the time of a line", () => {
-  it("without a zone is its host's own", () => {
+describe("a log line's timestamp", () => {
+  it("uses the host's time zone if it has no zone", () => {
     const redis = "80:M 23 Nov 2026 21:54:59.675 # Cluster state changed: ok";
     expect(timeOf(redisClusterLogs.timeOf(redis), shanghai)).toBe("2026-11-23T13:54:59.675Z");
     expect(timeOf(kafkaLogs.timeOf("[2026-12-17 09:14:02,118] INFO"), shanghai)).toBe("2026-12-17T01:14:02.118Z");
   });
 
-  it("with a zone is that one's, whatever the host has", () => {
+  it("uses its own zone if it has one, regardless of the host's zone", () => {
     const [old, json] = ["2026-11-24 10:54:31.193937 W | rafthttp:", '{"ts":"2026-11-24T10:54:27.701+0100"}'];
     expect(timeOf(etcdLogs.timeOf(old), shanghai)).toBe("2026-11-24T02:54:31.193Z");
     expect(timeOf(etcdLogs.timeOf(json), shanghai)).toBe("2026-11-24T09:54:27.701Z");
@@ -33,26 +33,26 @@ describe("the time of a line", () => {
     );
   });
 
-  it("with a zone's short name is the host's where it has that one, and else not known", () => {
+  it("with a zone abbreviation is resolved only if the host uses that abbreviation", () => {
     const line = "2026-11-24 10:58:12.345 CST [57] LOG:  checkpoint starting";
     expect(timeOf(postgresqlLogs.timeOf(line), shanghai)).toBe("2026-11-24T02:58:12.345Z");
     expect(timeOf(postgresqlLogs.timeOf(line), newYork)).toBeNull();
     expect(timeOf("2026-10-24T10:58:12 EDT", newYork)).toBe("2026-10-24T14:58:12.000Z");
   });
 
-  it("is that of its season", () => {
+  it("uses the daylight saving offset in effect on its date", () => {
     expect(timeOf("2026-11-01T12:00:00", newYork)).toBe("2026-11-01T17:00:00.000Z");
     expect(timeOf("2026-10-31T12:00:00", newYork)).toBe("2026-10-31T16:00:00.000Z");
     expect(timeOf("2025-12-24T12:00:00", newYork)).toBe("2025-12-24T17:00:00.000Z");
     expect(timeOf("2024-07-01T12:00:00", newYork)).toBe("2024-07-01T16:00:00.000Z");
   });
 
-  it("is not known where the host's clock was not read", () => {
+  it("is unknown if the host's time zone was not read", () => {
     expect(timeOf("2026-11-01T12:00:00", [])).toBeNull();
   });
 });
 
-it("a host is asked for its own zone, not for that of the command", () => {
+it("the time zone query returns the host's zone and ignores the command's TZ variable", () => {
   const { TZ: _, ...env } = process.env;
   const here = execFileSync("date", ["+%Y-%m-%dT%H:%M:%S"], { encoding: "utf8", env }).trim();
   const { argv, stdin } = buildTimeZoneCommand(Date.now());

@@ -16,8 +16,8 @@ import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import type { LogSource } from "../../../main/engine/engine";
 import { buildLogQueries } from "../../../main/logs/log-asks";
 
-/** The commands as they are sent, run by the sh of this machine. */
-describe("a log file is followed", () => {
+/** Runs the exact commands that are sent to hosts, using the local sh. */
+describe("following a log file", () => {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-logs-"));
   const path = join(directory, "it's a server.log");
   let position: string | null = null;
@@ -38,7 +38,7 @@ describe("a log file is followed", () => {
     expect(read(2)).toBe("two\nthree\n");
   });
 
-  it("by what came after, each line once and whole", () => {
+  it("returns each new line once, and only when it is complete", () => {
     expect(read()).toBe("");
     appendFileSync(path, "four\nfünf, noch nicht gan");
     expect(read()).toBe("four\n");
@@ -46,7 +46,7 @@ describe("a log file is followed", () => {
     expect(read()).toBe("fünf, noch nicht ganz\n");
   });
 
-  it("over a rotation by another name, with what was written before it", () => {
+  it("continues across a rotation by rename, including lines written just before it", () => {
     appendFileSync(path, "last of the old\n");
     renameSync(path, `${path}.1`);
     writeFileSync(path, "first of the new\n");
@@ -54,7 +54,7 @@ describe("a log file is followed", () => {
     expect(read()).toBe("");
   });
 
-  it("over a rotation to a file of another day, whose name stands in a list", () => {
+  it("continues across a rotation to a new daily file that is named in a list file", () => {
     const list = join(directory, "current_logfiles");
     const source = { kind: "listed", list, word: "stderr" } as const;
     mkdirSync(join(directory, "log"));
@@ -69,21 +69,21 @@ describe("a log file is followed", () => {
     expect(read(100, source)).toBe("");
   });
 
-  it("not where a list names a file of somebody else's, which root would read for whoever wrote the list", () => {
+  it("refuses a listed file of another owner, which root would otherwise read on behalf of the list's author", () => {
     const list = join(directory, "astray");
     writeFileSync(list, "stderr /etc/passwd\n");
     if (process.getuid?.() === 0) chownSync(list, 65534, 65534);
     expect(() => read(100, { kind: "listed", list, word: "stderr" })).toThrow("/etc/passwd: not its owner's");
   });
 
-  it("over a rotation by a copy", () => {
+  it("continues across a copy-and-truncate rotation", () => {
     copyFileSync(path, `${path}.1`);
     truncateSync(path, 0);
     appendFileSync(path, "new\n");
     expect(read()).toBe("new\n");
   });
 
-  it("from the newest part where far more was written than is read at once", () => {
+  it("skips to the newest lines if far more was written than one read returns", () => {
     appendFileSync(path, `${"x".repeat(99)}\n`.repeat(20_000));
     appendFileSync(path, "end\n");
     const lines = read(50_000).trimEnd().split("\n");

@@ -15,7 +15,9 @@ import type { SshAccess, CommandEnding, NodeAccess } from "../../../main/ssh/acc
 import { SshError } from "../../../main/ssh/ssh-error";
 import { fakeClock } from "../../support/fake-clock";
 
-/** As journalctl 252 answers: without a cursor the last messages, with one the first after it. */
+/**
+ * Mimics journalctl 252: returns the last messages without a cursor, and the first messages after the cursor otherwise.
+ */
 function fakeJournal(messages: readonly string[], argv: readonly string[]): string {
   const count = Number(argv[argv.indexOf("-n") + 1]);
   const after = argv
@@ -28,7 +30,7 @@ function fakeJournal(messages: readonly string[], argv: readonly string[]): stri
   return lines.length === 0 ? "" : `${lines.join("")}-- cursor: i=${from + given.length}\n`;
 }
 
-/** Commands run on this machine, but for its journal; what a disk that hangs or a host that is down does to them is faked. */
+/** A host whose commands run locally. Its journal, disk hangs and outages are simulated. */
 function fakeHost(nowMs: () => number) {
   const journal: string[] = [];
   const host = { journal, commands: 0, isHung: false, isDown: false, mayOnlyTail: false, since: 1 };
@@ -55,7 +57,7 @@ function fakeHost(nowMs: () => number) {
   return { host, access: { node: () => node } as unknown as SshAccess };
 }
 
-describe("the logs of members", () => {
+describe("reading member logs", () => {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-logs-"));
   const path = join(directory, "zookeeper.log");
   const clock = fakeClock();
@@ -77,7 +79,7 @@ describe("the logs of members", () => {
   });
   afterEach(() => rmSync(path, { force: true }));
 
-  it("are followed with as many lines each as all had at first, and a gap is shown where there were more", async () => {
+  it("limits each log to the initial line count when following, and shows a gap if lines were skipped", async () => {
     const first = await read(10);
     expect(first.lines).toHaveLength(10);
     write(20, 29);
@@ -93,7 +95,7 @@ describe("the logs of members", () => {
     ]);
   });
 
-  it("of a busy journal are followed by the newest, with a gap before them", async () => {
+  it("follows a busy journal with the newest lines, preceded by a gap", async () => {
     const ofJournal = { member: "z1", node: "z1", settings: { control: "systemd:zookeeper.service" } };
     const follow = (after?: readonly LogCursor[]): Promise<Logs> => readOf([ofJournal], 10, after);
     host.journal = ["1", "2"];
@@ -105,7 +107,7 @@ describe("the logs of members", () => {
     expect((await follow(cursorsOf(next))).lines).toEqual([]);
   });
 
-  it("that hang are asked once over a connection, and again over the next", async () => {
+  it("queries a hung log once per connection, and again after reconnecting", async () => {
     const first = await read(10);
     host.isHung = true;
     const hung = await read(10, cursorsOf(first));
@@ -118,7 +120,7 @@ describe("the logs of members", () => {
     expect((await read(10, cursorsOf(hung))).lines.map(({ text }) => text)).toEqual(["line 20", "line 20"]);
   });
 
-  it("that hang at the first reading are asked by one command each", async () => {
+  it("sends only one command for each log that hangs on the first read", async () => {
     host.isHung = true;
     const hung = await read(10);
     expect(host.commands).toBe(2);
@@ -127,7 +129,7 @@ describe("the logs of members", () => {
     expect(host.commands).toBe(2);
   });
 
-  it("of a host that was down are read when it is back", async () => {
+  it("resumes when a host that was down is back", async () => {
     host.isDown = true;
     const down = await read(10);
     expect(reasonsOf(down)).toEqual(["logs/not-read", "logs/not-read"]);
@@ -140,13 +142,13 @@ describe("the logs of members", () => {
     expect(reasonsOf(back)).toEqual([undefined, undefined]);
   });
 
-  describe("of a past moment", () => {
-    // As `date` takes it there: without the zone that this process may have been given.
+  describe("lines from an earlier time", () => {
+    // Runs `date` as on a host, without any TZ variable that this process has.
     const { argv, stdin } = buildTimeZoneCommand(clock.nowMs());
     const zone = parseHostTimeZone(spawnSync("/bin/sh", argv.slice(1), { input: stdin, encoding: "utf8" }).stdout);
     const wallOf = (second: number): string => new Date(Date.UTC(2026, 0, 5, 0, 0, second)).toISOString().slice(0, 19);
     const timeOf = (second: number): number => parseLogTimestamp(wallOf(second), zone) ?? Number.NaN;
-    /** A line a second, in the host's own time as log4j writes it. */
+    /** Generates one line per second in the host's local time, in log4j's format. */
     const timed = (from: number, until: number): string =>
       Array.from({ length: until - from }, (_, at) => `${wallOf(from + at)},000 - INFO  second ${from + at}\n`).join(
         "",
@@ -159,13 +161,13 @@ describe("the logs of members", () => {
       return lines.map(({ text, explanation }) => explanation?.code ?? text.split(" ").at(-1)).join(" ");
     };
 
-    it("are found far back in a file, with a gap before the newest", async () => {
+    it("are found far back in a file, with a gap before the newest lines", async () => {
       writeFileSync(path, timed(0, 60_000));
       expect(await around(12_345)).toMatch(/^12343 12344 12345 12346 logs\/gap .* 59999$/);
       expect(await around(59_996)).toMatch(/^59994 59995 59996 59997 59998 59999$/);
     });
 
-    it("are found in the file that was rotated away first after it", async () => {
+    it("are found in the first file that was rotated after that time", async () => {
       for (const [ending, from] of [
         [".2", 0],
         [".1", 100],
@@ -180,7 +182,7 @@ describe("the logs of members", () => {
     });
   });
 
-  it("of which only the end may be read are not followed", async () => {
+  it("does not follow a log if the login may only read its tail", async () => {
     host.mayOnlyTail = true;
     const first = await read(10);
     expect(first.lines).toHaveLength(10);

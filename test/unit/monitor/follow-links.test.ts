@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createConnectionListener } from "../../../main/core/follow-links";
 
-it("a lost host has its own clusters read soon, and their doubts looked at once when it is back", () => {
+it("losing a host speeds up polling of its clusters, and its return triggers one check of their in-doubt runs", () => {
   const told: string[] = [];
   const changed = createConnectionListener({
     fleet: () => [

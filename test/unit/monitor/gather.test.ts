@@ -12,8 +12,8 @@ const count: Probe<string> = { ask: { kind: "read", script: "count" }, everyMs: 
 const probes = { count, pulse: { ...count, everyMs: 0 } };
 type Counts = GatheredReadings<SettingFields, typeof probes>;
 
-describe("what a reading is compared with", () => {
-  it("is the last before it that was an answer, also in the cycles that keep it", async () => {
+describe("the previous reading used for comparison", () => {
+  it("is the last successful reading, also in cycles that reuse a cached reading", async () => {
     const clock = fakeClock();
     let asked = 0;
     let fails = false;
@@ -35,7 +35,7 @@ describe("what a reading is compared with", () => {
       seen.push([valueOf(member?.readings.count), valueOf(member?.previous?.count)]);
       before = now;
     }
-    // The pulse is asked every time, and takes every other number.
+    // The host metrics probe runs in every cycle and uses up every second number.
     expect(seen).toEqual([
       ["1", null],
       ["3", "1"],
@@ -46,7 +46,7 @@ describe("what a reading is compared with", () => {
     ]);
   });
 
-  it("is what the same node answered, also where members of several nodes have one name", async () => {
+  it("comes from the same node, even if members on several nodes share a name", async () => {
     const clock = fakeClock();
     let round = 0;
     const node = (name: string): unknown => ({
@@ -64,7 +64,7 @@ describe("what a reading is compared with", () => {
     expect(second.members.map(({ previous }) => valueOf(previous?.pulse))).toEqual(["n1 0", "n2 0", "n3 0"]);
   });
 
-  it("is asked anew when the desktop's clock was set back behind it", async () => {
+  it("is read again if the local clock was set back to before it", async () => {
     const clock = fakeClock();
     let asked = 0;
     const node = {
@@ -84,10 +84,10 @@ describe("what a reading is compared with", () => {
   });
 });
 
-describe("a reading that gave no value", () => {
+describe("a reading without a value", () => {
   type Counted = GatheredReadings<SettingFields, { readonly count: Probe<string> }>;
 
-  /** One that is asked anew takes the next number. */
+  /** Each new query gets the next number. */
   async function asked(
     answer: (text: string) => string,
     passes: readonly number[],
@@ -127,7 +127,7 @@ describe("a reading that gave no value", () => {
   it.each([
     ["none", "probe/not-told"],
     ["odd", "probe/unreadable"],
-  ])("is kept as long as a value is, where it is what the node answered (%s)", async (word, code) => {
+  ])("is cached as long as a value would be, if the node responded (%s)", async (word, code) => {
     const answer = (number: string): string => (number === "1" ? `${word} ${number}` : number);
     expect(await asked(answer, [0, 10_000, 10_000, 10_000, 10_000])).toEqual([
       [1, code],
@@ -138,7 +138,7 @@ describe("a reading that gave no value", () => {
     ]);
   });
 
-  it("is not kept for longer than a minute, however long a value is", async () => {
+  it("is cached for at most a minute, even if values are cached longer", async () => {
     const answer = (number: string): string => (number === "1" ? "none" : number);
     expect(await asked(answer, [0, 59_000, 1_000, 61_000], 1_800_000)).toEqual([
       [1, "probe/not-told"],
@@ -148,7 +148,7 @@ describe("a reading that gave no value", () => {
     ]);
   });
 
-  it("is asked again at once where no answer came or the fault is not the answer's", async () => {
+  it("is retried immediately if there was no response or the response did not cause the error", async () => {
     const silent = (number: string): string => {
       if (number !== "3") throw new SshError("link-lost", "n1", { problem: "it went away" });
       return number;

@@ -4,7 +4,7 @@ import type { RedisCall } from "../../../main/probe/probe";
 import { watchDisconnects } from "../../../main/probe/wire/hang-ups";
 import type { NodeAccess } from "../../../main/ssh/access";
 
-it("a service's idle timeout has its cluster read once, and an end at another time again", async () => {
+it("a service's idle timeout triggers only one poll, and a disconnect at a different time triggers another", async () => {
   const target = { kind: "tcp", host: "127.0.0.1", port: 6379 } as const;
   const call: RedisCall = { kind: "redis", login: { target, user: "" }, command: ["PING"] };
   const fakeNode = { node: "a", dial: () => Promise.resolve(new PassThrough()) } as unknown as NodeAccess;

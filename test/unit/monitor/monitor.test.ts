@@ -8,17 +8,17 @@ import type { SshAccess } from "../../../main/ssh/access";
 import { fakeClock } from "../../support/fake-clock";
 import { fakeCluster, fakeEngine } from "../../support/fake-service";
 
-/** A monitor of one cluster whose readings come when the test says so. */
+/** Creates a monitor for one cluster, whose polls complete only when the test lets them. */
 function watching(options: {
   readonly watch: boolean;
   readonly pauseMs?: () => number;
-  /** Whether the cluster shows something critical. */
+  /** Whether the cluster has a critical finding. */
   readonly isLost?: () => boolean;
 }): {
   readonly monitor: Monitor;
   readonly clock: ReturnType<typeof fakeClock>;
   readonly announced: Assessment[];
-  /** Ends the readings under way, as they end or by throwing. */
+  /** Completes the pending polls, either normally or with an exception. */
   readonly read: (how?: "throws") => Promise<void>;
   readonly begun: () => number;
 } {
@@ -75,10 +75,10 @@ function engineThatSees(isLost: () => boolean): AnyEngine {
   );
 }
 
-describe("what turns critical", () => {
+describe("a new critical finding", () => {
   const levels = (announced: readonly Assessment[]): readonly string[] => announced.map(({ level }) => level);
 
-  it("is being confirmed after one look, and called critical after the second, which follows at once", async () => {
+  it("is unconfirmed after one poll, and critical after a second poll that follows immediately", async () => {
     let isLost = false;
     const { monitor, announced, read } = watching({ watch: false, isLost: () => isLost });
     monitor.add(fakeCluster);
@@ -99,13 +99,13 @@ describe("what turns critical", () => {
     const [first] = announced[1]?.findings ?? [];
     expect(first?.reason?.code).toBe("assess/seen-once.reason");
     expect(first && getFindingMessage(first, () => true)).toEqual({ code: "assess/seen-once", facts: { seenOnce: "fake/Lost" } });
-    // Known by now: one look is enough to say that it is still so.
+    // Once the finding is confirmed, a single poll is enough to keep it critical.
     await looks(1);
     expect(levels(announced)).toEqual(["ok", "unknown", "critical", "critical"]);
     monitor.close();
   });
 
-  it("in one look alone is never called critical", async () => {
+  it("is never reported as critical if only one poll shows it", async () => {
     let looks = 0;
     const { monitor, announced, read } = watching({ watch: false, isLost: () => (looks += 1) === 1 });
     monitor.add(fakeCluster);
@@ -124,8 +124,8 @@ describe("what turns critical", () => {
   });
 });
 
-describe("what was read before the desktop slept", () => {
-  it("is stale also when it is told only after the wake; the next round is fresh", async () => {
+describe("a reading taken before the computer slept", () => {
+  it("is stale even if it is published after waking, and the next poll is fresh", async () => {
     const { monitor, clock, announced, read } = watching({ watch: true });
     monitor.add(fakeCluster);
     await turn();
@@ -135,14 +135,14 @@ describe("what was read before the desktop slept", () => {
     await read();
     expect(announced.map(({ staleAfterMs }) => staleAfterMs)).toEqual([0]);
     expect(monitor.latest(fakeCluster.clusterId)?.staleAfterMs).toBe(0);
-    // Read anew at once, not after the pause.
+    // The cluster is polled again immediately, without waiting for the interval.
     clock.pass(1_000);
     await read();
     expect(announced.map(({ staleAfterMs }) => staleAfterMs > 0)).toEqual([false, true]);
     monitor.close();
   });
 
-  it("is read anew once the links have proven themselves", async () => {
+  it("is repeated once the connections have been verified", async () => {
     const { monitor, announced, begun, read } = watching({ watch: true });
     monitor.add(fakeCluster);
     await read();
@@ -150,7 +150,7 @@ describe("what was read before the desktop slept", () => {
     monitor.distrust(new Promise((proven) => (prove = proven)));
     await turn();
     expect([begun(), announced.at(-1)?.staleAfterMs]).toEqual([1, 0]);
-    // The window asks for what it shows as soon as that is stale.
+    // The window requests a refresh as soon as the displayed data is stale.
     void monitor.refresh(fakeCluster.clusterId);
     monitor.refreshSoon(fakeCluster.clusterId);
     await turn();
@@ -161,7 +161,7 @@ describe("what was read before the desktop slept", () => {
     monitor.close();
   });
 
-  it("ends nothing and tells nothing when the cluster is gone while it is read anew", async () => {
+  it("causes no error and no event if the cluster is removed during the repeated poll", async () => {
     const unhandled: unknown[] = [];
     const hear = (error: unknown): void => void unhandled.push(error);
     const told = vi.spyOn(console, "error").mockImplementation(() => undefined);
@@ -184,8 +184,8 @@ describe("what was read before the desktop slept", () => {
   });
 });
 
-describe("preferences that cannot be read", () => {
-  it("leave the last known pace, and every cluster is read on", async () => {
+describe("unreadable preferences", () => {
+  it("leave the last known poll interval in effect, and polling continues for every cluster", async () => {
     const told = vi.spyOn(console, "error").mockImplementation(() => undefined);
     let isReadable = true;
     const { monitor, announced, read, begun } = watching({
@@ -211,7 +211,7 @@ describe("preferences that cannot be read", () => {
 });
 
 describe("in a fleet of two thousand servers", () => {
-  it("a cluster that is well is read once a minute, and one that is not as often as ever", async () => {
+  it("a healthy cluster is polled once a minute, and an unhealthy cluster at the normal interval", async () => {
     let isLost = false;
     const { monitor, announced, read } = watching({ watch: true, pauseMs: () => 30, isLost: () => isLost });
     const others = Array.from({ length: 2_000 }, (_, at) => ({ member: `m${at}`, node: "n1", settings: {} }));
@@ -223,7 +223,7 @@ describe("in a fleet of two thousand servers", () => {
     isLost = true;
     monitor.refreshSoon(fakeCluster.clusterId);
     await read();
-    // The large one may still be judged.
+    // The large cluster's assessment may still be in progress.
     const lost = announced.findLast(({ clusterId }) => clusterId === fakeCluster.clusterId);
     expect(lost?.staleAfterMs).toBe(10_090);
     monitor.close();

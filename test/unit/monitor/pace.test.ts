@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from "vitest";
 import { createPollScheduler, createPollCostMeter, computePollPausesMs } from "../../../main/monitor/pace";
 
-describe("the pace of a cluster", () => {
-  it("goes on after a turn that threw, tells of it, and rejects only for who asked", async () => {
+describe("a cluster's poll scheduler", () => {
+  it("continues after a poll throws, reports the error, and rejects only the caller that requested that poll", async () => {
     const told: unknown[] = [];
     let turns = 0;
     let reached: () => void = () => undefined;
@@ -23,7 +23,7 @@ describe("the pace of a cluster", () => {
   });
 });
 
-it("a thousand servers are read as often as a tenth of a processor allows, by what a reading costs here", () => {
+it("polls a thousand servers as often as 10% of one CPU allows, based on the measured cost per reading", () => {
   let usedMs = 0;
   const cost = createPollCostMeter(() => usedMs);
   const pauseSeconds = (members: number): number =>
@@ -34,14 +34,14 @@ it("a thousand servers are read as often as a tenth of a processor allows, by wh
     cost.read(100);
   }
   expect([pauseSeconds(50), pauseSeconds(1_000)]).toEqual([5, 71]);
-  // A desktop that stood still has not read.
+  // CPU time from a period in which the computer was stalled does not count as polling cost.
   usedMs += 1e9;
   for (let turn = 0; turn < 200; turn += 1) cost.read(100);
   expect(pauseSeconds(1_000)).toBeLessThanOrEqual(180);
 });
 
 it.each([0, 6, 60, 1_000, 1_900, 2_000])(
-  "with %i of 2,000 servers followed closely, all readings together take less than a tenth",
+  "with %i of 2,000 servers polled closely, all polling uses less than 10% of one CPU",
   (close) => {
     const pauses = computePollPausesMs(5_000, { close, calm: 2_000 - close }, 5);
     expect(5 * (close / pauses.close + (2_000 - close) / pauses.calm)).toBeCloseTo(0.085);
@@ -49,7 +49,7 @@ it.each([0, 6, 60, 1_000, 1_900, 2_000])(
   },
 );
 
-it("a pause that is going on is shortened, and never made longer", async ({ onTestFinished }) => {
+it("a wait in progress can be shortened but never extended", async ({ onTestFinished }) => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   let pauseMs = 120_000;

@@ -9,7 +9,7 @@ import { assessmentAt, cpu, lag } from "../store/assessments";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 
-it("tells from what was kept of a cluster what is usual now, and reads that once an hour", async () => {
+it("computes the current baseline from a cluster's stored history, and reloads it once an hour", async () => {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-past-"));
   const clock = fakeClock();
   const began = clock.nowMs();
@@ -18,7 +18,8 @@ it("tells from what was kept of a cluster what is usual now, and reads that once
     nowMs: () => clock.nowMs(),
     maxBytes: 2 ** 26,
   });
-  // Marked as an engine would: the lag is worse the higher it is, and the processor, for once, can be used up.
+  // Marks the metrics as an engine would: a higher lag is worse, and for this test the CPU counts as an exhaustible
+  // resource.
   const { members, nodes } = assessmentAt(began, 0);
   const shown = {
     members: members.map((one) => ({ ...one, figures: one.figures.map((of) => ({ ...of, notableRise: 1 })) })),
@@ -32,7 +33,7 @@ it("tells from what was kept of a cluster what is usual now, and reads that once
       return history.hours(...asked);
     },
   });
-  // Four days, each with a lag of its own, and half as much again in one minute of each hour.
+  // Records four days with a different lag each day. The lag is 50% higher for one minute of each hour.
   for (let day = 0; day < 4; day += 1) {
     for (let minute = 0; minute < 24 * 60; minute += 1) {
       history.note(assessmentAt(clock.nowMs(), (10 + day) * (minute % 60 === 7 ? 1.5 : 1)));
@@ -41,7 +42,7 @@ it("tells from what was kept of a cluster what is usual now, and reads that once
     await history.hours("one", [lag]);
   }
   const { usual, days } = await pastFigures("one", () => shown);
-  // The highest of four days does not count.
+  // The highest of the four days is excluded.
   expect(usual.get(lag)).toEqual({ low: 10, high: 18 });
   expect(days.get(cpu)?.filter(({ coverage }) => coverage === 1)).toHaveLength(4);
   clock.pass(hourMs - 1);

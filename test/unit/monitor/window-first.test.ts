@@ -3,7 +3,7 @@ import { createStartupDelay } from "../../../main/core/window-first";
 
 afterEach(() => vi.useRealTimers());
 
-it("lets a large fleet wait for the window, but not for one that never comes, and a small one not at all", async () => {
+it("delays polling of a large fleet until the window opens or a timeout expires, and polls a small fleet immediately", async () => {
   vi.useFakeTimers();
   const begun: string[] = [];
   const shown = createStartupDelay(1_000);

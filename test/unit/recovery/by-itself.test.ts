@@ -27,7 +27,7 @@ const finding = { firstSeenAt: 0 } as Parameters<typeof findAutoRecoveryBlocker>
 const heldOn = (assessment: Assessment, more: Partial<Around> = {}): string | undefined =>
   findAutoRecoveryBlocker({ kind: "start", finding }, { assessment, fleet: [], runs: [], ready: null, nowMs: 0, ...more })?.code;
 
-describe("what may start by itself", () => {
+describe("the automatic recovery policy", () => {
   it.each([
     ["patroni", "leader-killed", "patroni/restart-patroni", "t1"],
     ["etcd", "leader-killed", "etcd/restart-member", "e3"],
@@ -40,14 +40,14 @@ describe("what may start by itself", () => {
     ["redis-sentinel", "replica-stopped", "redis-sentinel/start-member", "s1:6379"],
     ["postgresql", "primary-killed", "postgresql/start-primary", "pg-1"],
     ["postgresql", "standby-stopped", "postgresql/start-standby", "pg-3"],
-  ])("is the start of a member of %s that was killed: %s", (engine, name, action, target) => {
+  ])("starts a killed member of %s: %s", (engine, name, action, target) => {
     const assessment = recorded(engine, name);
     expect(chooseAutoRecovery(assessment, all)).toMatchObject({ action, target });
     expect(chooseAutoRecovery(assessment, {})).toBeNull();
     expect(heldOn(assessment)).toBeUndefined();
   });
 
-  it("fences a leader only once another has its key", () => {
+  it("fences a leader only after another member holds the leader key", () => {
     expect(chooseAutoRecovery(recorded("patroni", "split-view"), all)).toMatchObject({
       action: "patroni/fence-old-leader",
       target: "t2",
@@ -62,13 +62,13 @@ describe("what may start by itself", () => {
       "is named by one of two",
       (raw, probe, member) => (probe === "cluster" && member === "t1" ? raw.replace('"leader"', '"replica"') : raw),
     ],
-  ])("fences nobody for a primary that %s", (_, alter) => {
+  ])("does not fence a server because of a primary that %s", (_, alter) => {
     const seen = recorded("patroni", "split-view", alter);
     expect(seen.findings.map(({ code }) => code)).toContain("patroni/TwoPrimaries");
     expect(chooseAutoRecovery(seen, all)).toBeNull();
   });
 
-  it("is nothing where all is well, in every engine", () => {
+  it("selects no recovery for a healthy cluster of any engine", () => {
     for (const { id } of engines) expect(chooseAutoRecovery(recorded(id, "healthy"), all)).toBeNull();
   });
 
@@ -80,11 +80,11 @@ describe("what may start by itself", () => {
     ["cassandra", "rows-refused"],
     ["redis-cluster", "majority-killed"],
     ["redis-sentinel", "no-quorum"],
-  ])("waits for a person where several members of %s stopped: %s", (engine, name) => {
+  ])("waits for the operator if several members of %s stopped: %s", (engine, name) => {
     expect(heldOn(recorded(engine, name))).toBe("recovery/held.several-down");
   });
 
-  it("waits while a host cannot be reached, and while another cluster went down just now", () => {
+  it("waits while a host is unreachable, or if another cluster has just gone down", () => {
     const assessment = recorded("zookeeper", "leader-killed");
     const reason = { code: "ssh/unreachable", facts: {} };
     const reachability = { state: "unreachable", reason, since: 0 } as const;
@@ -93,14 +93,14 @@ describe("what may start by itself", () => {
     const other = (takenAt: number): ClusterSummary =>
       buildClusterSummary({ ...fakeCluster, clusterId: "one" }, withFinding(takenAt, "critical"), null);
     expect(heldOn(assessment, { fleet: [other(0)], nowMs: 1_000 })).toBe("recovery/held.others-down");
-    // It is down still, hours later.
+    // The other cluster is still down hours later.
     const still = { ...other(3_600_000), worstFinding: other(0).worstFinding };
     expect(heldOn(assessment, { fleet: [still], nowMs: 3_600_000 })).toBe("recovery/held.others-down");
     expect(heldOn(assessment, { fleet: [other(3_600_000)], nowMs: 3_600_000 })).toBeUndefined();
   });
 });
 
-describe("a failover by itself", () => {
+describe("an automatic failover", () => {
   const killed = recorded("postgresql", "primary-killed");
   const [healthy, unseen] = [recorded("postgresql", "healthy"), recorded("postgresql", "primary-host-gone")];
   const behind = (bytes: number): Assessment =>
@@ -108,7 +108,7 @@ describe("a failover by itself", () => {
       raw.replace(/("write_bytes":")(\d+)/, (_, name: string, at: string) => `${name}${Number(at) + bytes}`),
     );
   const unfed = recorded("postgresql", "healthy", (raw) => raw.replace(/("receiver_status":)"streaming"/, "$1null"));
-  /** Of a primary that is found dead after these looks. */
+  /** Returns the reason for holding back the failover if the primary is found dead after these polls. */
   const heldAfter = (...looks: readonly Assessment[]): string | undefined => {
     const planRequest = chooseAutoRecovery(killed, { "fail-over": "on" });
     if (planRequest === null) throw new Error("no failover would help");
@@ -116,10 +116,10 @@ describe("a failover by itself", () => {
     return findAutoRecoveryBlocker(planRequest, { assessment: killed, fleet: [], runs: [], ready, nowMs: 0 })?.code;
   };
 
-  it("begins where a standby was close behind right before the fault", () => {
+  it("starts if a standby had little lag just before the failure", () => {
     expect(heldAfter(healthy)).toBeUndefined();
     expect(heldAfter(unfed, behind(2 ** 20))).toBeUndefined();
-    // The last look may have caught the fault halfway.
+    // The last poll may have run while the failure was in progress.
     expect(heldAfter(healthy, unfed)).toBeUndefined();
     expect(heldAfter(healthy, unseen, unseen, unseen)).toBeUndefined();
   });
@@ -130,12 +130,12 @@ describe("a failover by itself", () => {
     ["a slot told of a standby that is not known", [recorded("postgresql", "slot-inactive")]],
     ["nobody saw the primary at work", []],
     ["the desktop slept since it did", [{ ...healthy, takenAt: -3_600_000 }]],
-  ])("is left to a person where %s", (_, looks) => {
+  ])("is left to the operator if %s", (_, looks) => {
     expect(heldAfter(...looks)).toBe("recovery/held.loss-unknown");
   });
 });
 
-describe("a recovery that a person allowed", () => {
+describe("an automatic recovery that the operator enabled", () => {
   let here: World;
   let desk: AutoRecoveryScheduler;
   let records: AutoRecoveryRecord[];
@@ -171,7 +171,7 @@ describe("a recovery that a person allowed", () => {
       recoveries: recoveries.map((one) => ({ ...one, byItself: { kind: "start", answers } })),
     };
   };
-  /** Reads so often, with the time of a cycle between. */
+  /** Polls the given number of times, one cycle apart. */
   const look = async (times: number, level?: "unknown" | null): Promise<void> => {
     for (let at = 0; at < times; at += 1) {
       await desk.seen(stopped(level));
@@ -213,7 +213,7 @@ describe("a recovery that a person allowed", () => {
       call: (_cluster, said) => calls.push(...said.map(({ code }) => code)),
     });
 
-  it("is told of first, then begins through the runner, and is marked as nobody's own", async () => {
+  it("is announced first, then started through the runner and marked as automatic", async () => {
     await look(1);
     expect(here.service.sends).toEqual([]);
     expect(desk.read({ ...fakeCluster, automatic: all }).upcoming).toMatchObject({ target: "n1", heldBy: null });
@@ -222,25 +222,25 @@ describe("a recovery that a person allowed", () => {
     expect(here.last()).toMatchObject({ isAutomatic: true, state: "done", operator: "Evenkeel (operator)" });
     expect(told()).toEqual(["announced", "began"]);
     desk.told(here.last());
-    // Who acknowledges it is not called again.
+    // Acknowledging the run does not trigger another notification.
     desk.told(here.last());
     expect(calls).toEqual(["request/by-itself-soon", "request/by-itself-done"]);
   });
 
-  it("only says what it would do in a dry run, once", async () => {
+  it("only reports its intended action, once, in dry-run mode", async () => {
     mode = "dry-run";
     await look(20);
     expect([told(), here.service.sends, here.journal.lines]).toEqual([["announced", "would"], [], []]);
   });
 
-  it("does not begin once a person said no, nor where it is over before", async () => {
+  it("does not start if the operator cancels it or the problem clears first", async () => {
     await look(2);
     desk.stop("fake");
     await look(10);
     expect(told()).toEqual(["announced", "stopped"]);
     await look(3, null);
     await look(2);
-    // One reading that does not show it is none of its end.
+    // A single reading without the finding does not mean that the problem has cleared.
     await look(1, null);
     await look(1);
     await look(2, null);
@@ -249,7 +249,7 @@ describe("a recovery that a person allowed", () => {
   });
 
   it.each(["asked", "kept-down", "starting", "untold"] as const)(
-    "leaves alone what somebody left down: %s",
+    "does not start a member that was stopped deliberately: %s",
     async (how) => {
       ended = how;
       await look(30);
@@ -257,17 +257,17 @@ describe("a recovery that a person allowed", () => {
     },
   );
 
-  it("begins no more once a person said no, or it is not allowed any more, however far it is", async () => {
+  it("does not start if it is cancelled or disabled, even at the last moment", async () => {
     await look(5);
     here.service.onLook = () => desk.stop("fake");
     await look(5);
     expect([told(), here.service.sends]).toEqual([["announced", "stopped"], []]);
   });
 
-  it("remembers a no where the app was started anew, and while nothing tells that it is over", async () => {
+  it("stays cancelled across an app restart, until a reading shows that the problem has cleared", async () => {
     await look(2);
     desk.stop("fake");
-    // A host that is not reached shows nothing, and that is no end.
+    // An unreachable host shows no finding, which does not mean that the problem has cleared.
     const seen = stopped(null);
     const hidden = { ...seen, members: seen.members.map((one) => ({ ...one, role: missing })) };
     for (let at = 0; at < 5; at += 1) await desk.seen(hidden);
@@ -276,7 +276,7 @@ describe("a recovery that a person allowed", () => {
     expect([told(), here.service.sends]).toEqual([["announced", "stopped"], []]);
   });
 
-  it("is announced anew after the desktop slept, and after something held it back", async () => {
+  it("is announced again after the computer slept or after the recovery was held back", async () => {
     await look(5);
     desk.distrust();
     await look(5);
@@ -291,7 +291,7 @@ describe("a recovery that a person allowed", () => {
     expect(here.service.sends).toEqual(["turn on a"]);
   });
 
-  it("sees that it happened again after one good reading, and then waits for a person to have looked", async () => {
+  it("detects a recurrence after one healthy reading, and then waits for the operator's acknowledgement", async () => {
     await look(9);
     await look(1, null);
     crashedAt += 1;
@@ -300,13 +300,13 @@ describe("a recovery that a person allowed", () => {
     expect(told()).toEqual(["announced", "began", "over", "announced", "recovery/cooldown"]);
   });
 
-  it("takes its notice back where it does not begin after all, and says why", async () => {
+  it("withdraws its announcement with a reason if it does not start", async () => {
     ended = "asked";
     await look(30);
     expect(calls).toEqual(["request/by-itself-soon", "request/by-itself-waits", "recovery/ended.asked"]);
   });
 
-  it("gives no notice of what is held back from the first", async () => {
+  it("is not announced if it is held back from the start", async () => {
     await look(9);
     await look(3, null);
     here.service.switches["a"] = false;
@@ -315,7 +315,7 @@ describe("a recovery that a person allowed", () => {
     expect([calls, desk.upcoming()["fake"]?.heldBy?.code]).toEqual([[], "recovery/cooldown"]);
   });
 
-  it("gives notice anew after a colleague's run kept it out", async () => {
+  it("is announced again after another operator's run blocked it", async () => {
     here.options.heldFor = "a colleague's";
     await look(9);
     expect(told()).toEqual(["announced", "recovery/lease-held"]);
@@ -327,7 +327,7 @@ describe("a recovery that a person allowed", () => {
     expect(here.service.sends).toEqual(["turn on a"]);
   });
 
-  it("is no longer to come once it is not allowed, and gets its whole notice when it is again", async () => {
+  it("is no longer pending once disabled, and gets a full notice period when enabled again", async () => {
     await look(2);
     mode = null;
     await look(10);
@@ -337,7 +337,7 @@ describe("a recovery that a person allowed", () => {
     expect(here.service.sends).toEqual([]);
   });
 
-  it("does not begin on a notice that was given before a long doubt", async () => {
+  it("does not start on an announcement made before a long period of unknown state", async () => {
     await look(2);
     await look(20, "unknown");
     expect(desk.upcoming()["fake"]?.heldBy?.code).toBe("recovery/held.in-doubt");
@@ -347,7 +347,7 @@ describe("a recovery that a person allowed", () => {
     expect(here.service.sends).toEqual(["turn on a"]);
   });
 
-  it("does not pass over for ever what once ended badly", async () => {
+  it("can run again after an earlier failed run was acknowledged", async () => {
     await look(9);
     await look(3, null);
     desk.told({ ...here.last(), state: "failed" });
@@ -358,19 +358,19 @@ describe("a recovery that a person allowed", () => {
     expect(here.service.sends).toHaveLength(2);
   });
 
-  it("does nothing while all of it is switched off", async () => {
+  it("does nothing while automatic recovery is turned off globally", async () => {
     isOff = true;
     await look(10);
     expect([told(), here.service.sends]).toEqual([[], []]);
   });
 
-  it("does nothing that cannot be put on record, and says so once", async () => {
+  it("does not start if it cannot be logged, and reports this once", async () => {
     isFull = true;
     await look(10);
     expect([calls, here.service.sends]).toEqual([["store/unwritable"], []]);
   });
 
-  it("rests for an hour after it acted, and is a person's after the second time in a day", async () => {
+  it("has a one-hour cooldown, and is left to the operator after the second run in a day", async () => {
     await look(9);
     await look(3, null);
     here.service.switches["a"] = false;

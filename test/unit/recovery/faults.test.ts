@@ -10,7 +10,7 @@ const two: readonly FakeStep[] = [
   { name: "b", undo: "by", needs: { a: true } },
 ];
 
-/** What a run comes to when this befalls a send. */
+/** The expected run and step states for each fault that can hit a send. */
 const endings: Readonly<Record<Fault, readonly [RunRecord["state"], RunRecord["steps"][number]["state"]]>> = {
   none: ["done", "kept"],
   "not-sent": ["failed", "skipped"],
@@ -25,7 +25,7 @@ const endings: Readonly<Record<Fault, readonly [RunRecord["state"], RunRecord["s
 describe(`each of ${faults.length} faults at each of 4 sends`, () => {
   for (const fault of faults)
     for (const [at, name] of ["a", "b"].entries()) {
-      it(`${fault} at the send of step ${at + 1}`, async () => {
+      it(`${fault} while sending step ${at + 1}`, async () => {
         const here = world(two);
         here.service.faults.set(`turn on ${name}`, fault);
         const run = await here.run();
@@ -35,7 +35,7 @@ describe(`each of ${faults.length} faults at each of 4 sends`, () => {
         expect(new Set(here.service.sends).size).toBe(here.service.sends.length);
       });
 
-      it(`${fault} at the undo of step ${at + 1}`, async () => {
+      it(`${fault} while undoing step ${at + 1}`, async () => {
         const here = world(two);
         const { runId } = await here.run();
         here.service.faults.set(`turn off ${name}`, fault);
@@ -48,15 +48,15 @@ describe(`each of ${faults.length} faults at each of 4 sends`, () => {
       });
     }
 
-  it("an answer of 0 with no effect is never success", async () => {
+  it("exit code 0 without an effect never counts as success", async () => {
     const here = world(two);
     here.service.faults.set("turn on b", "zero-without-effect");
     expect((await here.run()).verdict).toEqual({ code: "fake/other", facts: { name: "b", value: false } });
   });
 });
 
-describe("evidence that comes late", () => {
-  it("settles the step, from the journal alone, after the app was started anew", async () => {
+describe("late evidence", () => {
+  it("resolves the step using only the journal, after an app restart", async () => {
     const here = world([...two, { name: "c", undo: "by" }]);
     here.service.faults.set("turn on b", "lost-without-effect");
     const { runId } = await here.run();
@@ -71,7 +71,7 @@ describe("evidence that comes late", () => {
     expect([here.last().state, here.service.switches]).toEqual(["undone", { a: false, b: false, c: false }]);
   });
 
-  it("settles it when a host is back, sends nothing for that, and names no person who asked", async () => {
+  it("resolves the step when a host returns, without sending anything or recording an operator request", async () => {
     const here = world(two);
     here.service.faults.set("turn on b", "lost-without-effect");
     const { clusterId, acts } = await here.run();
@@ -83,7 +83,7 @@ describe("evidence that comes late", () => {
     expect([here.last().state, here.last().acts, here.service.sends]).toEqual(["done", acts, sent]);
   });
 
-  it("settles the whole when the goal is there", async () => {
+  it("resolves the whole run if its goal is reached", async () => {
     const here = world(two);
     here.service.faults.set("turn on b", "lost-without-effect");
     const { runId } = await here.run();
@@ -92,7 +92,7 @@ describe("evidence that comes late", () => {
     expect((await here.runner.resolve(runId)).state).toBe("done");
   });
 
-  it("is no goal of a restart that never ran: that is what was so before", async () => {
+  it("does not count the unchanged initial state as the goal of a restart that never ran", async () => {
     const restart: readonly FakeStep[] = [
       { name: "stopped", undo: "by", takesBack: true },
       { name: "started", undo: "none" },
@@ -113,7 +113,7 @@ describe("evidence that comes late", () => {
     expect([run.state, run.verdict?.code]).toEqual(["stopped", "recovery/settled-never-ran"]);
   });
 
-  it("is not taken from readings that cannot be had", async () => {
+  it("is not inferred from failed readings", async () => {
     const here = world(two);
     here.service.faults.set("turn on b", "lost-without-effect");
     const { runId } = await here.run();
@@ -125,8 +125,8 @@ describe("evidence that comes late", () => {
   });
 });
 
-describe("what the node remembers of a step in doubt", () => {
-  /** A run whose second step was lost with no effect, after the app was started anew. */
+describe("the node's record of an in-doubt step", () => {
+  /** Creates a run whose second step was lost without effect, then restarts the app. */
   async function inDoubt(): Promise<{ here: World; runId: string }> {
     const here = world([...two, { name: "c", undo: "by" }]);
     here.service.faults.set("turn on b", "lost-without-effect");
@@ -135,7 +135,7 @@ describe("what the node remembers of a step in doubt", () => {
     return { here, runId };
   }
 
-  it("proves that it never ran: the run is stopped, and the step was not sent", async () => {
+  it("can prove that the step never ran, so the run is stopped and the step is marked as not sent", async () => {
     const { here, runId } = await inDoubt();
     here.service.memories.set(`${runId}.1`, { kind: "not-sent", reason: createMessage("fake/not-sent") });
     const run = await here.runner.resolve(runId);
@@ -144,7 +144,7 @@ describe("what the node remembers of a step in doubt", () => {
     expect(here.service.sends).toEqual(["turn on a", "turn on b"]);
   });
 
-  it("tells how it went wrong: the run has failed, with the node's own words, secrets taken out", async () => {
+  it("can show a failure, so the run fails with the node's output and secrets redacted", async () => {
     const { here, runId } = await inDoubt();
     const problem = createMessage("fake/exit-1");
     here.service.memories.set(`${runId}.1`, { kind: "answered", output: "password=hunter2 no", problem });
@@ -156,19 +156,19 @@ describe("what the node remembers of a step in doubt", () => {
     expect([here.last().state, here.service.switches]).toEqual(["undone", { a: false, b: false, c: false }]);
   });
 
-  it("an end without a problem settles nothing while no reading shows its effect", async () => {
+  it("of a successful exit resolves nothing until a reading shows the effect", async () => {
     const { here, runId } = await inDoubt();
     here.service.memories.set(`${runId}.1`, { kind: "answered", output: "done", problem: null });
     const run = await here.runner.resolve(runId);
     expect([run.state, run.steps[1]?.state, run.steps[1]?.output]).toEqual(["in-doubt", "unknown", "done"]);
   });
 
-  it("that never ran it keeps the run from taking for its own what others did", async () => {
+  it("that the step never ran keeps the run from claiming an external change as its own", async () => {
     const { here, runId } = await inDoubt();
     here.service.memories.set(`${runId}.1`, { kind: "not-sent", reason: createMessage("fake/not-sent") });
     here.service.switches.b = true;
     const run = await here.runner.resolve(runId);
-    // Somebody else turned it on: it is not this run's to take back.
+    // The switch was turned on externally, so this run must not roll it back.
     expect([run.state, run.steps[1]?.state, run.verdict?.code]).toEqual([
       "stopped",
       "skipped",
@@ -176,7 +176,7 @@ describe("what the node remembers of a step in doubt", () => {
     ]);
   });
 
-  it("is not asked through another login, whose memory is another one", async () => {
+  it("is not read through a different login, which has separate records", async () => {
     const { here, runId } = await inDoubt();
     here.service.memories.set(`${runId}.1`, { kind: "not-sent", reason: createMessage("fake/not-sent") });
     here.options.reachedAs = "admin@n1:22";
@@ -184,8 +184,8 @@ describe("what the node remembers of a step in doubt", () => {
   });
 });
 
-describe("a way to a node that has changed since it was approved", () => {
-  it("is not taken: what follows is not sent, and both ways are named", async () => {
+describe("a route to a node that changed after approval", () => {
+  it("is not used: later steps are not sent, and both routes are reported", async () => {
     const here = world(two);
     Object.defineProperty(here.options, "reachedAs", {
       get: () => (here.told.at(-1)?.steps[0]?.state === "kept" ? "root@other:22" : "root@n1:22"),
@@ -198,7 +198,7 @@ describe("a way to a node that has changed since it was approved", () => {
     expect(here.service.sends).toHaveLength(1);
   });
 
-  it("leaves a step that was sent unknown, whatever is read of the other host", async () => {
+  it("leaves a sent step unknown, regardless of readings from the other host", async () => {
     const here = world(two);
     Object.defineProperty(here.options, "reachedAs", {
       get: () => (here.service.sends.length === 0 ? "root@n1:22" : "root@other:22"),
@@ -210,7 +210,7 @@ describe("a way to a node that has changed since it was approved", () => {
     );
   });
 
-  it("verifies nothing: what another host shows is not the goal of this run", async () => {
+  it("does not let readings from the other host verify the run's goal", async () => {
     const here = world(two);
     Object.defineProperty(here.options, "reachedAs", {
       get: () => (here.told.at(-1)?.state === "verifying" ? "root@other:22" : "root@n1:22"),
@@ -220,7 +220,7 @@ describe("a way to a node that has changed since it was approved", () => {
     expect(run.verdict?.code).toBe("recovery/judged-elsewhere");
   });
 
-  it("takes nothing for undone already that another host shows", async () => {
+  it("does not let readings from the other host mark a step as already undone", async () => {
     const here = world(two);
     const { runId } = await here.run();
     const plan = await here.planUndo(runId);
@@ -236,7 +236,7 @@ describe("a way to a node that has changed since it was approved", () => {
   });
 });
 
-/** How many lines a run from approval to the end writes, and one with its undo. */
+/** Counts the journal lines that a run writes from approval to completion, optionally including its undo. */
 async function writesOf(withUndo: boolean): Promise<number> {
   const here = world(two);
   await walk(here, withUndo);
@@ -252,9 +252,9 @@ async function walk(here: World, withUndo: boolean): Promise<void> {
 
 const writes = await writesOf(true);
 
-describe(`the disk full from each of ${writes} journal writes on`, () => {
+describe(`a disk that fills up at each of ${writes} journal writes`, () => {
   for (let at = 1; at <= writes; at += 1)
-    it(`from write ${at}: nothing is sent that has no line, and the next start says what is so`, async () => {
+    it(`from write ${at}: no command is sent without a journal line, and the next start reports the true state`, async () => {
       const here = world(two);
       here.journal.fullFrom = at;
       await attempted(() => walk(here, true));
@@ -265,10 +265,10 @@ describe(`the disk full from each of ${writes} journal writes on`, () => {
     });
 });
 
-describe(`the process killed at each of ${writes} journal writes, before and after the line is there`, () => {
+describe(`the process is killed just before and just after each of ${writes} journal writes`, () => {
   for (const when of ["before", "after"] as const)
     for (let at = 1; at <= writes; at += 1)
-      it(`${when} write ${at}: the next start shows the truth and settles it`, async () => {
+      it(`${when} write ${at}: the next start reports the true state and resolves the run`, async () => {
         const here = world(two);
         here.journal.killAt = { write: at, when };
         await attempted(() => walk(here, true));
@@ -293,7 +293,7 @@ async function attempted(act: () => Promise<void>): Promise<void> {
   }
 }
 
-/** Every command that left has its line, and left once. */
+/** Expects that every sent command has a journal line and was sent only once. */
 function expectTold({ service, journal }: World): void {
   expect(new Set(service.sends).size).toBe(service.sends.length);
   for (const line of service.sends)
@@ -302,7 +302,7 @@ function expectTold({ service, journal }: World): void {
     ).toBe(true);
 }
 
-/** After a start nothing is open but what is in doubt, and what is in doubt has a step that may have happened. */
+/** Expects that only in-doubt runs are open after a restart, and that each has a step that may have taken effect. */
 function expectTruth({ runner, service }: World): void {
   for (const run of runner.runs(fakeCluster.clusterId)) {
     expect(["refused", "stopped", "done", "undone", "failed", "in-doubt"]).toContain(run.state);
@@ -322,7 +322,7 @@ describe("plans of any shape", () => {
   );
 
   it(
-    "300 random plans with random faults: each step sent once at most, in order, and an undo leads back or says why not",
+    "300 random plans with random faults: steps are sent at most once and in order, and undo succeeds or explains why not",
     { timeout: 300_000 },
     async () => {
       await fc.assert(
@@ -354,8 +354,8 @@ describe("plans of any shape", () => {
   );
 });
 
-describe("a run left open, with no room on the disk to say what became of it", () => {
-  it("is told as interrupted all the same, bars what would be written, and goes on once there is room", async () => {
+describe("an open run when the disk is too full to record its outcome", () => {
+  it("is still reported as interrupted, blocks further writes, and continues once space is freed", async () => {
     const here = world(two);
     here.journal.killAt = { write: 4, when: "after" };
     await here.run().catch((error: unknown) => error);

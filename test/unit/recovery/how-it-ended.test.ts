@@ -3,7 +3,7 @@ import { performDurably } from "../../../main/recovery/execute/perform-durably";
 import type { DurableState, NodeAccess } from "../../../main/ssh/access";
 import { fakeClock } from "../../support/fake-clock";
 
-it("a tool written in Java is quoted with what it says, not with where in its code that was", async () => {
+it("a Java tool's error is quoted with its message but without the stack trace", async () => {
   // nodetool of Cassandra 5.0.9
   const output = `error: Node /198.18.1.133:7000 is alive and owns this ID. Use decommission command to remove it from the ring
 -- StackTrace --

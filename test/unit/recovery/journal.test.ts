@@ -62,7 +62,7 @@ describe("the journal", () => {
   });
   afterEach(() => rmSync(directory, { recursive: true }));
 
-  it("gives the last word on each run", () => {
+  it("returns the latest record of each run", () => {
     const journal = openJournal(path, systemClock);
     expect(journal.runs().map(({ runId, state }) => [runId, state])).toEqual([
       ["one", "done"],
@@ -71,13 +71,13 @@ describe("the journal", () => {
     journal.close();
   });
 
-  it("cuts off a line that a crash left half written, wherever it was cut", () => {
+  it("truncates a line that a crash left incomplete, at any byte position", () => {
     const whole = readFileSync(path);
     const lastLine = whole.lastIndexOf(0x0a, whole.length - 2) + 1;
     for (let length = lastLine; length < whole.length; length += 37) {
       writeFileSync(path, whole.subarray(0, length));
       const journal = openJournal(path, systemClock);
-      // A line that lacks nothing but its end says what it says.
+      // A line that lacks only its newline is still valid.
       const last = length === whole.length - 1 ? "done" : "approved";
       expect(journal.runs().find(({ runId }) => runId === "one")?.state).toBe(last);
       journal.write(run("one", "failed"));
@@ -86,7 +86,7 @@ describe("the journal", () => {
     }
   });
 
-  it("notices every flipped byte", () => {
+  it("detects every corrupted byte", () => {
     const whole = readFileSync(path);
     for (let at = 0; at < whole.length - 1; at += 1) {
       const damaged = Buffer.from(whole);
@@ -96,7 +96,7 @@ describe("the journal", () => {
     }
   });
 
-  it("is not cut to nothing where it has no line's end, or another kind of it", () => {
+  it("is not truncated to empty if it has no newline or uses different line endings", () => {
     const whole = readFileSync(path);
     const converted = Buffer.from(whole.toString("latin1").replaceAll("\n", "\r"), "latin1");
     const joined = Buffer.from(whole.toString("latin1").replaceAll("\n", ""), "latin1");
@@ -105,7 +105,7 @@ describe("the journal", () => {
       expect(() => openJournal(path, systemClock)).toThrow(RecoveryError);
       expect(readFileSync(path).equals(bytes)).toBe(true);
     }
-    // What a power cut leaves of a line that was never acknowledged, and an editor of one that was.
+    // A power cut can leave zeros in place of an unacknowledged line, and an editor can alter an acknowledged one.
     for (const [bytes, count] of [
       [Buffer.concat([whole, Buffer.alloc(5_000)]), 2],
       [whole.subarray(0, -1), 2],
@@ -120,7 +120,7 @@ describe("the journal", () => {
     }
   });
 
-  it("goes on in a new file when one is large, in one chain, and keeps what is owed an answer", () => {
+  it("rotates a large file, continues the hash chain and keeps unresolved runs", () => {
     const journal = openJournal(path, systemClock, 20_000);
     const reader = readJournal(path);
     const heads: string[] = [];
@@ -136,7 +136,7 @@ describe("the journal", () => {
     );
     for (const head of heads) expect(verifyJournal(path, head)).toMatchObject({ kind: "whole", holdsKept: true });
     const runs = journal.runs();
-    // "two" was approved and never ended.
+    // The run "two" was approved and never finished.
     expect([runs.length < 150, runs.some(({ runId }) => runId === "two"), runs.at(-1)?.runId]).toEqual([
       true,
       true,
@@ -147,7 +147,7 @@ describe("the journal", () => {
     expect(new Set(anew.runs().map(({ runId }) => runId))).toEqual(new Set(runs.map(({ runId }) => runId)));
     anew.close();
 
-    // Ended between the two renames: the written file is not there, and the chain goes on all the same.
+    // Simulates a crash between the two renames: the current file is missing, and the chain must still continue.
     renameSync(path, join(directory, `journal-000${parts.length + 1}.log`));
     const after = openJournal(path, systemClock, 20_000);
     after.write(run("after", "done"));
@@ -164,7 +164,7 @@ describe("the journal", () => {
     expect([readdirSync(directory).filter((name) => name.endsWith(".next")), existsSync(path)]).toEqual([[], true]);
   });
 
-  it("refuses to go on after damage in the middle", () => {
+  it("refuses to continue after corruption in the middle", () => {
     const lines = readFileSync(path, "utf8").split("\n");
     writeFileSync(path, [lines[0], lines[2], ""].join("\n"));
     expect(() => openJournal(path, systemClock)).toThrow(RecoveryError);
@@ -173,7 +173,7 @@ describe("the journal", () => {
   });
 });
 
-it("of a run of an older version says that it is not known whether a connection was open", () => {
+it("reports the connection state as unknown for a run from an older version", () => {
   const step = {
     title: { code: "t", facts: {} },
     node: "n1",
@@ -190,8 +190,8 @@ it("of a run of an older version says that it is not known whether a connection 
   expect(planStepSchema.parse({ ...step, isConnected: false }).isConnected).toBe(false);
 });
 
-describe("the states of a run", () => {
-  it("never lead back to sending, and out of doubt only by evidence", () => {
+describe("run state transitions", () => {
+  it("never return to sending, and leave the in-doubt state only on evidence", () => {
     const states = runStateSchema.options;
     for (const state of states.filter((one) => one !== "approved"))
       expect([state, canTransition(state, "running")]).toEqual([state, false]);

@@ -14,12 +14,12 @@ const rounds = chooseLength({
 });
 const hosts = ["h1", "h2", "h3"];
 const cluster = clusterOf(hosts);
-/** Since when a host must be out of reach to count as lost. */
+/** How long a host must be unreachable to count as lost. */
 const hostLostMs = 15_000;
 const linkLost = createMessage("fake/link-lost");
 
 type Server = "primary" | "standby" | "stopped";
-/** A host that this desktop has not reached for a while is not in it, and one that did not answer in this look is null. */
+/** A host that has been unreachable for a while is absent. A host that did not respond in this poll is null. */
 type Seen = Readonly<Record<string, Server | null | undefined>>;
 
 const is = (host: string, state: Server) => createMessage("fake/is", { host, state });
@@ -42,7 +42,7 @@ function promote(target: string, more: Partial<Step>): Step {
   };
 }
 
-/** As PostgreSQL's: the old primary is stopped, and a standby promoted that has received everything. */
+/** Modelled on PostgreSQL's switchover: stops the old primary and promotes a standby that has received everything. */
 const switchover: Step = {
   title: createMessage("fake/turn-on"),
   node: "h1",
@@ -86,7 +86,7 @@ const engine: AnyEngine = defineEngine<SettingFields, Probes, Seen>({
   ...readsNothing,
   judge: createConditionEvaluator<Seen>({
     "fake/is": (now, { host, state }) => (now[String(host)] === state ? null : createMessage("fake/other")),
-    // As in PostgreSQL: a promotion has to see all servers, the way back only those that are there.
+    // As in PostgreSQL, a promotion must read all servers, but a rollback needs only those whose hosts are not lost.
     "fake/no-other": (now) =>
       hosts.every((host) => now[host] === "standby" || now[host] === "stopped") ? null : createMessage("fake/other"),
     "fake/no-other-in-reach": (now) =>
@@ -113,14 +113,16 @@ interface Round {
 }
 
 /**
- * What may befall everybody, or the target, its host and the desktop's process alone. `taken-over`: beside what befalls everybody, somebody who
- * knows of no lease promotes a standby as soon as the primary is stopped, and every third answer of a host is missing.
+ * Selects whether faults can hit everything or only the target, its host and the Evenkeel process. In `taken-over`,
+ * faults can hit everything, an external tool ignores the lease and promotes a standby as soon as the primary stops,
+ * and every third host response is missing.
  */
 type Luck = keyof typeof rounds;
 
 /**
- * One desktop moves the primary's role to h2; another sees that there is no primary, and promotes h3. At some moment a host may be lost to one
- * of them for good, and the first desktop's process may end and be started anew; each command may be late, lost, or not leave at all.
+ * Runs one race. One Evenkeel instance switches the primary to h2, while another sees no primary and promotes h3.
+ * Either instance may permanently lose a host, and the first may crash and restart. Each command may be delayed, lost
+ * or never sent.
  */
 async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
   const random = randomFrom(seed);
@@ -146,7 +148,9 @@ async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
   const isLost = (desktop: string, node: string): boolean =>
     lost.some((one) => one.desktop === desktop && one.node === node && one.at + hostLostMs <= timeline.now);
   const diesAt = random() < 0.3 ? random() * 30_000 : Infinity;
-  /** What only others ever reach nobody here can see, and no rule can help. */
+  /**
+   * No rule can protect against promoting a server that this instance can never reach, so such servers are excluded.
+   */
   const promoteAnother = (): void => {
     const seen = ["h2", "h3"].filter(
       (node) => !lost.some((one) => one.desktop === "a" && one.node === node && one.at < Infinity),
@@ -184,7 +188,7 @@ async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
       if (!reaches(id.slice(0, 1), node) || (mayFail && random() < 0.2)) return { kind: "not-sent", reason: linkLost };
       if (what === "promote" && id.startsWith("a")) isPromotionSent = true;
       const isDone = !mayFail || random() < 0.9;
-      // On the node it goes on without the desktop, and keeps its host.
+      // The command keeps running on the node without Evenkeel, and it holds the host's lease.
       host.isWorking = true;
       shared.memories.set(id, { kind: "unknown", reason: linkLost });
       const answer = { kind: "answered", output: "", problem: isDone ? null : createMessage("fake/exit-1") } as const;
@@ -230,7 +234,7 @@ async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
       over.add("a").add("a again");
     });
   await timeline.runUntil(() => over.size === (diesAt < Infinity ? 3 : 2));
-  // What is still on its way arrives.
+  // Lets commands that are still in flight arrive.
   const settledAt = timeline.now + 20_000;
   void timeline.wait(20_000);
   await timeline.runUntil(() => timeline.now >= settledAt);
@@ -238,7 +242,7 @@ async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
   return { mostPrimaries, primaries: primaries(), end, isPromotionSent, pauses };
 }
 
-/** How often a switchover ended how. */
+/** Counts the switchovers by outcome. */
 async function count(
   luck: Luck,
   judge: (seed: number, round: Round) => void,
@@ -255,26 +259,26 @@ async function count(
 }
 
 // Each long run needs about a minute of CPU time, and the machine may be busy.
-describe("a switchover that ends midway, beside another desktop that fails over", { timeout: 900_000 }, () => {
-  it(`makes no second primary in ${rounds.rough} rounds, whoever sleeps, dies or loses a host`, async () => {
+describe("an interrupted switchover that races with another Evenkeel instance's failover", { timeout: 900_000 }, () => {
+  it(`never creates a second primary in ${rounds.rough} rounds with sleeps, crashes and lost hosts`, async () => {
     const ends = await count("rough", (seed, { mostPrimaries }) => expect([seed, mostPrimaries]).toEqual([seed, 1]));
     expect(ends["undone, promotion not sent, 1 primary"]).toBeGreaterThan(rounds.rough / 50);
   });
 
-  it(`makes none in ${rounds["taken-over"]} rounds in which somebody else promotes a standby meanwhile, and answers are missing`, async () => {
+  it(`never creates a second primary in ${rounds["taken-over"]} rounds with an external promotion and missing responses`, async () => {
     const ends = await count("taken-over", (seed, { mostPrimaries }) =>
       expect([seed, mostPrimaries]).toEqual([seed, 1]),
     );
     expect(ends["failed, promotion not sent, 1 primary"]).toBeGreaterThan(rounds["taken-over"] / 50);
   });
 
-  it(`leaves a primary in each of ${rounds["target-only"]} rounds in which the target, its host or the desktop's process is lost before the promotion is sent`, async () => {
+  it(`leaves a primary in all ${rounds["target-only"]} rounds in which the target, its host or Evenkeel fails before the promotion is sent`, async () => {
     await count("target-only", (seed, { mostPrimaries, primaries, isPromotionSent }) =>
       expect([seed, mostPrimaries, isPromotionSent || primaries === 1]).toEqual([seed, 1, true]),
     );
   });
 
-  it("and without the lease the same rounds make two", async () => {
+  it("creates two primaries in the same rounds if the lease is disabled", async () => {
     let two = 0;
     for (let seed = 1; seed <= 200; seed += 1) if ((await race(seed, "rough", false)).mostPrimaries > 1) two += 1;
     expect(two).toBeGreaterThan(5);

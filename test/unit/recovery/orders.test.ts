@@ -8,7 +8,7 @@ import { type Fault, type FakeStep } from "../../support/fake-service";
 import { chooseLength } from "../../../tools/setup/property-runs";
 import { world, type Standing, type World } from "./world";
 
-/** One thing that may happen next. `answer` ends a send that is under way. */
+/** An event that may happen next. `answer` completes a pending send. */
 type Event =
   | { readonly kind: "approve" | "undo" | "stop" | "kill" | "resolve" | "acknowledge" | "land" }
   | { readonly kind: "answer"; readonly fault: Fault };
@@ -16,16 +16,16 @@ type Event =
 const others: readonly Event[] = (["approve", "undo", "stop", "kill", "resolve", "acknowledge", "land"] as const).map(
   (kind) => ({ kind }),
 );
-/** One of each kind of outcome; faults.test.ts has every fault at every phase. */
+/** One example of each kind of outcome. faults.test.ts covers every fault in every phase. */
 const answers: readonly Event[] = (
   ["none", "not-sent", "lost-with-effect", "lost-without-effect", "problem-without-effect"] as const
 ).map((fault) => ({ kind: "answer", fault }));
 
-/** A world whose sends wait for an `answer`, and that holds every rule after every event. */
+/** A test harness whose sends wait for an `answer` event. All invariants are checked after every event. */
 interface Table {
   readonly here: World;
   pending: { readonly line: string; readonly settle: (fault: Fault) => void } | null;
-  /** What was sent and lost, and may still take effect. */
+  /** A command that was sent and lost, and may still take effect. */
   lost: string | null;
   readonly breaches: string[];
 }
@@ -84,7 +84,7 @@ async function happen(table: Table, event: Event): Promise<void> {
       table.lost = null;
       break;
     case "kill":
-      // What was under way left this side; whether it takes effect shows later.
+      // The pending command was already sent. Whether it takes effect is decided later.
       if (table.pending !== null) {
         here.service.sends.push(table.pending.line);
         table.lost = table.pending.line;
@@ -100,7 +100,7 @@ async function happen(table: Table, event: Event): Promise<void> {
   await here.idle();
 }
 
-/** A refusal is an answer too. */
+/** Ignores refusals, which are valid outcomes. */
 async function attempt(act: () => Promise<unknown>): Promise<void> {
   try {
     await act();
@@ -109,7 +109,7 @@ async function attempt(act: () => Promise<unknown>): Promise<void> {
   }
 }
 
-/** Everything that must hold whatever happened, over the whole journal. */
+/** Checks the whole journal and lists the violated invariants. */
 function breaches({ here, breaches: seen }: Table): readonly string[] {
   const found = [...seen];
   const before = new Map<string, RunRecord>();
@@ -148,7 +148,10 @@ function breaches({ here, breaches: seen }: Table): readonly string[] {
   return found;
 }
 
-/** What a run has just said must be so; what it said before was so then, and may be changed since by a command that was lost. */
+/**
+ * Lists newly reported states that are false. Earlier states are not checked, because a lost command may have changed
+ * things since.
+ */
 function untruths({ here, pending }: Table, said: ReadonlyMap<string, string>): readonly string[] {
   const run = here.runner.runs("fake").at(-1);
   if (run === undefined || pending !== null) return [];
@@ -169,7 +172,7 @@ function untruths({ here, pending }: Table, said: ReadonlyMap<string, string>): 
   return found;
 }
 
-/** Every run's and every step's state, by what it is of. */
+/** Returns the state of every run and step, keyed by run or step. */
 function sayingsOf({ here }: Table): ReadonlyMap<string, string> {
   return new Map(
     here.journal
@@ -194,7 +197,7 @@ function keyOf({ here, pending, lost }: Table): string {
   return JSON.stringify([runs, here.service.switches, pending?.line ?? null, lost]);
 }
 
-/** Where a path goes on from: a table with nothing under way, and what happened since. */
+/** A path consists of a saved state with nothing pending, and the events since then. */
 interface Path {
   readonly from: { readonly memberState: Standing; readonly lost: string | null } | null;
   readonly since: readonly Event[];
@@ -224,7 +227,7 @@ function pathOn({ here, pending, lost }: Table, before: Path, event: Event): Pat
   return { from: { memberState, lost }, since: [], whole };
 }
 
-/** How often a person may approve: a plan, and an undo. */
+/** Limits on the search depth and on how often the operator may approve a plan or an undo. */
 interface Limits {
   readonly depth: number;
   readonly approvals: number;
@@ -247,7 +250,9 @@ function isPossible({ here, pending, lost }: Table, event: Event, { approvals, u
   }
 }
 
-/** Every order of events, to the depth; a path that leads where another has been goes no further. */
+/**
+ * Explores every order of events up to the depth limit. A path stops when it reaches a state that was already visited.
+ */
 async function walk(
   steps: readonly FakeStep[],
   limits: Limits,
@@ -285,12 +290,12 @@ const both: readonly FakeStep[] = [
   { name: "b", undo: "by", needs: { a: true } },
 ];
 
-describe("every order of approve, answer, stop, kill, settle, acknowledge and undo", () => {
+describe("every order of approve, respond, stop, kill, resolve, acknowledge and undo", () => {
   it.each([
     { depth: 12, approvals: 1, undos: 2 },
     { depth: chooseLength({ short: 7, long: 12 }), approvals: 2, undos: 2 },
   ])(
-    "$depth events deep, $approvals approvals, $undos undos: no step is sent twice, evidence alone leads out of doubt, nothing is said that is not so",
+    "depth $depth, $approvals approvals, $undos undos: no step is sent twice, only evidence resolves doubt, and all reported states are true",
     { timeout: 900_000 },
     async (limits) => {
       const { orders, states, found } = await walk(both, limits);
@@ -301,8 +306,8 @@ describe("every order of approve, answer, stop, kill, settle, acknowledge and un
   );
 });
 
-describe("an undo that cannot be had", () => {
-  it("is refused where a step that took effect cannot be taken back", async () => {
+describe("an undo", () => {
+  it("is refused if a step that took effect cannot be rolled back", async () => {
     const here = world([
       { name: "a", undo: "by" },
       { name: "b", undo: "none" },
@@ -312,7 +317,7 @@ describe("an undo that cannot be had", () => {
     await expect(here.planUndo(run.runId)).rejects.toThrow("fake/undo-none");
   });
 
-  it("is refused a day later: what was so before is no guide by then", async () => {
+  it("is refused after a day, because the earlier state is out of date", async () => {
     const here = world([{ name: "a", undo: "by" }]);
     const { runId, undoObstacle } = await here.run();
     expect(undoObstacle).toBeNull();

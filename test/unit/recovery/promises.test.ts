@@ -3,13 +3,18 @@ import { expect, it } from "vitest";
 
 interface Promised {
   readonly promise: string;
-  /** Below `test/`. */
+  /** The path relative to `test/`. */
   readonly file: string;
-  /** Words of its title, the row of a live scenario among them; none where the whole file shows it. */
+  /**
+   * Fragments of the test's title, including the row of a live scenario. Empty if the reference is to the whole file.
+   */
   readonly words: readonly string[];
 }
 
-/** Reads rows such as: | who leads stays | `live/etcd.test.ts`, `live/zookeeper.test.ts`: leader-silent; `ssh/lease.test.ts`: "is one for all accounts" | */
+/**
+ * Parses table rows in which a guarantee is followed by test files and title fragments, such as:
+ * `live/etcd.test.ts`, `live/zookeeper.test.ts`: leader-silent; `ssh/lease.test.ts`: "part of a title"
+ */
 function promisesOf(page: string): readonly Promised[] {
   const rows = page.split("\n").filter((line) => line.startsWith("| ") && !/^\| (?:promise|word|-+) /.test(line));
   return rows.flatMap((row): readonly Promised[] => {
@@ -25,7 +30,7 @@ function promisesOf(page: string): readonly Promised[] {
   });
 }
 
-it("every promise to the operator names a test that exists", () => {
+it("every guarantee in docs/recovery.md refers to an existing test", () => {
   const promises = promisesOf(readFileSync("docs/recovery.md", "utf8"));
   expect(promises.length).toBeGreaterThan(20);
   const unshown = promises.filter(

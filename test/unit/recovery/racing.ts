@@ -10,7 +10,7 @@ import type { LeaseHolder, LeaseManager, StepOutcome } from "../../../main/recov
 import { createRunner, type Runner } from "../../../main/recovery/runner";
 import { fakeLeases } from "../../support/fake-leases";
 
-/** mulberry32: the same rounds every time. */
+/** A seeded generator (mulberry32), so that the rounds are reproducible. */
 export function randomFrom(seed: number): () => number {
   let state = seed;
   return () => {
@@ -21,7 +21,10 @@ export function randomFrom(seed: number): () => number {
   };
 }
 
-/** Time that passes only when everybody waits. What a desktop waits for reaches it once it is awake. */
+/**
+ * Simulated time that advances only when all participants are waiting. A sleeping instance receives its results after
+ * it wakes.
+ */
 export class Timeline {
   now = 0;
   readonly #waiting: { readonly at: number; readonly wake: () => void }[] = [];
@@ -46,10 +49,10 @@ export class Timeline {
   }
 }
 
-/** A host as the constant script makes it: what `test/integration/ssh/lease.test.ts` shows of the real one. */
+/** Models a host's lease handling. `test/ssh/lease.test.ts` tests the same behaviour in the real script. */
 export interface RacingHost {
   lease: { id: string; since: number; until: number; holder: LeaseHolder } | null;
-  /** A command of the lease's run is at work, and keeps it. */
+  /** Whether a command of the lease's run is executing, which keeps the lease alive. */
   isWorking?: boolean;
 }
 
@@ -85,7 +88,7 @@ export function journalInMemory(): Journal {
   };
 }
 
-/** What two desktops have in common, and what befalls them. */
+/** The state that two racing Evenkeel instances share, and the faults that affect them. */
 export interface Race {
   readonly timeline: Timeline;
   readonly random: () => number;
@@ -93,27 +96,27 @@ export interface Race {
   readonly engine: AnyEngine;
   readonly isLeased: boolean;
   readonly hostOf: (node: string) => RacingHost;
-  /** What a look of a desktop shows; host after host, as time goes on. */
+  /** Polls the cluster for one instance, one host at a time while time advances. */
   readonly look: (desktop: string, hop: (ms?: number) => Promise<void>) => unknown;
   readonly reaches: (desktop: string, node: string) => boolean;
-  /** A command is at its node, which still has the run's lease. */
+  /** Executes a command that has reached a node on which the run still holds the lease. */
   readonly carryOut: (
     id: string,
     node: string,
     effect: StepEffect,
     hop: (ms?: number) => Promise<void>,
   ) => Promise<StepOutcome>;
-  /** What the nodes remember of the commands they got. */
+  /** The nodes' records of the commands that they received. */
   readonly memories: Map<string, StepOutcome>;
   readonly nextId: () => number;
   readonly paused: () => void;
-  /** How likely a desktop falls asleep where it waits for something. */
+  /** The probability that an instance is suspended at each await. */
   readonly sleepiness: number;
 }
 
 /**
- * One desktop of a race. Whatever it awaits may take a moment, be lost on its way, or find it asleep for up to three times the life of a lease;
- * it never notices that it slept.
+ * Creates one Evenkeel instance in a race. Anything it awaits may be delayed or lost, or may find it suspended for up
+ * to three lease lifetimes. The instance never detects a suspension.
  */
 export function desktopIn(
   race: Race,
@@ -125,7 +128,7 @@ export function desktopIn(
   const { timeline, random, hostOf, reaches } = race;
   let asleepUntil = 0;
   const clock: Clock = { nowMs: () => 1_790_000_000_000 + timeline.now, monotonicMs: () => timeline.now };
-  /** One await of the desktop: what comes back is dealt with when it is awake. */
+  /** Simulates one await. The instance handles the result only once it is awake. */
   const hop = async (ms = 0): Promise<void> => {
     if (random() < race.sleepiness) {
       race.paused();
@@ -133,7 +136,7 @@ export function desktopIn(
     }
     await timeline.wait(ms + random() * 50);
     while (timeline.now < asleepUntil) await timeline.wait(asleepUntil - timeline.now);
-    // Nothing comes back to a process that has ended.
+    // A process that has died never receives the result.
     if (timeline.now >= diesAt) await new Promise(() => undefined);
   };
   const unseen = { kind: "unseen", reason: createMessage("fake/link-lost") } as const;
@@ -180,13 +183,13 @@ export function desktopIn(
         do await hop(500);
         while (race.memories.get(id)?.kind === "unknown" && timeline.now < until);
         if (!reaches(name, node)) return { kind: "unknown", reason: createMessage("fake/link-lost") };
-        // One that it never heard of is withdrawn.
+        // A command that the node never received is withdrawn.
         const told = race.memories.get(id) ?? { kind: "not-sent", reason: createMessage("fake/not-sent") };
         race.memories.set(id, told);
         return told;
       },
       perform: async (id, { node }, effect, leaseId) => {
-        // On its way to the node for as long as it likes: only what the node itself knows can refuse it.
+        // A command may be in transit for any length of time, so only the node's own lease check can reject it.
         await hop();
         if (race.isLeased && !isHeld(hostOf(node), leaseId, timeline.now))
           return { kind: "not-sent", reason: createMessage("fake/not-sent") };
@@ -196,7 +199,7 @@ export function desktopIn(
     },
     newId: () => `${name}${race.nextId()}`,
     clock,
-    // It never notices that it slept: the lease alone has to hold.
+    // The instance never detects a suspension, so the lease alone must guarantee safety.
     trust: { doubt: () => null, count: () => 0, wasAwaySince: () => false },
     pause: hop,
     operator: name,
@@ -214,7 +217,7 @@ export function desktopIn(
   });
 }
 
-/** Three hosts without members: a fake engine looks at what the race has of them. */
+/** Builds a cluster of hosts without members. The fake engine reads their state from the race. */
 export function clusterOf(hosts: readonly string[]): Cluster {
   return {
     clusterId: "fake",

@@ -9,7 +9,7 @@ const two: readonly FakeStep[] = [
 ];
 const refusal = (code: string): object => ({ sentence: { code } });
 
-describe("a step that waits for something", () => {
+describe("a step that waits for a condition", () => {
   const steps: readonly FakeStep[] = [
     { name: "ended", undo: "none" },
     { name: "moved", undo: "none", needs: { calm: true }, awaits: { ready: true } },
@@ -19,7 +19,7 @@ describe("a step that waits for something", () => {
     [20, "done"],
     [90, "failed"],
   ])(
-    "is sent once that is so: after %i s; it gives up after a minute, and is not in doubt",
+    "is sent once the condition holds (after %i s), or gives up after a minute without being in doubt",
     async (readyAfterS, end) => {
       const here = world(steps, { ready: false, calm: true });
       const from = here.clock.monotonicMs();
@@ -29,7 +29,7 @@ describe("a step that waits for something", () => {
     },
   );
 
-  it("waits no more where something else it needs is not so", async () => {
+  it("stops waiting if another precondition fails", async () => {
     const here = world(steps, { ready: false, calm: true });
     here.service.onSend = () => (here.service.switches.calm = false);
     const from = here.clock.monotonicMs();
@@ -38,8 +38,8 @@ describe("a step that waits for something", () => {
   });
 });
 
-describe("a command that runs for long", () => {
-  it("is looked at meanwhile: what it still waits for is told, and decides nothing", async () => {
+describe("a long-running command", () => {
+  it("is polled while it runs, and its pending conditions are reported without deciding the outcome", async () => {
     const here = world([{ name: "copied", undo: "none", isLong: true }]);
     const { performer } = here.service;
     const { perform } = performer;
@@ -54,7 +54,7 @@ describe("a command that runs for long", () => {
     expect(here.service.sends).toEqual(["turn on copied"]);
   });
 
-  it("is given minutes to show its effect once it has ended, and not all the time that its work might have taken", async () => {
+  it("has only a few minutes to show its effect after it exits, not its full time limit", async () => {
     const here = world([{ name: "a", undo: "by", isLong: true }]);
     here.service.faults.set("turn on a", "zero-without-effect");
     const begunMs = here.clock.monotonicMs();
@@ -69,16 +69,16 @@ describe("a command that runs for long", () => {
       reason: { code: "fake/other" },
       output: expect.stringContaining("done") as string,
     });
-    // What shows late settles it all the same.
+    // An effect that appears late still resolves the step.
     here.service.switches["a"] = true;
     expect((await here.runner.resolve(here.last().runId)).state).toBe("done");
   });
 });
 
-describe("what a plan rests on", () => {
+describe("a plan's preconditions", () => {
   const rests = { primary: true, quorum: true, standby: true, automation: false };
   for (const [fact, value] of Object.entries(rests))
-    it(`${fact} changed between plan and run is refused and named, and nothing is sent`, async () => {
+    it(`a change to ${fact} between plan and run is reported, the run is refused, and nothing is sent`, async () => {
       const here = world(two, { ...rests }, rests);
       const plan = await here.plan();
       here.service.switches[fact] = !value;
@@ -89,7 +89,7 @@ describe("what a plan rests on", () => {
       expect(here.journal.lines).toEqual([]);
     });
 
-  it("changed between two steps ends the run where it stands", async () => {
+  it("a change between two steps ends the run at that point", async () => {
     const here = world(
       [
         { name: "a", undo: "by" },
@@ -108,7 +108,7 @@ describe("what a plan rests on", () => {
   });
 });
 
-describe("a wait, which changes nothing and leaves nothing to see", () => {
+describe("a wait step with no observable effect", () => {
   const steps: readonly FakeStep[] = [
     { name: "wait", undo: "needless", waits: true },
     { name: "b", undo: "by" },
@@ -117,7 +117,7 @@ describe("a wait, which changes nothing and leaves nothing to see", () => {
   it.each([
     ["problem-without-effect", "failed", "broken"],
     ["lost-without-effect", "in-doubt", "unknown"],
-  ] as const)("is not taken for done when its node says %s, and nothing follows", async (fault, state, step) => {
+  ] as const)("does not count as done if its node reports %s, and no later step is sent", async (fault, state, step) => {
     const here = world(steps);
     here.service.faults.set("turn on wait", fault);
     const run = await here.run();
@@ -128,7 +128,7 @@ describe("a wait, which changes nothing and leaves nothing to see", () => {
     ]);
   });
 
-  it("is done when its node says so", async () => {
+  it("is done when its node reports success", async () => {
     const here = world(steps);
     const run = await here.run();
     expect(run.steps.map((one) => one.state)).toEqual(["kept", "kept"]);
@@ -136,7 +136,7 @@ describe("a wait, which changes nothing and leaves nothing to see", () => {
 });
 
 describe("an approval", () => {
-  it("is refused where a host has no room to record what is done there, and nothing is sent", async () => {
+  it("is refused if a host has no space to record commands, and nothing is sent", async () => {
     const here = world(two);
     const plan = await here.plan();
     here.service.isFull = true;
@@ -144,7 +144,7 @@ describe("an approval", () => {
     expect([here.service.sends, here.journal.lines]).toEqual([[], []]);
   });
 
-  it("names the fingerprint that was shown", async () => {
+  it("must contain the fingerprint of the displayed plan", async () => {
     const here = world(two);
     const plan = await here.plan();
     await expect(here.approve({ ...plan, fingerprint: "0".repeat(64) })).rejects.toMatchObject(
@@ -153,7 +153,7 @@ describe("an approval", () => {
     expect(here.service.sends).toEqual([]);
   });
 
-  it.each(["", "Fake", "fake ", "fаke", "FAKE", "fake\n"])("is not given by %j", async (typed) => {
+  it.each(["", "Fake", "fake ", "fаke", "FAKE", "fake\n"])("is refused if the typed confirmation is %j", async (typed) => {
     const here = world(two);
     const { planId, fingerprint } = await here.plan();
     await expect(here.runner.approve(planId, fingerprint, typed, "")).rejects.toMatchObject(
@@ -162,14 +162,14 @@ describe("an approval", () => {
     expect(here.service.sends).toEqual([]);
   });
 
-  it("is good for one run", async () => {
+  it("is valid for only one run", async () => {
     const here = world(two);
     const plan = await here.plan();
     await here.approve(plan);
     await expect(here.approve(plan)).rejects.toMatchObject(refusal("recovery/plan-gone"));
   });
 
-  it("comes too late after fifteen minutes", async () => {
+  it("is refused once the plan is fifteen minutes old", async () => {
     const here = world(two);
     const plan = await here.plan();
     for (let at = 0; at < 1_900; at += 1) {
@@ -179,7 +179,7 @@ describe("an approval", () => {
     await expect(here.approve(plan)).rejects.toMatchObject(refusal("recovery/plan-expired"));
   });
 
-  it("is refused while Evenkeel is set to read only, and so are a plan and an undo", async () => {
+  it("is refused in read-only mode, as are a plan and an undo", async () => {
     expect(defaultPreferences.readOnly).toBe(false);
     const here = world(two);
     const plan = await here.plan();
@@ -194,13 +194,13 @@ describe("an approval", () => {
 });
 
 describe("readings", () => {
-  it("older than thirty seconds decide nothing", async () => {
+  it("older than thirty seconds are not used for decisions", async () => {
     const here = world(two);
     here.service.onLook = () => here.clock.pass(1_500 * 21);
     await expect(here.plan()).rejects.toMatchObject(refusal("recovery/readings-old"));
   });
 
-  it("that cannot be had before a step end the run with nothing sent", async () => {
+  it("that fail before a step end the run with nothing sent", async () => {
     const here = world(two);
     const plan = await here.plan();
     let looks = 0;
@@ -214,7 +214,7 @@ describe("readings", () => {
   });
 });
 
-describe("after the desktop was away", () => {
+describe("after a suspend or clock jump", () => {
   const away: readonly (readonly [string, (here: ReturnType<typeof world>) => void])[] = [
     ["a gap of 3 s", ({ clock }) => clock.pass(3_000)],
     ["8 hours of sleep that only the wall clock shows", ({ clock }) => clock.set(8 * 3_600_000)],
@@ -231,7 +231,7 @@ describe("after the desktop was away", () => {
     ],
   ];
   it.each(away)(
-    "%s: the plan is gone and nothing is approved or planned until a full round was read",
+    "%s: the plan is discarded, and planning and approval wait for a complete new poll",
     async (_name, leave) => {
       const here = world(two);
       const plan = await here.plan();
@@ -247,7 +247,7 @@ describe("after the desktop was away", () => {
     },
   );
 
-  it("a round that was begun before counts for nothing", async () => {
+  it("a poll that started earlier does not count", async () => {
     const here = world(two);
     const begunAt = here.clock.monotonicMs();
     here.clock.pass(5_000);
@@ -256,7 +256,7 @@ describe("after the desktop was away", () => {
     await expect(here.plan()).rejects.toThrow("recovery/tilt.stood-still");
   });
 
-  it("in mid-run nothing further is sent", async () => {
+  it("a run in progress sends no further step", async () => {
     const here = world(two);
     here.service.onSend = () => here.trust.suspended();
     const run = await here.run();
@@ -267,7 +267,7 @@ describe("after the desktop was away", () => {
     ]);
   });
 
-  it("beats on time, at any small drift, tilt nothing", () => {
+  it("timely heartbeats with small clock drift are not treated as a clock jump", () => {
     const here = world(two);
     for (let at = 0; at < 10_000; at += 1) {
       here.clock.pass(500 + (at % 7) * 100);
@@ -279,7 +279,7 @@ describe("after the desktop was away", () => {
 });
 
 describe("one recovery at a time", () => {
-  it("50 tries in a row are one action, until someone has looked", async () => {
+  it("50 consecutive attempts run only once until the operator acknowledges the run", async () => {
     const here = world(two);
     await here.run();
     for (let at = 0; at < 50; at += 1) {
@@ -292,7 +292,7 @@ describe("one recovery at a time", () => {
     expect((await here.run()).state).toBe("done");
   });
 
-  it("a plan whose host got another login since it was read is refused, and nothing is sent", async () => {
+  it("a plan is refused if a host's login changed after planning, and nothing is sent", async () => {
     const here = world(two);
     const plan = await here.plan();
     here.options.cluster = { ...fakeCluster, nodes: [{ node: "n1", login: { host: "n1", user: "ops" } }] };
@@ -300,7 +300,7 @@ describe("one recovery at a time", () => {
     expect(here.service.sends).toEqual([]);
   });
 
-  it("a run is under way from the approval on, before the journal has a line of it, until it has ended", async () => {
+  it("a run counts as active from approval until it ends, even before its first journal line", async () => {
     const here = world(two);
     const { clusterId } = fakeCluster;
     const plan = await here.plan();
@@ -313,7 +313,7 @@ describe("one recovery at a time", () => {
     expect([here.last().state, here.runner.isUnderWay(clusterId)]).toEqual(["done", false]);
   });
 
-  it("the third on one target within a day is confirmed by a text that says so", async () => {
+  it("the third run on one target within a day needs a confirmation text that says so", async () => {
     const here = world(two);
     for (let at = 0; at < 2; at += 1) {
       Object.assign(here.service.switches, { a: false, b: false });
@@ -328,7 +328,7 @@ describe("one recovery at a time", () => {
     );
   });
 
-  it("a run in doubt that was acknowledged stays in doubt, and no longer stands in the way", async () => {
+  it("an acknowledged in-doubt run stays in doubt but no longer blocks other runs", async () => {
     const here = world(two);
     here.service.faults.set("turn on a", "lost-without-effect");
     const { runId } = await here.run();
@@ -339,8 +339,8 @@ describe("one recovery at a time", () => {
   });
 });
 
-describe("a stop", () => {
-  it("lets the step under way be judged, sends nothing further, and offers the undo", async () => {
+describe("stopping a run", () => {
+  it("lets the current step be verified, sends nothing further, and offers the undo", async () => {
     const here = world(two);
     here.service.onSend = () => here.runner.stop(here.last().runId);
     const run = await here.run();
@@ -358,7 +358,7 @@ describe("a stop", () => {
     expect([here.last().state, here.service.sends]).toEqual(["undone", ["turn on a", "turn off a"]]);
   });
 
-  it("does not wait for a step that only waits; what it waited for was told, and what came before can be taken back", async () => {
+  it("interrupts a wait step, reports the pending condition, and lets earlier steps be rolled back", async () => {
     const here = world(
       [
         { name: "a", undo: "by" },
@@ -385,7 +385,7 @@ describe("a stop", () => {
     expect(here.service.sends).toEqual(["turn on a", "turn on wait", "turn off a"]);
   });
 
-  it("during an undo leaves it where it stands, and the rest can be undone after", async () => {
+  it("interrupts an undo, and the remaining steps can be undone later", async () => {
     const here = world(two);
     const { runId } = await here.run();
     let isFirst = true;
@@ -401,7 +401,7 @@ describe("a stop", () => {
     expect([here.last().state, here.service.switches]).toEqual(["undone", { a: false, b: false }]);
   });
 
-  it("can be undone by the app started anew, though the hosts are still kept for that run", async () => {
+  it("still allows an undo after an app restart, while that run holds the host leases", async () => {
     const here = world(two);
     here.service.onSend = () => here.runner.stop(here.last().runId);
     const { runId } = await here.run();
@@ -414,15 +414,15 @@ describe("a stop", () => {
     expect(here.last().state).toBe("undone");
   });
 
-  it("has nothing to stop once a run has ended", async () => {
+  it("is not possible once the run has ended", async () => {
     const here = world(two);
     const { runId } = await here.run();
     expect(() => here.runner.stop(runId)).toThrow("recovery/nothing-to-stop");
   });
 });
 
-describe("the record", () => {
-  it("has who, where, the fingerprint and both clocks in every act, and no secret in any line", async () => {
+describe("the run record", () => {
+  it("has the operator, computer, fingerprint and both clocks for every action, and contains no secret", async () => {
     const here = world(two);
     const { runId } = await here.run();
     await here.approve(await here.planUndo(runId));

@@ -20,22 +20,22 @@ async function goOn(made: World): Promise<void> {
   await made.idle();
 }
 
-describe("work from member to member", () => {
-  it("is stopped when the server whose turn it is runs again", async () => {
+describe("a rolling operation", () => {
+  it("honours a stop request only after the current server is running again", async () => {
     const made = world(steps);
     stopAt(made, "stop-a");
     expect((await made.run()).state).toBe("stopped");
     expect(made.service.sends).toEqual(["turn on stop-a", "turn on start-a"]);
   });
 
-  it("stops no server for a turn that has only been prepared", async () => {
+  it("does not stop a server if the stop request arrives during preparation", async () => {
     const made = world([{ name: "hand-over-a", undo: "by", turnOf: "a" }, ...steps]);
     stopAt(made, "hand-over-a");
     await made.run();
     expect(made.service.sends).toEqual(["turn on hand-over-a"]);
   });
 
-  it("goes on with those that are left, however often it was interrupted, also after the app was started anew", async () => {
+  it("resumes with the remaining members after any number of interruptions, including an app restart", async () => {
     const made = world(steps);
     stopAt(made, "stop-a");
     await made.run();
@@ -49,7 +49,7 @@ describe("work from member to member", () => {
   });
 
   it.each(["not-sent", "lost-without-effect", "problem-without-effect"] as const)(
-    "does not count a turn whose end was %s",
+    "does not count a member as done if its last step ended with %s",
     async (fault) => {
       const made = world(steps);
       made.service.faults.set("turn on start-b", fault);
@@ -57,7 +57,7 @@ describe("work from member to member", () => {
     },
   );
 
-  it("does not go on from a run that a later one has overtaken", async () => {
+  it("does not resume a run that a later run has superseded", async () => {
     const made = world(steps);
     stopAt(made, "stop-a");
     const { runId } = await made.run();

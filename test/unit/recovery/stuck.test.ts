@@ -3,7 +3,7 @@ import { createLeases } from "../../../main/recovery/lease/lease";
 import { fakeClock } from "../../support/fake-clock";
 import { fakeCluster } from "../../support/fake-service";
 
-it("a run is refused a host that a killed command keeps, with its process, since when it hangs, and whose it is", async () => {
+it("a run is refused if a killed command still holds a host, and the refusal names its process, age and owner", async () => {
   const clock = fakeClock();
   const holder = { runId: "r1", operator: "ann", desktop: "desk", action: "fake/turn-all-on", cluster: "orders" };
   const stuck = { pid: 4711, name: "cp", ageMs: 300_000 };
@@ -19,7 +19,7 @@ it("a run is refused a host that a killed command keeps, with its process, since
     code: "recovery/lease-stuck",
     facts: { node: "n1", pid: 4711, name: "cp", operator: "ann", desktop: "desk", cluster: "orders" },
   };
-  // Also where the run is this desktop's own, and over: its process is not.
+  // This also applies to this instance's own finished run, because the command's process is still alive.
   for (const isOver of [() => false, () => true]) {
     const taken = await leases.take(fakeCluster, ["n1"], { ...holder, runId: "r2" }, isOver);
     expect(taken).toMatchObject({ refused: told });

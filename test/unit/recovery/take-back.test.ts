@@ -3,7 +3,10 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { FakeStep } from "../../support/fake-service";
 import { world, type World } from "./world";
 
-/** As a switchover: the old primary is stopped and locked, and only a standby that received everything is promoted. */
+/**
+ * Modelled on a switchover: the old primary is stopped and fenced, and a standby is promoted only if it has received
+ * everything.
+ */
 const steps: readonly FakeStep[] = [
   { name: "stopped", undo: "by" },
   { name: "locked", undo: "by" },
@@ -11,21 +14,21 @@ const steps: readonly FakeStep[] = [
   { name: "followed", undo: "by" },
 ];
 
-/** The same, whose way back ends once another is seen in its place. */
+/** The same steps, but rollback becomes impossible once another primary has been seen. */
 const replaceable: readonly FakeStep[] = steps.map((step) =>
   step.undo === "by" && step.name !== "followed" ? { ...step, takesBack: true, undoEndedBy: { replaced: true } } : step,
 );
 const notSent = { kind: "not-sent", reason: createMessage("fake/not-sent") } as const;
 
-/** The link fails unnoticed while the first step is sent. */
+/** Creates a harness whose replication link fails silently while the first step is sent. */
 function overDeadLink(given = steps): World {
   const here = world(given, { received: true });
   here.service.onSend = () => (here.service.switches.received = false);
   return here;
 }
 
-describe("a step that takes back those before it where what it needs is not so", () => {
-  it("is not sent, and the others are taken back, the last first, by what was approved", async () => {
+describe("automatic rollback when a step's precondition fails", () => {
+  it("skips the step and rolls back earlier steps in reverse order, under the original approval", async () => {
     const here = overDeadLink();
     const run = await here.run();
     expect(here.service.sends).toEqual(["turn on stopped", "turn on locked", "turn off locked", "turn off stopped"]);
@@ -43,7 +46,7 @@ describe("a step that takes back those before it where what it needs is not so",
     await expect(here.planUndo(run.runId)).rejects.toThrow();
   });
 
-  it("stands where one cannot be taken back: what was done before that one stays, and the run has not ended well", async () => {
+  it("stops at a step whose rollback fails, leaves earlier steps in place and does not report success", async () => {
     const here = overDeadLink();
     here.service.faults.set("turn off locked", "problem-without-effect");
     const run = await here.run();
@@ -52,7 +55,7 @@ describe("a step that takes back those before it where what it needs is not so",
     expect(here.service.switches).toMatchObject({ stopped: true, locked: true, promoted: false });
   });
 
-  it("takes them back too where the cluster cannot be read right before it", async () => {
+  it("also rolls back if the cluster cannot be read just before the step", async () => {
     const here = world(steps, { received: true });
     here.service.onLook = () => {
       if (here.told.at(-1)?.steps[2]?.state === "checking") throw new Error("no look");
@@ -62,7 +65,7 @@ describe("a step that takes back those before it where what it needs is not so",
     expect(run.state).toBe("undone");
   });
 
-  it("takes them back where the step itself certainly never left: its target's host is gone, or refuses it", async () => {
+  it("rolls back if the step was certainly never sent, because its host is down or refused it", async () => {
     const here = world(steps, { received: true });
     here.service.faults.set("turn on promoted", "not-sent");
     const run = await here.run();
@@ -71,7 +74,7 @@ describe("a step that takes back those before it where what it needs is not so",
   });
 
   it.each(["lost-without-effect", "problem-without-effect", "zero-without-effect", "throws-with-effect"] as const)(
-    "takes nothing back once it was sent, whatever became of it (%s), and tells what to do by hand",
+    "never rolls back after the step was sent (%s), and gives manual instructions",
     async (fault) => {
       const here = world(steps, { received: true });
       here.service.faults.set("turn on promoted", fault);
@@ -87,7 +90,7 @@ describe("a step that takes back those before it where what it needs is not so",
   );
 
   it.each(["problem-without-effect", "zero-without-effect"] as const)(
-    "takes back one before it that its node says has ended without its effect: %s",
+    "rolls back earlier steps if the node reports that a step ended without effect: %s",
     async (fault) => {
       const here = world(
         steps.map((step) => (step.name === "locked" ? { ...step, takesBack: true } : step)),
@@ -101,7 +104,7 @@ describe("a step that takes back those before it where what it needs is not so",
   );
 
   it.each([false, true])(
-    "sends one back that nothing shows, also where its effect was there before: %s",
+    "rolls back a step with no observable effect, even if that effect already existed: %s",
     async (held) => {
       const here = world(
         [{ name: "held", undo: "by", isUnseen: true, takesBack: true }, steps[2] ?? { name: "", undo: "none" }],
@@ -117,7 +120,7 @@ describe("a step that takes back those before it where what it needs is not so",
     ["", "undone", () => false],
     [", beside a host that comes and goes", "undone", (look: number) => look % 3 !== 0],
     [", but not where no look stands", "stopped", (look: number) => look > 6],
-  ] as const)("waits for what taking back needs, as for a server that is slow to stop%s", async (_what, end, flaps) => {
+  ] as const)("waits for the rollback's preconditions, such as a server that is slow to stop%s", async (_what, end, flaps) => {
     const here = world(
       [{ name: "stopped", undo: "by", takesBack: true, undoNeeds: { ended: true } }, ...steps.slice(1)],
       { ended: false, received: true },
@@ -133,7 +136,7 @@ describe("a step that takes back those before it where what it needs is not so",
   it.each([
     [12, "undone", false],
     [40, "stopped", true],
-  ])("waits %i minutes for a server that goes on stopping: %s", async (minutes, end, isStopped) => {
+  ])("waits %i minutes for a server that is still stopping: %s", async (minutes, end, isStopped) => {
     const needs = { ended: true };
     const here = world(
       [{ name: "stopped", undo: "by", takesBack: true, undoNeeds: needs, undoAwaits: needs }, ...steps.slice(1)],
@@ -145,7 +148,7 @@ describe("a step that takes back those before it where what it needs is not so",
     expect([(await here.run()).state, here.service.switches.stopped]).toEqual([end, isStopped]);
   });
 
-  it("takes nothing back once another was seen in its place, though no later look shows that one", async () => {
+  it("does not roll back once another primary was seen, even if later polls do not show it", async () => {
     const here = world(replaceable, { received: true, replaced: false });
     here.service.onSend = () => Object.assign(here.service.switches, { received: false, replaced: true });
     here.service.onLook = () => {
@@ -154,12 +157,12 @@ describe("a step that takes back those before it where what it needs is not so",
     const run = await here.run();
     expect([run.state, run.verdict?.code, run.byHand]).toEqual(["failed", "recovery/way-back-ended", null]);
     expect(here.service.sends).toEqual(["turn on stopped"]);
-    // Nor is it for a person to undo, whatever is read by then.
+    // A manual undo is also refused, regardless of later readings.
     expect(run.undoObstacle?.code).toBe("recovery/way-back-ended");
     await expect(here.planUndo(run.runId)).rejects.toThrow("recovery/way-back-ended");
   });
 
-  it("is a person's risk to take back later where not all is read, and says what is not", async () => {
+  it("marks a later manual undo as risky if some servers cannot be read, and lists them", async () => {
     const asks = { undoNeeds: { allRead: true }, undoAtOnce: { othersRead: true } };
     const here = world([{ name: "stopped", undo: "by", ...asks }, ...steps.slice(2)], {
       received: true,
@@ -187,7 +190,7 @@ describe("a step that takes back those before it where what it needs is not so",
     [5_000, "undone", false],
     [600_000, "stopped", true],
   ])(
-    "sends anew what certainly never left on the way back, for a minute: %i ms without a link",
+    "retries an unsent rollback command for up to a minute: %i ms without a connection",
     async (forMs, end, isStopped) => {
       const here = world(steps, { received: true });
       here.service.faults.set("turn on promoted", "not-sent").set("turn off stopped", "not-sent");
@@ -202,7 +205,7 @@ describe("a step that takes back those before it where what it needs is not so",
     },
   );
 
-  it("is sent once and not anew where the node itself refuses it", async () => {
+  it("does not retry a rollback command that the node refused", async () => {
     const here = world(steps, { received: true });
     here.service.refuses = true;
     here.service.faults.set("turn on promoted", "not-sent").set("turn off stopped", "not-sent");
@@ -212,7 +215,7 @@ describe("a step that takes back those before it where what it needs is not so",
     expect(run.byHand?.commands.map(({ shown }) => shown)).toEqual(["turn off stopped"]);
   });
 
-  it("is not sent too late after the one before it, which holds something back for so long", async () => {
+  it("does not send a step after the previous step's time-limited effect may have expired", async () => {
     const held: readonly FakeStep[] = [
       { name: "held", undo: "by", isUnseen: true, takesBack: true },
       { name: "promoted", undo: "none", awaits: { ready: true }, withinMs: 8_000 },
@@ -229,7 +232,7 @@ describe("a step that takes back those before it where what it needs is not so",
     }
   });
 
-  it("was as good as not sent where its service refused it, and proves so by its answer", async () => {
+  it("treats a step as not sent if the service's response proves that it was rejected", async () => {
     const here = world([...steps.slice(0, 2), { ...(steps[2] as FakeStep), unlessSaid: "NOGOOD" }], { received: true });
     here.service.faults.set("turn on promoted", "problem-without-effect");
     here.service.output = "NOGOOD nobody to promote";
@@ -238,7 +241,7 @@ describe("a step that takes back those before it where what it needs is not so",
     expect([run.state, run.steps[2]?.state]).toEqual(["undone", "broken"]);
   });
 
-  it("has failed where what was told to stop is slow to, and still runs: it may stop yet", async () => {
+  it("reports failure if a server is still running after a stop command, because it may still stop", async () => {
     const stop: FakeStep = { name: "stopped", undo: "by", takesBack: true, undoAwaits: { stopped: true } };
     const here = world([stop, { name: "started", undo: "none" }]);
     here.service.faults.set("turn on stopped", "problem-without-effect");
@@ -247,7 +250,7 @@ describe("a step that takes back those before it where what it needs is not so",
     expect(here.service.sends).toEqual(["turn on stopped"]);
   });
 
-  it("is each from one that says so to the next that is final: a restart never ends between stop and start", async () => {
+  it("applies from each reversible step to the next irreversible one, so a restart never ends between stop and start", async () => {
     const here = world([
       { name: "one-stopped", undo: "by", takesBack: true },
       { name: "one-started", undo: "none" },
@@ -262,11 +265,11 @@ describe("a step that takes back those before it where what it needs is not so",
     };
     const run = await here.run();
     expect(here.service.sends.slice(3)).toEqual(["turn off two-stopped"]);
-    // The first was restarted, which nothing takes back.
+    // The first server was already restarted, which cannot be rolled back.
     expect([run.state, run.verdict?.code, run.byHand]).toEqual(["failed", "recovery/taken-back", null]);
   });
 
-  it("tells what to do by hand where the hosts are no longer the run's own, and sends nothing", async () => {
+  it("sends nothing and gives manual instructions if the run has lost its host leases", async () => {
     const here = overDeadLink();
     here.options.lostAfter = 2;
     const run = await here.run();
@@ -274,14 +277,14 @@ describe("a step that takes back those before it where what it needs is not so",
     expect(run.byHand?.commands.map(({ shown }) => shown)).toEqual(["turn off locked", "turn off stopped"]);
   });
 
-  it("takes nothing back past a step that has no way back", async () => {
+  it("does not roll back past an irreversible step", async () => {
     const here = overDeadLink([{ name: "final", undo: "none" }, ...steps]);
     const run = await here.run();
     expect(here.service.sends.slice(3)).toEqual(["turn off locked", "turn off stopped"]);
     expect([run.state, run.undoObstacle?.code]).toEqual(["failed", "fake/undo-none"]);
   });
 
-  it("leaves the run in doubt when it is not known whether one was taken back, and sends nothing again", async () => {
+  it("leaves the run in doubt and does not resend if a rollback command's outcome is unknown", async () => {
     const here = overDeadLink();
     here.service.faults.set("turn off stopped", "lost-without-effect");
     const run = await here.run();
@@ -290,8 +293,8 @@ describe("a step that takes back those before it where what it needs is not so",
   });
 });
 
-describe("an app that dies in the middle of such a run, and is started anew", () => {
-  /** The process ends at this write of the journal; null where the run has ended before. */
+describe("an app that crashes during a run with automatic rollback, and restarts", () => {
+  /** Crashes the process at this journal write. Returns null if the run finishes before that write. */
   async function diesAt(
     write: number,
     when: "before" | "after",
@@ -301,7 +304,7 @@ describe("an app that dies in the middle of such a run, and is started anew", ()
     here.journal.killAt = { write, when };
     await here.run().catch(() => undefined);
     if (here.journal.lines.some(({ state }) => state === "done" || state === "undone")) return null;
-    // What never left is withdrawn on its node, which proves it.
+    // A command that was never sent is withdrawn on its node, which proves that it did not run.
     for (const run of here.journal.runs())
       for (const [at, { step }] of run.steps.entries())
         if (!here.service.sends.includes(step.shown)) here.service.memories.set(`${run.runId}.${at}`, notSent);
@@ -312,7 +315,7 @@ describe("an app that dies in the middle of such a run, and is started anew", ()
     return here;
   }
 
-  it("takes back what was done while the hosts are still kept for it, at whatever point it died before the promotion was sent, and nothing after that", async () => {
+  it("rolls back after any crash before the promotion was sent, if the leases are still held, and never after that", async () => {
     const ends = new Set<string>();
     for (const when of ["before", "after"] as const)
       for (let write = 1; write < 100; write += 1) {
@@ -325,7 +328,7 @@ describe("an app that dies in the middle of such a run, and is started anew", ()
     expect([...ends].sort()).toEqual(["done", "refused", "stopped", "undone"]);
   });
 
-  it("goes on with taking back at whatever point of that it died", async () => {
+  it("resumes the rollback after a crash at any point in it", async () => {
     const died = new Set<string>();
     for (const when of ["before", "after"] as const)
       for (let write = 1; write < 100; write += 1) {
@@ -339,14 +342,14 @@ describe("an app that dies in the middle of such a run, and is started anew", ()
     expect([...died]).toEqual(expect.arrayContaining(["waitingwaiting", "keptwaiting", "keptsent"]));
   });
 
-  /** The process dies right after the journal says that this step is sent. */
+  /** Crashes the process right after the journal records that this step is being sent. */
   async function diesSending(at: number, given: readonly FakeStep[]): Promise<World> {
     for (let write = 1; write < 60; write += 1) {
       const here = world(given, { received: true, replaced: false });
       here.journal.killAt = { write, when: "after" };
       await here.run().catch(() => undefined);
       if (here.journal.lines.at(-1)?.steps[at]?.state !== "sent") continue;
-      // The fake performer goes on after the process is dead; on a real node this one never left.
+      // The fake executor keeps running after the crash. With a real node, this command would never have been sent.
       const { name = "" } = given[at] ?? {};
       here.service.sends.splice(0, Infinity, ...here.service.sends.filter((line) => line !== `turn on ${name}`));
       here.service.switches[name] = false;
@@ -357,7 +360,7 @@ describe("an app that dies in the middle of such a run, and is started anew", ()
   }
 
   it.each(["at once", "later"])(
-    "takes nothing back once another was seen while it was settled, though no later look shows that one: its host tells %s that the promotion never ran",
+    "does not roll back if another primary was seen during resolution, even if the host reports %s that the promotion never ran",
     async (when) => {
       const here = await diesSending(2, replaceable);
       const tell = (): unknown => here.service.memories.set(`${here.last().runId}.2`, notSent);
@@ -377,9 +380,9 @@ describe("an app that dies in the middle of such a run, and is started anew", ()
     },
   );
 
-  it.each([createMessage("fake/exit-1"), null])("starts what was slow to stop again, once it has: %j", async (problem) => {
+  it.each([createMessage("fake/exit-1"), null])("restarts a server that was slow to stop, once it has stopped: %j", async (problem) => {
     const [stop, ...others] = replaceable;
-    // While it stops it neither serves nor has ended.
+    // While the server is stopping, it is neither serving nor stopped.
     const slow: FakeStep = { ...(stop as FakeStep), undoAwaits: { ended: true }, undoShows: { serves: true } };
     const here = await diesSending(0, [slow, ...others]);
     here.service.sends.push("turn on stopped");
@@ -393,8 +396,8 @@ describe("an app that dies in the middle of such a run, and is started anew", ()
     expect([here.last().state, here.service.sends.at(-1)]).toEqual(["undone", "turn off stopped"]);
   });
 
-  it("sends nothing where its hosts may have been another's since, and tells what to do by hand", async () => {
-    // Checked and not yet sent: the promotion's first line in the journal.
+  it("sends nothing and gives manual instructions if another run may have held the hosts since", async () => {
+    // Write 9 is the promotion's first journal line, when the step is checked but not yet sent.
     const here = await diesAt(9, "after", false);
     expect(here?.service.sends).toEqual(["turn on stopped", "turn on locked"]);
     expect([here?.last().state, here?.last().byHand?.isUnsent]).toEqual(["stopped", true]);
@@ -403,10 +406,10 @@ describe("an app that dies in the middle of such a run, and is started anew", ()
   it.each([
     ["had stopped it", false],
     ["had stopped it, and looked at it since", true],
-  ])("leaves it where a person %s", async (_what, isAcknowledged) => {
+  ])("does not roll back if the operator %s", async (_what, isAcknowledged) => {
     const here = world(steps, { received: true });
     here.service.onSend = () => void here.runner.stop(here.last().runId);
-    // Between the stop and the end of the run.
+    // Write 6 falls between the stop request and the end of the run.
     here.journal.killAt = { write: 6, when: "after" };
     await here.run().catch(() => undefined);
     here.options.isStillHeld = true;
@@ -419,7 +422,7 @@ describe("an app that dies in the middle of such a run, and is started anew", ()
     expect(here.service.sends).toEqual(["turn on stopped"]);
   });
 
-  it("leaves it where a person looked at it while the hosts were asked", async () => {
+  it("does not roll back if the operator acknowledged the run while the hosts were being queried", async () => {
     const here = world(steps, { received: true });
     here.journal.killAt = { write: 6, when: "after" };
     await here.run().catch(() => undefined);

@@ -17,7 +17,7 @@ interface FakeHost extends RacingHost {
 
 type Primaries = Readonly<Record<string, boolean | undefined>>;
 
-/** Promotes one standby in two steps, as long as no primary is seen and every standby was read. */
+/** A fake engine that promotes a standby in two steps, provided that no primary is seen and every standby was read. */
 const engine: AnyEngine = defineEngine<SettingFields, Probes, Primaries>({
   ...readsNothing,
   judge: createConditionEvaluator<Primaries>({
@@ -55,17 +55,18 @@ const cluster = clusterOf(hosts);
 
 interface Round {
   readonly primaries: number;
-  /** A command took effect after another run had begun to change the cluster. */
+  /** The number of commands that took effect after another run had started to change the cluster. */
   readonly staleEffects: number;
-  /** By desktop. */
+  /** The outcome for each Evenkeel instance. */
   readonly ends: readonly string[];
   readonly told: readonly string[];
   readonly pauses: number;
 }
 
 /**
- * The old primary is dead; two people promote two standbys at about the same time. Whatever a desktop awaits may take a moment, be lost on its
- * way, or find it asleep for up to three times the life of a lease; none of them notices that it slept.
+ * Runs one race: the old primary is dead, and two operators promote different standbys at about the same time. Anything
+ * an instance awaits may be delayed or lost, or may find it suspended for up to three lease lifetimes. Neither instance
+ * detects a suspension.
  */
 async function race(seed: number, isLeased: boolean): Promise<Round> {
   const random = randomFrom(seed);
@@ -116,7 +117,7 @@ async function race(seed: number, isLeased: boolean): Promise<Round> {
       await runner.approve(answer.plan.planId, answer.plan.fingerprint, "", "race");
     } catch (error) {
       if (!(error instanceof RecoveryError)) throw error;
-      // What another desktop kept from beginning is in the journal too, and was told by then.
+      // A run that the other instance blocked is also in the journal, and has already been reported.
       if (runner.runs("fake").length > 0) return;
       ends.push("refused");
       told.push(wordsOf(error.sentence));
@@ -141,8 +142,8 @@ function wordsOf(reason: Message | null): string {
   return reason === null ? "" : `${reason.code} ${String(reason.facts["operator"])}`;
 }
 
-describe("two desktops fail over at once, to two standbys", { timeout: 900_000 }, () => {
-  it(`${rounds} rounds, each asleep at any step: never two primaries, never a stale effect, and who is refused is told by whom`, async () => {
+describe("two Evenkeel instances fail over to different standbys at once", { timeout: 900_000 }, () => {
+  it(`${rounds} rounds with suspends at any step: never two primaries or a stale command, and each refusal names the lease holder`, async () => {
     const count = { one: 0, none: 0, two: 0, stale: 0, pauses: 0, told: 0 };
     for (let seed = 1; seed <= rounds; seed += 1) {
       const { primaries, staleEffects, ends, told, pauses } = await race(seed, true);
@@ -159,7 +160,7 @@ describe("two desktops fail over at once, to two standbys", { timeout: 900_000 }
     expect(count.told).toBeGreaterThan(rounds / 2);
   });
 
-  it("and without the lease the same rounds make two", async () => {
+  it("the same rounds create two primaries if the lease is disabled", async () => {
     let two = 0;
     for (let seed = 1; seed <= 100; seed += 1) if ((await race(seed, false)).primaries === 2) two += 1;
     expect(two).toBeGreaterThan(5);

@@ -18,7 +18,7 @@ import {
   type Switches,
 } from "../../support/fake-service";
 
-/** All that is left of a world between two runs. */
+/** The complete state of a harness between two runs. */
 export interface Standing {
   readonly lines: readonly RunRecord[];
   readonly switches: Switches;
@@ -26,39 +26,42 @@ export interface Standing {
   readonly monotonicMs: number;
 }
 
-/** A runner on fakes: what it is given can be made to fail at any point, and what it does is all in `service.sends` and `journal.lines`. */
+/**
+ * A recovery runner with fake dependencies that can fail at any point. All its effects appear in `service.sends` and
+ * `journal.lines`.
+ */
 export interface World {
   readonly clock: FakeClock;
   readonly journal: FakeJournal;
   readonly service: FakeService;
   readonly engine: AnyEngine;
   readonly told: RunRecord[];
-  /** `heldFor`: the run that the hosts are still kept for. */
+  /** `heldFor` is the run that still holds the host leases. */
   readonly options: {
     isReadOnly: boolean;
     reachedAs: string;
     cluster: Cluster;
     heldFor: string | null;
-    /** The hosts are another's once so many commands were sent. */
+    /** The leases are lost to another run after this many commands. */
     lostAfter: number;
-    /** A host came or went while a look was taken, the first being 1. */
+    /** Whether a host connected or disconnected during the given poll, counted from 1. */
     hasFlapped: (look: number) => boolean;
-    /** What a process that begins anew finds of its hosts. */
+    /** Whether the run still holds its host leases after a process restart. */
     isStillHeld: boolean;
   };
   runner: Runner;
   trust: FreshnessTracker;
-  /** Plans and gives the plan; throws with the objections. */
+  /** Creates and returns a plan. Throws with the blockers if the plan is refused. */
   plan(): Promise<Plan>;
   approve(plan: Plan): Promise<RunRecord>;
   planUndo(runId: string): Promise<Plan>;
-  /** The process ends and another begins on the same disk and the same cluster; nothing fits on a full disk. */
+  /** Simulates a process restart with the same disk and cluster. With "full", every journal write fails. */
   restart(disk?: "full"): void;
-  /** Goes on from where another world stood with nothing under way. */
+  /** Continues from the saved state of another, idle harness. */
   resume(from: Standing): void;
-  /** Waits until nothing moves any more. */
+  /** Waits until all pending work has finished. */
   idle(): Promise<void>;
-  /** Plans, approves, and waits for the end. */
+  /** Plans and approves a run, then waits for it to finish. */
   run(): Promise<RunRecord>;
   last(): RunRecord;
 }

@@ -39,7 +39,7 @@ describe("a time chart", () => {
     ]);
   });
 
-  it("has a usual range after three days, which one bad day does not widen", () => {
+  it("has a baseline range after three days, which one bad day does not widen", () => {
     const day = 86_400_000;
     const usualAfter = (means: number[]) =>
       createBaselineLookup(means.map((mean, at) => point(at * day, mean)))(means.length * day);
@@ -62,7 +62,7 @@ describe("a time chart", () => {
 });
 
 describe("key metrics", () => {
-  it.each(listRecordedClusterIds().filter((id) => id.endsWith("/healthy")))("of %s include the engine's own", (id) => {
+  it.each(listRecordedClusterIds().filter((id) => id.endsWith("/healthy")))("of %s include engine-specific metrics", (id) => {
     const { engine } = read(id);
     const own = pickKeyMetrics(engine, listMetrics(read(id))).filter(({ group }) => group !== "hosts");
     expect(own.length).toBeGreaterThanOrEqual(2);
@@ -75,7 +75,7 @@ describe("key metrics", () => {
 });
 
 describe("balance bars", () => {
-  it("stand together by rack, and a histogram counts each once", () => {
+  it("are grouped by rack, and a histogram counts each bar once", () => {
     const bars = listBars(read("hdfs/healthy-uneven").balances[0]!);
     expect(bars.map(({ group }) => group)).toEqual(["/rack-1", "/rack-2", "/rack-2"]);
     expect(countBins(bars, 0.5, 2).map(({ inside, outside }) => inside + outside)).toEqual([2, 1]);

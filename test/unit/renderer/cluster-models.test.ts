@@ -18,26 +18,26 @@ import { assessCase } from "../../../tools/record/judged";
 const recorded = (engine: string, name: string): Assessment =>
   engines.find(({ id }) => id === engine)!.open((opened) => assessCase(opened, name));
 
-describe("the table of servers", () => {
-  it("says once why nothing was read of a member, and keeps the others' figures", () => {
+describe("the server table", () => {
+  it("shows once why a member could not be read, and keeps the other members' metrics", () => {
     const rows = buildServerRows(recorded("postgresql", "primary-killed"));
     expect(rows.map(({ silent }) => silent?.code ?? null)).toEqual(["ssh/dial-refused", null, null]);
   });
 
-  it("shows a limit beside what it limits, and not as a column", () => {
+  it("shows a limit next to its metric, not in a separate column", () => {
     const rows = buildServerRows(recorded("postgresql", "connections-near-limit"));
     expect(findMetricLimit("postgresql/figure.connections", rows[0]!)).toBe(60);
     expect(listColumns(rows)).not.toContain("postgresql/figure.connectionLimit");
   });
 
-  it("has few columns for every engine until a person chooses others", () => {
+  it("has few default columns for every engine", () => {
     for (const { id } of engines) {
       const chosen = getDefaultColumns(listColumns(buildServerRows(recorded(id, "healthy"))));
       expect([id, chosen.length > 0 && chosen.length <= 5]).toEqual([id, true]);
     }
   });
 
-  it("is ordered by a column with what is not known last, whichever way", () => {
+  it("sorts unknown values last in both directions", () => {
     const rows = buildServerRows(recorded("postgresql", "primary-killed"));
     const by = (isFalling: boolean): readonly string[] =>
       sortServerRows(rows, { column: "postgresql/figure.connections", isFalling }).map(({ member }) => member);
@@ -46,7 +46,7 @@ describe("the table of servers", () => {
   });
 });
 
-describe("the course of the load", () => {
+describe("the load chart", () => {
   const load = { figure: "x", unit: "count", series: ["a", "b"] } as const;
   const point = (atMs: number, mean: number) => ({ atMs, mean, low: mean, high: mean });
   const history = {
@@ -61,7 +61,7 @@ describe("the course of the load", () => {
     ],
   };
 
-  it("is the sum of the members at each step, and has no line over a gap", () => {
+  it("sums the members at each step and draws no line across a gap", () => {
     const points = computeWorkloadPoints(history, load);
     expect(points).toEqual([
       { atMs: 0, value: 11 },
@@ -71,7 +71,7 @@ describe("the course of the load", () => {
     expect(splitAtGaps(points, history.gapMs).map(({ length }) => length)).toEqual([2, 1]);
   });
 
-  it("is told by every engine that charts a rate or a count of clients", () => {
+  it("is available for every engine that charts a rate or a client count", () => {
     expect(selectWorkloadMetric(recorded("postgresql", "healthy"))?.figure).toBe("postgresql/figure.connections");
     expect(selectWorkloadMetric(recorded("redis-cluster", "healthy"))?.figure).toBe("redis-cluster/figure.commandRate");
     expect(selectWorkloadMetric(recorded("zookeeper", "healthy"))?.figure).toBe("zookeeper/figure.connections");
@@ -80,7 +80,7 @@ describe("the course of the load", () => {
   });
 });
 
-describe("how long an outage was", () => {
+describe("outage duration", () => {
   const was = (level: "ok" | "critical", fromMs: number, untilMs: number, end: EventEpisode["end"] = "over"): EventEpisode => ({
     fromMs,
     untilMs,
@@ -88,7 +88,7 @@ describe("how long an outage was", () => {
     told: { kind: "level", level },
   });
 
-  it("reaches over a moment in which the cluster seemed well, and does not count it", () => {
+  it("spans a brief healthy period without counting that period", () => {
     const episodes = [
       was("critical", 0, 60_000),
       was("ok", 60_000, 70_000),
@@ -98,12 +98,12 @@ describe("how long an outage was", () => {
     expect(findOutageAt({ episodes }, 80_000)).toMatchObject({ fromMs: 0, untilMs: 90_000, criticalMs: 80_000 });
   });
 
-  it("is told where it ended a moment after the approval, and where no reading has ended it yet", () => {
+  it("is reported if the outage ended just after the approval, or has not yet been seen to end", () => {
     expect(findOutageAt({ episodes: [was("critical", 3_000, 12_400)] }, 12_000)?.criticalMs).toBe(9_400);
     expect(findOutageAt({ episodes: [was("critical", 3_000, 11_000, "lasts")] }, 12_000)?.criticalMs).toBe(8_000);
   });
 
-  it("is not told where the cluster was not critical, as in a planned switchover, or nobody looked", () => {
+  it("is not reported if the cluster was never critical, as in a planned switchover, or was not monitored", () => {
     expect(findOutageAt({ episodes: [was("ok", 0, 100_000)] }, 50_000)).toBeNull();
     expect(findOutageAt({ episodes: [was("critical", 0, 10_000), was("ok", 10_000, 100_000)] }, 12_000)).toBeNull();
     expect(findOutageAt({ episodes: [was("critical", 0, 10_000, "unwatched")] }, 12_000)).toBeNull();
@@ -111,7 +111,7 @@ describe("how long an outage was", () => {
 });
 
 describe("times", () => {
-  it("are told in their greatest unit", () => {
+  it("are shown in their largest unit", () => {
     expect([formatBriefAge(252_000, "en"), formatBriefAge(7_300_000, "zh-CN"), formatBriefAge(-5, "en")]).toEqual([
       "4 min",
       "2小时",
@@ -119,7 +119,7 @@ describe("times", () => {
     ]);
   });
 
-  it("have their day where that is not today", () => {
+  it("include the date if it is not today", () => {
     const noon = new Date(2026, 4, 3, 12, 0).getTime();
     expect(formatLocalTime(noon, noon + 3_600_000, "en", false)).toBe("12:00");
     expect(formatLocalTime(noon, noon + 86_400_000, "en", false)).toContain("3");

@@ -32,7 +32,7 @@ const cluster = (name: string, level: HealthLevel, more: Partial<ClusterSummary>
 const names = (rows: readonly ClusterSummary[]): readonly string[] => rows.map(({ name }) => name);
 
 describe("the fleet", () => {
-  it("begins with what was known last, of which nothing is well or offered until it is read", () => {
+  it("starts with the last known state, but shows nothing as healthy and offers no recovery until it is polled", () => {
     const act = { action: "postgresql/failover", target: "b" };
     const kept = serializeLastKnown([
       cluster("well", "ok"),
@@ -58,16 +58,16 @@ describe("the fleet", () => {
 
   const fleet = [cluster("b", "ok"), cluster("a", "watch"), cluster("d", "critical"), cluster("c", "unknown")];
 
-  it("has what is critical apart, then what needs a look, the worst first, then what is well", () => {
+  it("lists critical clusters separately, then those that need attention, worst first, then healthy ones", () => {
     const parts = groupFleetByStatus(fleet, ["ok", "watch", "critical", "unknown"]);
     expect([names(parts.critical), names(parts.needLook), names(parts.well)]).toEqual([["d"], ["c", "a"], ["b"]]);
   });
 
-  it("takes the level of now: what was well and is no longer read needs a look", () => {
+  it("uses the current level, so a healthy cluster that is no longer polled needs attention", () => {
     expect(names(groupFleetByStatus(fleet, ["unknown", "watch", "critical", "unknown"]).well)).toEqual([]);
   });
 
-  it("stands in groups by what it is for, production first and what nobody said last", () => {
+  it("is grouped by environment, with production first and unlabelled clusters last", () => {
     const groups = groupByEnvironment([
       cluster("x", "ok"),
       cluster("s", "ok", { environment: "staging" }),
@@ -80,13 +80,13 @@ describe("the fleet", () => {
     ]);
   });
 
-  it("is filtered by every word that is typed, in any order", () => {
+  it("is filtered by all typed words, in any order", () => {
     expect(matchesSearch("pg ord", ["orders-pg", "PostgreSQL"])).toBe(true);
     expect(matchesSearch("pg redis", ["orders-pg", "PostgreSQL"])).toBe(false);
     expect(matchesSearch("", ["orders-pg"])).toBe(true);
   });
 
-  it("keeps the rows of clusters that were not read, so that nothing of theirs is drawn again", () => {
+  it("reuses the rows of clusters that were not polled, so they are not rendered again", () => {
     const told = fleet.map((one) => ({ ...one, takenAt: one.name === "a" ? 6_000 : one.takenAt }));
     const known = reuseUnchangedRows(null, fleet);
     const next = reuseUnchangedRows(known, told);
@@ -94,7 +94,7 @@ describe("the fleet", () => {
     expect(reuseUnchangedRows(known, structuredClone(fleet))).toBe(known);
   });
 
-  it("shares with what was said before every part that is the same, and nothing that is not", () => {
+  it("reuses exactly the unchanged parts of the previous state", () => {
     const before = { members: [{ name: "a", lag: 1 }, { name: "b" }], level: "ok", gone: undefined };
     const now = { members: [{ name: "a", lag: 2 }, { name: "b" }], level: "ok" };
     const next = reuseUnchangedParts(before, now);
@@ -111,7 +111,7 @@ describe("the fleet", () => {
     expect(reuseUnchangedParts({ 0: 1 }, [1])).toEqual([1]);
   });
 
-  it("tells what was worse than worth a look since a moment, the newest first, and whether it is over", () => {
+  it("lists incidents above the watch level since a given time, newest first, and whether each has ended", () => {
     const spans = [
       { level: "critical", fromMs: 0, untilMs: 10 },
       { level: "ok", fromMs: 10, untilMs: 50 },

@@ -6,8 +6,8 @@ import { assessmentAt } from "../store/assessments";
 
 const point = (atMs: number, value = 1) => ({ atMs, low: value, mean: value, high: value });
 
-describe("the course of a figure", () => {
-  it("breaks where nothing was read, before, between and after", () => {
+describe("a metric's history", () => {
+  it("has gaps before, between and after its readings", () => {
     const points = [point(100), point(110), point(200)];
     expect(splitAtGaps(points, 25).map((stretch) => stretch.map(({ atMs }) => atMs))).toEqual([[100, 110], [200]]);
     expect(findTimeGaps(points, { fromMs: 0, untilMs: 300 }, 25)).toEqual([
@@ -17,11 +17,11 @@ describe("the course of a figure", () => {
     ]);
   });
 
-  it("is one gap when nothing was read at all", () => {
+  it("is a single gap if there are no readings", () => {
     expect(findTimeGaps([], { fromMs: 0, untilMs: 300 }, 25)).toEqual([{ fromMs: 0, untilMs: 300 }]);
   });
 
-  it("joins stretches of one level and never over a gap", () => {
+  it("merges adjacent periods with the same level, but never across a gap", () => {
     const at = (atMs: number, level: (typeof levelsByRank)[number]) => point(atMs, levelsByRank.indexOf(level));
     expect(
       buildLevelSpans([at(0, "ok"), at(10, "ok"), at(20, "critical"), at(100, "critical"), at(110, "unknown")], 10, 25),
@@ -33,7 +33,7 @@ describe("the course of a figure", () => {
     ]);
   });
 
-  it("has a metric for every numeric figure, and for a charted one that is missing now", () => {
+  it("lists every numeric metric, including a charted metric that is currently missing", () => {
     const assessment = assessmentAt(0, 1);
     const [member] = assessment.members;
     const figure = { state: "missing", reason: { code: "probe/not-told", facts: {} }, evidence: null } as const;

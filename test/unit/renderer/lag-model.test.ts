@@ -5,7 +5,7 @@ import { redisClusterEngine } from "../../../main/engine/redis-cluster";
 import { selectLagMetrics, findLastKnownLag, getCurrentLag } from "../../../renderer/views/recovery/lag-model";
 import { assessCase } from "../../../tools/record/judged";
 
-it("tells a lag in time of PostgreSQL, and takes the silence of a Redis master for none", () => {
+it("reports PostgreSQL's lag as a time, and does not treat a Redis master's idle time as lag", () => {
   const times = [postgresql, redisClusterEngine].map((engine) => {
     const { members } = engine.open((opened) => assessCase(opened, "healthy"));
     return members.flatMap(({ figures }) => getCurrentLag(selectLagMetrics(figures)) ?? []).map(({ ms }) => ms);
@@ -22,7 +22,7 @@ const series = (...all: readonly (readonly number[])[]): MetricHistory["series"]
     points: highs.map((high, atMs) => ({ atMs, low: high / 2, mean: high / 2, high })),
   }));
 
-it("tells the time of when the primary was last seen, not the 0 s of a standby that receives nothing", () => {
+it("reports the lag from when the primary was last seen, not the 0 s of a disconnected standby", () => {
   expect(findLastKnownLag(series([0, 900], [0, 2_000, 0]), 9)).toEqual({ bytes: 900, ms: 2_000, atMs: 1 });
   expect(findLastKnownLag(series([900], [0]), 9)).toEqual({ bytes: 900, ms: null, atMs: 0 });
   expect(findLastKnownLag(series([], [0]), 9)).toBeNull();

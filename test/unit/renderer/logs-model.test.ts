@@ -17,28 +17,28 @@ const source = (member: string): Logs["sources"][number] => ({
   cursor: null,
 });
 
-describe("a past moment in the logs", () => {
+describe("logs at an earlier time", () => {
   const lines = [line("untimed", null), line("old", 10), line("young", 30), line("old", 40)];
   const logs: Logs = { takenAt: 50, lines, sources: ["untimed", "old", "young", "silent"].map(source) };
 
-  it("names each member that was not read that far back", () => {
+  it("lists each member whose log was not read that far back", () => {
     expect(listMembersStartingAfter(20, logs)).toEqual(["young", "silent"]);
     expect(listMembersStartingAfter(5, logs)).toEqual(["old", "young", "silent"]);
   });
 
-  it("names apart whose lines tell no time", () => {
+  it("separately lists members whose lines have no timestamps", () => {
     expect(listUntimedMembers(lines)).toEqual(["untimed"]);
   });
 });
 
-it("who holds a line is told how many came since, or that they were too many to count", () => {
+it("counts the lines since a pinned line, or reports that there are too many to count", () => {
   const [old, young] = [line("a", 1), line("a", 2)];
   expect(countNewLines(undefined, [young, old])).toBe(0);
   expect(countNewLines(old, [young, old])).toBe(1);
   expect(countNewLines(old, [young])).toBeNull();
 });
 
-it("shows the frames of a Java stack trace only to who chose a member, or searches", () => {
+it("shows Java stack trace frames only when a member is selected or a search is active", () => {
   const lines = [
     "Caused by: java.net.ConnectException: Connection refused",
     "\tat org.apache.hadoop.ipc.Client.call(Client.java:1473)",

@@ -13,8 +13,8 @@ const map = (owners: SlotMap["owners"], marks: SlotMap["marks"] = []): SlotMap =
   evidence: [],
 });
 
-describe("the ring of slots", () => {
-  it("draws every owner and every range, and counts slots by their ends", () => {
+describe("the slot ring", () => {
+  it("draws every owner and range, and counts slots from the range bounds", () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(16383), fc.nat(16383)), { minLength: 1, maxLength: 40 }), (pairs) => {
         const ranges = pairs.map(([one, other]) => ({ from: Math.min(one, other), to: Math.max(one, other) }));
@@ -26,18 +26,18 @@ describe("the ring of slots", () => {
     );
   });
 
-  it("shows an owner of all slots as a ring and a single slot as an arc that can be seen", () => {
+  it("draws a sole owner as a full ring, and a single slot as a visible arc", () => {
     const whole = buildSlotRing(map([{ owner: "one", ranges: [{ from: 0, to: 16383 }] }])).owners[0]?.arcs[0]?.path ?? "";
     const [, fromX, fromY] = /^M (\S+) (\S+)/.exec(whole) ?? [];
     const [, toX, toY] = /A 86 86 0 1 1 (\S+) (\S+) L/.exec(whole) ?? [];
-    // An arc whose ends meet is drawn as nothing.
+    // An SVG arc whose end points coincide is not drawn.
     expect([fromX, fromY]).not.toEqual([toX, toY]);
     const one = buildSlotRing(map([{ owner: "one", ranges: [{ from: 5, to: 5 }] }])).owners[0]?.arcs[0]?.path ?? "";
     const wide = buildSlotRing(map([{ owner: "one", ranges: [{ from: 5, to: 26 }] }])).owners[0]?.arcs[0]?.path ?? "";
     expect(one.split("L")[0]).toEqual(wide.split("L")[0]);
   });
 
-  it("marks a gap where nobody owns a slot", () => {
+  it("marks a gap for unassigned slots", () => {
     const says = { code: "x", facts: {} };
     const { marks } = buildSlotRing(map([], [{ from: 100, to: 200, state: "unowned", says }]));
     expect(marks).toHaveLength(1);

@@ -42,14 +42,14 @@ it.each([
   ["node-unwatched", "unknown", 1, ["unknown ? Unknown", "unknown ? 1 unknown"]],
   ["desktop-with-minority", "degraded", 9, ["degraded ▲ Degraded", "unknown ? 9 unknown"]],
   ["keys-evicted", "watch", 0, ["watch ◔ Needs attention"]],
-])("of %s says %s, and as large beside it what cannot be told", (name, level, unknowns, verdicts) => {
+])("for %s shows the level %s, with an equally prominent count of unknowns", (name, level, unknowns, verdicts) => {
   const report = reportOf(name);
   expect([report.assessment.level, report.assessment.unknowns]).toEqual([level, unknowns]);
   const said = renderHtmlReport(report, catalogues.en).matchAll(/<p class="verdict (\w+)"><span>(.)<\/span> (.*?)<\/p>/g);
   expect([...said].map((found) => found.slice(1).join(" "))).toEqual(verdicts);
 });
 
-it("made on old readings does not say that the cluster is well", () => {
+it("does not call the cluster healthy if the readings are stale", () => {
   const html = renderHtmlReport(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en);
   expect(html).toContain('<p class="verdict unknown"><span>?</span> Unknown</p>');
   expect(html).toContain("out of date when the report was made: 1 min 30 s old,");
@@ -61,7 +61,7 @@ it.each([
   ["healthy", 90_000, "unknown", true],
   ["slots-unowned", 90_000, "critical", true],
 ])(
-  "for machines says of %s, made %i ms after it was read, that it is %s now",
+  "in JSON for %s, generated %i ms after the poll, has the current level %s",
   (name, generatedAt, levelNow, isStale) => {
     const { report } = JSON.parse(formatJsonReport(reportOf(name, { generatedAt }))) as { report: Report };
     expect(report).toMatchObject({ levelNow, isStale });
@@ -69,7 +69,7 @@ it.each([
   },
 );
 
-it("names a finding under one that is itself under another", () => {
+it("includes a finding that is nested two levels deep", () => {
   const report = reportOf("slots-unowned");
   const { findings } = report.assessment;
   const byCode = new Map(findings.map((one) => [one.code as string, one]));
@@ -79,7 +79,7 @@ it("names a finding under one that is itself under another", () => {
   for (const one of deep) expect(html).toContain(formatMessage(catalogues.en, "en", one).replaceAll("'", "&#39;"));
 });
 
-it("says why runs may be missing where the journal does not tell them all, and does not say that there were none", () => {
+it("explains why runs may be missing if the journal is incomplete, instead of reporting no runs", () => {
   const journalProblem = { code: "recovery/journal-damaged", facts: { path: "journal.log", line: 3 } };
   const html = renderHtmlReport(reportOf("healthy", { journalProblem }), catalogues.en);
   expect(html).toContain("journal.log is damaged at line 3");
@@ -90,7 +90,7 @@ it.each([
   [true, "ops@n1:22"],
   [false, "ops@n1:22 (as configured: no connection was open)"],
   [null, "ops@n1:22"],
-])("says that no connection was open only where that is recorded (%s)", (isConnected, said) => {
+])("states that no connection was open only if that was recorded (%s)", (isConnected, said) => {
   const step = { ...defragment, isConnected };
   const html = renderHtmlReport(reportOf("healthy", { runs: [runOf(step)] }), catalogues.en);
   expect(html).toContain(`<p class="small">n1 · ${said} · root</p>`);
@@ -148,7 +148,7 @@ function runOf(step: PlanStep | null): RunRecord {
 
 const minuteMs = 60_000;
 
-/** An outage of four minutes an hour before the report; all is well now. */
+/** Builds a report of a healthy cluster that had a four-minute outage an hour earlier. */
 function afterOutage(): Report {
   const [from, until, end] = [10 * minuteMs, 14 * minuteMs, 70 * minuteMs];
   const over = { end: "over" } as const;
@@ -196,7 +196,7 @@ function afterOutage(): Report {
   });
 }
 
-it("says first what happened in its time, however well the cluster is now", () => {
+it("starts with the incidents in the period, even if the cluster is healthy now", () => {
   const html = renderHtmlReport(afterOutage(), catalogues.en);
   const [answer] = /<p class="answer critical">.*?<\/p>/.exec(html) ?? [""];
   expect(answer).toContain("1 incident: critical for 4 min in all.");
@@ -207,14 +207,14 @@ it("says first what happened in its time, however well the cluster is now", () =
   expect(html.indexOf("INC-4417")).toBeLessThan(html.indexOf("n2 became master at"));
 });
 
-it("tells on the first page each run of its time once, also one outside of every incident", () => {
+it("lists each run in the period once on the first page, including runs outside any incident", () => {
   const report = afterOutage();
   const [first = ""] = renderHtmlReport(report, catalogues.en).split("</header>");
   for (const text of [first, formatMarkdownReport(report, catalogues.en), formatEventsCsv([report], catalogues.en)])
     expect(text.match(/(?:INC|CHG)-\d+/g)).toEqual(["INC-4417", "CHG-7"]);
 });
 
-it("breaks a wide table, so that no column runs off the page", () => {
+it("splits a wide table so that no column runs off the page", () => {
   const html = renderHtmlReport(reportOf("healthy"), catalogues.en);
   const widths = [...html.matchAll(/<thead>.*?<\/thead>/g)].map(([head]) => head.split("<th>").length - 2);
   const figures = reportOf("healthy").assessment.members[0]?.figures.length ?? 0;
@@ -222,12 +222,12 @@ it("breaks a wide table, so that no column runs off the page", () => {
   expect(Math.max(...widths)).toBeLessThanOrEqual(9);
 });
 
-it("never calls a time well in which nobody looked", () => {
+it("never reports an unmonitored period as healthy", () => {
   const html = renderHtmlReport(reportOf("healthy"), catalogues.en);
   expect(html).toContain('<p class="answer unknown"><span>?</span> Unknown: this desktop did not watch');
 });
 
-it("says the same in Markdown and as a table, where no host's word is markup or a formula", () => {
+it("has the same content in Markdown and CSV, and escapes markup and formulas in text from hosts", () => {
   const report = afterOutage();
   const markdown = formatMarkdownReport(report, catalogues.en);
   expect(markdown).toContain("**1 incident: critical for 4 min in all.** Now: Healthy.");
@@ -238,7 +238,7 @@ it("says the same in Markdown and as a table, where no host's word is markup or 
   expect(lines).toContain('"healthy","Unknown","1970-01-01 01:03:00 UTC","for 7 min","420","Not watched",""');
 });
 
-it("lists every figure for a spreadsheet: a number as it was read, and no number where none was", () => {
+it("exports every metric as CSV, with raw numbers and with empty cells for missing values", () => {
   const report = reportOf("replica-killed");
   const rows = parse<Record<string, string>>(formatMetricsCsv([report], catalogues.en), { bom: true, columns: true });
   const named = (figure: string): readonly Record<string, string>[] => rows.filter((row) => row["Figure"] === figure);
@@ -248,7 +248,7 @@ it("lists every figure for a spreadsheet: a number as it was read, and no number
   expect(memory.filter((row) => row["Value"] === "" && row["Details"] !== "")).toHaveLength(1);
 });
 
-it("says how long it took to recover, what may come next, what is to be decided, and when it was muted", () => {
+it("shows the time to recover, upcoming risks, pending decisions and muted periods", () => {
   const down = reportOf("slots-unowned", {
     mutes: [{ clusterId: "case", fromMs: 0, untilMs: 60_000, operator: "ops", reason: "INC-4402" }],
   });
@@ -263,7 +263,7 @@ it("says how long it took to recover, what may come next, what is to be decided,
   );
 });
 
-it("tells of several clusters in one answer, the worst first, each with a first page of its own", () => {
+it("combines several clusters in one report, worst first, each with its own summary page", () => {
   const reports = [reportOf("healthy"), afterOutage()];
   const html = renderFleetHtml(reports, catalogues.en, []);
   expect(html).toContain("1 of 2 clusters had incidents: critical for 4 min in all. 1 was not watched");
@@ -273,7 +273,7 @@ it("tells of several clusters in one answer, the worst first, each with a first 
   expect((JSON.parse(formatFleetJson(reports, [])) as { reports: unknown[] }).reports).toHaveLength(2);
 });
 
-it("says what changed since the last report, and that nothing did", () => {
+it("lists the changes since the last report, or states that there were none", () => {
   const changes = { sinceMs: 0, joined: ["r7", "<r8>"], left: [], others: [] };
   const told = reportOf("healthy", { changes });
   expect(renderHtmlReport(told, catalogues.en)).toContain("<li>New: r7, &#60;r8&#62;.</li>");
@@ -304,24 +304,24 @@ it("does not rule out an outage while the primary's host was lost, and does not 
   expect(formatFleetMarkdown([report], catalogues.en, [])).toContain("In 1 an outage cannot be ruled out.");
 });
 
-it("names the clusters that a report on all leaves out, in every format", () => {
+it("lists the clusters that a fleet report omits, in every format", () => {
   const reports = [afterOutage()];
   for (const write of [renderFleetHtml, formatFleetMarkdown, formatEventsCsv, formatMetricsCsv])
     expect(write(reports, catalogues.en, ["billing"])).toContain("billing");
   expect(JSON.parse(formatFleetJson(reports, ["billing"]))).toMatchObject({ unread: ["billing"] });
 });
 
-it("says in Markdown too that its readings are old", () => {
+it("also warns about stale readings in Markdown", () => {
   expect(formatMarkdownReport(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en)).toContain("out of date");
 });
 
-it("with names replaced has none that ssh_config gave to a run, of a host, a jump host or an account", () => {
+it("when anonymised, contains no host, jump host or account name that a run took from ssh_config", () => {
   const step = { ...defragment, reachedAs: "wanda@gate.example.com:22 > deploy@db7.example.org:2222" };
   const shared = anonymiseReports([reportOf("healthy", { runs: [{ ...runOf(step), clusterName: "payroll" }] })]);
   expect(JSON.stringify(shared).match(/wanda|gate\b|deploy|db7|example|payroll/g)).toBeNull();
 });
 
-it("advises no recovery while one is running, nor on old readings", () => {
+it("recommends no recovery while one is running or if the readings are stale", () => {
   const assessment = { ...postgresql.open((opened) => assessCase(opened, "primary-killed")), staleAfterMs: 1_000 };
   const running: RunRecord = { ...runOf(null), state: "running", endedAt: null };
   const advises = (given: Partial<ReportInput>): boolean =>

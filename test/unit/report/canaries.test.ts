@@ -9,7 +9,7 @@ import { buildReport } from "../../../main/report/build-report";
 import { assessCase } from "../../../tools/record/judged";
 import { world } from "../recovery/world";
 
-/** Characters that one notation or another has to escape; the canary stands after them, where a reader that stops early leaves it. */
+/** Characters that some syntax must escape. The canary follows them, so it leaks if redaction stops too early. */
 const odd = ["", "'", '"', "\\", " ", "=", "@", "%", "数", "$(x)"];
 const canaries = Array.from({ length: 50 }, (_, at) => `K${String(at).padStart(2, "0")}`.repeat(3));
 const secrets = canaries.map((canary, at) => `a${odd[at % odd.length] ?? ""}b ${canary}`);
@@ -17,7 +17,7 @@ const secrets = canaries.map((canary, at) => `a${odd[at % odd.length] ?? ""}b ${
 const doubled = (text: string): string => text.replaceAll("'", "''");
 const escaped = (text: string): string => text.replace(/['\\]/g, String.raw`\$&`);
 
-/** A secret as each kind of host writes it; their own programs read these lines. */
+/** Formats a secret in each kind of configuration syntax, as the real programs accept it. */
 const written: Readonly<Record<string, (secret: string) => string>> = {
   "a connection string": (secret) => `host=p1 password='${escaped(secret)}' user=rep`,
   "postgresql.auto.conf": (secret) =>
@@ -36,11 +36,14 @@ const texts = Object.entries(written).flatMap(([where, write]) =>
   secrets.map((secret, at) => ({ where, canary: canaries[at] ?? "", text: write(secret) })),
 );
 
-/** The canaries that a text shows, in any of six encodings; quotes and percent signs leave their letters as they are. */
+/**
+ * Returns the canaries that appear in a text in any of six encodings. Quoting and percent-encoding do not change a
+ * canary's letters.
+ */
 function shownIn(text: string): readonly string[] {
   return canaries.filter((canary) => {
     const bytes = Buffer.from(canary);
-    // Base64 of what stands within a text depends on where it begins.
+    // The Base64 form of a substring depends on its byte offset.
     const whole = (skip: number): Buffer => bytes.subarray(skip, bytes.length - ((bytes.length - skip) % 3));
     const base64 = [0, 1, 2].map((skip) => whole(skip).toString("base64"));
     const forms = [
@@ -63,18 +66,18 @@ beforeEach(() => {
 });
 afterEach(() => vi.restoreAllMocks());
 
-it("finds a canary in every encoding it is looked for in, and where nothing takes it out", () => {
+it("detects a canary in every checked encoding, and in unredacted text", () => {
   for (const { text, canary } of texts) expect(shownIn(text)).toContain(canary);
 });
 
-it("none of 50 passwords, as nine kinds of hosts write them, stands in the evidence", () => {
+it("none of 50 passwords, written in nine formats, appears in the evidence", () => {
   const leaks = texts.filter(
     ({ text }) => shownIn(JSON.stringify(redactAll({ raw: text, rows: [{ text }] }))).length > 0,
   );
   expect(leaks).toEqual([]);
 });
 
-it("none stands in a report, in the journal or in what is printed", async () => {
+it("no password appears in a report, the journal or printed output", async () => {
   const raw = texts.map(({ text }) => text).join("\n");
   const here = world([{ name: "a", undo: "by" }]);
   here.service.output = raw;

@@ -9,7 +9,7 @@ import { anonymiseReports } from "../../../main/report/replace-names";
 import { casesOf, readCase } from "../../../tools/record/case";
 import { assessCase } from "../../../tools/record/judged";
 
-/** As a report of the case is made, by somebody and of hosts that are reached by their own names. */
+/** Builds a report for a recorded case, with an operator name and with hosts that are reached by their own names. */
 function reportOf(engine: string, name: string) {
   const { members } = readCase(engine, name);
   const nodes = [...new Set(members.map(({ member }) => member.node))];
@@ -41,7 +41,7 @@ function reportOf(engine: string, name: string) {
 }
 
 it.each(engines.map(({ id }) => id))(
-  "of %s no name of a host, address or person is left, and all findings are",
+  "an anonymised %s report keeps all findings but no host name, address or user name",
   (engine) => {
     for (const name of casesOf(engine)) {
       const report = reportOf(engine, name);

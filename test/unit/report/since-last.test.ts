@@ -21,11 +21,11 @@ it.each([
   ["not of the time before it was added", 800, null, 400, 800],
   ["from where the last one ended", 100, 900, "last", 900],
   ["of everything where there was none", 100, null, "last", 100],
-] as const)("a report tells %s", (_what, addedAt, untilMs, periodMs, fromMs) => {
+] as const)("a report gives an account %s", (_what, addedAt, untilMs, periodMs, fromMs) => {
   expect(getReportStartMs({ addedAt }, untilMs === null ? null : { untilMs }, periodMs, 1_000)).toBe(fromMs);
 });
 
-it("takes a report that is saved in several formats for one, and one of another cluster for none", () => {
+it("counts a report saved in several formats once, and ignores reports of other clusters", () => {
   let kept = [at(0), at(5, "payments")];
   for (const minutes of [100, 110, 122]) {
     expect(findPreviousReport(kept, "orders", minutes * minuteMs)).toEqual(at(0));
@@ -33,7 +33,7 @@ it("takes a report that is saved in several formats for one, and one of another 
   }
   expect(kept).toEqual([at(5, "payments"), at(0), at(122)]);
   expect(findPreviousReport(kept, "orders", 200 * minuteMs)).toEqual(at(122));
-  // The clock was set back since: the time between is told again rather than left out.
+  // If the clock was set back, the overlapping period is reported again instead of being skipped.
   expect(findPreviousReport(kept, "orders", 60 * minuteMs)).toEqual(at(0));
 });
 
@@ -42,7 +42,7 @@ function said(before: Assessment, now: Assessment) {
   return { joined, left, others: others.map((one) => formatMessage(catalogues.en, "en", one)) };
 }
 
-it("says who joined and left, who has another role or version, and how many may fail now", () => {
+it("lists members that joined, left, or changed role or version, and the current failure tolerance", () => {
   const healthy = postgresql.open((opened) => assessCase(opened, "healthy"));
   expect(said(healthy, healthy)).toEqual({ joined: [], left: [], others: [] });
   const [first, second, third] = healthy.members;
@@ -70,7 +70,7 @@ it("says who joined and left, who has another role or version, and how many may 
       ],
     }
   `);
-  // Nothing is known of one that does not answer now.
+  // Nothing is known about a member that is currently unresponsive.
   const silent = postgresql.open((opened) => assessCase(opened, "one-node-silent"));
   expect(said(silent, silent)).toEqual({ joined: [], left: [], others: [] });
 });

@@ -7,7 +7,10 @@ import { createMessage } from "../../../contract/i18n/message";
 export const lag = buildSeriesId({ kind: "member", name: "db-2", figure: "postgresql/figure.lagBytes" });
 export const cpu = buildSeriesId({ kind: "node", name: "db-2", figure: "linux/figure.cpu" });
 
-/** An assessment with one member's lag, missing when null, and one node's processor figure that is always there. */
+/**
+ * Builds an assessment with one member's lag, which is missing if null, and one node's CPU metric, which is always
+ * present.
+ */
 export function assessmentAt(takenAt: number, lagBytes: number | null, clusterId = "one"): Assessment {
   const known = (value: number, unit: "bytes" | "ratio"): ObservedMetric => ({ state: "known", value, unit, evidence: "e" });
   return {
@@ -59,7 +62,9 @@ export function assessmentAt(takenAt: number, lagBytes: number | null, clusterId
   };
 }
 
-/** An assessment whose one finding has this level, which is that of the cluster too; null: all is well. */
+/**
+ * Builds an assessment with one finding, whose level is also the cluster's level. A null level means a healthy cluster.
+ */
 export function withFinding(
   takenAt: number,
   level: Finding["level"] | null,

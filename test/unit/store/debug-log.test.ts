@@ -12,7 +12,7 @@ let directory: string;
 beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), "evenkeel-debug-"))));
 afterEach(() => rmSync(directory, { recursive: true }));
 
-it("writes nothing while it is off, keeps to its size, and holds no secret", () => {
+it("writes nothing while disabled, stays within its size limit, and contains no secret", () => {
   const path = join(directory, "debug.log");
   let on = false;
   const log = createDebugLog({ path, isOn: () => on, nowMs: () => 0, maxBytes: 2_000 });
@@ -29,7 +29,7 @@ it("writes nothing while it is off, keeps to its size, and holds no secret", () 
   expect(lines.join("\n")).not.toContain("hunter2");
 });
 
-it("says why it could not write, and goes on", () => {
+it("reports a write error and continues", () => {
   const path = join(directory, "debug.log");
   mkdirSync(path);
   const log = createDebugLog({ path, isOn: () => true, nowMs: () => 0, maxBytes: 1e6 });
@@ -37,7 +37,7 @@ it("says why it could not write, and goes on", () => {
   expect(log.read().problem).toContain("EISDIR");
 });
 
-it("is saved with the diagnostics of the core, without any password", async () => {
+it("is included in the core's saved diagnostics, without any password", async () => {
   const saved = join(directory, "saved.json");
   writeFileSync(join(directory, "ssh_config"), "");
   const core = createCore({

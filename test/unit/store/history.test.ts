@@ -23,8 +23,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-describe("the history of figures", () => {
-  it("keeps low, mean and high of each step, over a restart", async () => {
+describe("the metric history", () => {
+  it("keeps the minimum, mean and maximum of each step across a restart", async () => {
     const first = openAt();
     for (const [after, value] of [
       [0, 10],
@@ -35,7 +35,7 @@ describe("the history of figures", () => {
     await first.close();
     now = start + 60_000;
     const again = openAt();
-    // A second start within the same step adds to it.
+    // After a restart within the same step, new samples are merged into that step.
     again.note(assessmentAt(start + 12_000, 9));
     const read = await again.read("one", [lag, cpu], start, 5_000);
     expect(read.problem).toBeNull();
@@ -47,10 +47,11 @@ describe("the history of figures", () => {
     await again.close();
   });
 
-  it("gives the mean of each whole day back from now, and how much of it was read", async () => {
+  it("returns the mean and the coverage of each full day, counting back from now", async () => {
     const history = openAt();
     const [hourMs, dayMs] = [3_600_000, 86_400_000];
-    // Every ten minutes of two days, the second at twice the first, then half a day of nothing.
+    // Records a sample every ten minutes for two days, with doubled values on the second day, followed by half a day
+    // without samples.
     for (let atMs = 0; atMs < 2 * dayMs; atMs += hourMs / 6)
       history.note(assessmentAt(start + atMs, atMs < dayMs ? 10 : 20));
     now = start + 2 * dayMs + 12 * hourMs;
@@ -66,10 +67,11 @@ describe("the history of figures", () => {
     await history.close();
   });
 
-  it("gives the hours around this time of day, weeks after their minutes are gone, without readings that stand out", async () => {
+  it("returns the hours around this time of day without outliers, weeks after the minute data has expired", async () => {
     const history = openAt();
     const midnight = start - (start % 86_400_000);
-    // Nine days, read every twenty seconds for three hours from noon on: each day one higher, each hour ten higher, now and then a thousand.
+    // Records nine days with a sample every 20 seconds from noon to 15:00. Values rise by 1 per day and 10 per hour,
+    // with occasional spikes of 1,000.
     for (let day = 0; day < 9; day += 1) {
       for (let second = 0; second < 3 * 3_600; second += 20) {
         const value = day + 10 * Math.floor(second / 3_600) + (second % 600 === 0 ? 1_000 : 0);
@@ -83,14 +85,14 @@ describe("the history of figures", () => {
     expect(hours).toHaveLength(27);
     expect(hours.at(-1)).toEqual({ atMs: midnight + 8 * 86_400_000 + 14 * hourMs, low: 28, high: 28 });
     now += 2 * hourMs;
-    // Around half past three there are those that began at two.
+    // At 15:30, the matching hours are those that started at 14:00.
     expect((await history.hours("one", [lag])).get(lag)?.map(({ low }) => low)).toEqual([
       20, 21, 22, 23, 24, 25, 26, 27, 28,
     ]);
     await history.close();
   });
 
-  it("keeps what is missing as a gap, never as zero, and a level for every cycle", async () => {
+  it("stores a missing value as a gap, never as zero, and stores a level for every cycle", async () => {
     const history = openAt();
     [5, null, null, 6].forEach((value, at) => history.note(assessmentAt(start + at * 10_000, value)));
     now = start + 40_000;
@@ -100,7 +102,7 @@ describe("the history of figures", () => {
     await history.close();
   });
 
-  it("answers a longer span from a coarser ring and forgets what is older than its rings", async () => {
+  it("serves longer spans from a coarser ring buffer, and drops data older than its ring buffers", async () => {
     const history = openAt();
     for (let at = 0; at <= 26 * hourMs; at += 20 * 60_000) history.note(assessmentAt(start + at, at));
     now = start + 26 * hourMs;
@@ -111,7 +113,7 @@ describe("the history of figures", () => {
     await history.close();
   });
 
-  it("does not grow beyond its rings", async () => {
+  it("does not grow beyond its ring buffers", async () => {
     const history = openAt();
     const sizes: number[] = [];
     for (let round = 0; round < 3; round += 1) {
@@ -125,12 +127,12 @@ describe("the history of figures", () => {
       database.close();
       sizes.push(count);
     }
-    // Three series: lag, processor, level.
+    // There are three series: lag, CPU and level.
     expect(sizes).toEqual([3 * 360, 3 * 360, 3 * 360]);
     await history.close();
   });
 
-  it("forgets a cluster and no other", async () => {
+  it("deletes one cluster's data without affecting other clusters", async () => {
     const history = openAt();
     history.note(assessmentAt(start, 1, "one"));
     history.note(assessmentAt(start, 2, "two"));
@@ -141,7 +143,7 @@ describe("the history of figures", () => {
     await history.close();
   });
 
-  it("loses nothing it called written when it is killed in the middle", async () => {
+  it("loses no acknowledged write when the process is killed", async () => {
     for (let round = 0; round < 3; round += 1) {
       const writer = spawn(process.execPath, ["--import", "tsx", "test/unit/store/history-writer.ts", path], {
         stdio: ["ignore", "pipe", "inherit"],
@@ -166,7 +168,7 @@ describe("the history of figures", () => {
     }
   });
 
-  it("says when it is full, keeps what it has, and the app goes on", async () => {
+  it("reports that it is full, keeps its data, and does not stop the app", async () => {
     const history = openAt(60 * 4096);
     for (let round = 0; round < 40; round += 1) {
       for (let step = 0; step < 50; step += 1)
@@ -182,7 +184,7 @@ describe("the history of figures", () => {
     await history.close();
   });
 
-  it("gives old figures away before it is full, and goes on with those of now and with all of the level", async () => {
+  it("prunes old metrics before it is full, and keeps current metrics and the whole level history", async () => {
     const history = openAt(180 * 4096);
     const steps = 300;
     for (let step = 0; step < steps; step += 1) {
@@ -204,7 +206,7 @@ describe("the history of figures", () => {
     await history.close();
   });
 
-  it("goes on with every series it has when it is full, whatever is new", async () => {
+  it("keeps recording existing series when it is full, even if new series appear", async () => {
     const history = openAt(60 * 4096);
     const fill = async (): Promise<void> => {
       for (let round = 0; round < 40; round += 1) {
@@ -216,7 +218,7 @@ describe("the history of figures", () => {
     await fill();
     const again = start + 3_600_000;
     now = again + 1_000;
-    // The slots of the finest ring come round; the coarser ones have room in their pages.
+    // The finest ring buffer reuses its slots, and the coarser ones have free space in their pages.
     history.note(assessmentAt(again, 7, "cluster 0"));
     history.note(assessmentAt(again, null, "cluster 1"));
     for (let step = 0; step < 300; step += 1) history.note(assessmentAt(again - step * 10_000, 1, "cluster new"));
@@ -238,7 +240,7 @@ describe("the history of figures", () => {
     expect(steps).toBe(count);
     return count;
   };
-  /** A start of the app at a time, which reads the clusters twice. */
+  /** Simulates an app session at the given time that polls the clusters twice. */
   const session = async (atMs: number, clusters: readonly string[]): Promise<void> => {
     now = atMs;
     const history = openAt();
@@ -255,7 +257,7 @@ describe("the history of figures", () => {
     return read.series[0]?.points.length ?? 0;
   };
 
-  it("drops the series of members that are long gone, and no other", async () => {
+  it("drops only the series of members that were removed long ago", async () => {
     await session(start, ["gone", "there"]);
     for (const day of [7, 9, 10]) {
       await session(start + day * dayMs, ["there"]);
@@ -265,7 +267,7 @@ describe("the history of figures", () => {
     expect(await pointsOf("there")).toBe(3);
   });
 
-  it("keeps the series that comes back at the very start, however long it was gone", async () => {
+  it("keeps a series that reappears right at startup, however long it was absent", async () => {
     await session(start, ["gone", "there"]);
     await session(start + 9 * dayMs, ["there"]);
     await session(start + 10 * dayMs, ["gone", "there"]);
@@ -273,7 +275,7 @@ describe("the history of figures", () => {
     expect(await pointsOf("gone")).toBe(2);
   });
 
-  it("loses nothing to a desktop's clock that was days ahead at a start, or to an app that was not started for days", async () => {
+  it("loses nothing if the clock was days ahead at startup or the app was not run for days", async () => {
     await session(start, ["one", "two"]);
     for (const ahead of [30 * dayMs, hourMs, 2 * hourMs]) {
       await session(start + ahead, ["one"]);
@@ -283,7 +285,7 @@ describe("the history of figures", () => {
     expect(await pointsOf("two")).toBe(1);
   });
 
-  it("drops a few at each flush, so that nothing waits for it", async () => {
+  it("drops only a few series per flush, to avoid blocking", async () => {
     await session(
       start,
       Array.from({ length: 10 }, (_, at) => `gone ${at}`),
@@ -297,7 +299,7 @@ describe("the history of figures", () => {
     expect(counts).toEqual([17, 3, 3]);
   });
 
-  it("goes on with the file of an older version, which did not keep when a series was last seen", async () => {
+  it("accepts a file from an older version that did not store when a series was last seen", async () => {
     await session(start, ["gone", "there"]);
     await session(start + 9 * dayMs, ["there"]);
     const database = new DatabaseSync(path);
@@ -309,7 +311,7 @@ describe("the history of figures", () => {
     expect(await pointsOf("there")).toBe(2);
   });
 
-  it("moves a damaged file aside, says so once, and begins anew", async () => {
+  it("moves a corrupt file aside, reports this once, and starts a new file", async () => {
     writeFileSync(path, Buffer.alloc(8_192, "not a database "));
     const history = openAt();
     history.note(assessmentAt(start, 1));
@@ -321,7 +323,7 @@ describe("the history of figures", () => {
     await history.close();
   });
 
-  it("says that it cannot be kept where its directory cannot be written", async () => {
+  it("reports an error if its directory is not writable", async () => {
     writeFileSync(join(directory, "file"), "");
     path = join(directory, "file", "history.sqlite");
     const history = openAt();
@@ -332,7 +334,7 @@ describe("the history of figures", () => {
     await history.close();
   });
 
-  it.runIf(process.getuid?.() === 0)("says so on a full disk and keeps again once there is room", async () => {
+  it.runIf(process.getuid?.() === 0)("reports a full disk, and resumes recording once space is freed", async () => {
     const disk = join(directory, "disk");
     mkdirSync(disk);
     let history: MetricHistoryStore | null = null;

@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-it("gives a past moment whole, as it was read last before it, also after the app was started anew", async () => {
+it("returns the complete last assessment before a given time, also after an app restart", async () => {
   const first = openAt();
   first.note(assessmentAt(minuteMs, 1), null);
   first.note(assessmentAt(2 * minuteMs, 2), null);
@@ -41,7 +41,7 @@ it("gives a past moment whole, as it was read last before it, also after the app
   await then.close();
 });
 
-it("stays within its bounds, and the newest stay", async () => {
+it("stays within its size limit and keeps the newest assessments", async () => {
   const then = openAt(2 ** 18);
   for (let at = 1; at <= 400; at += 1) then.note(assessmentAt(at * 1_000, at), at * 1_000);
   const { assessment, problem } = await then.read("one", 400_000);
@@ -49,7 +49,7 @@ it("stays within its bounds, and the newest stay", async () => {
   await then.close();
 });
 
-it("says why a moment cannot be told where its file is no file", async () => {
+it("reports why an earlier assessment is unavailable if the database path is unusable", async () => {
   writeFileSync(join(directory, "in-the-way"), "");
   const then = createAssessmentHistoryStore({
     path: join(directory, "in-the-way", "known.sqlite"),

@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-/** A process that lives until it is told to end. */
+/** Starts a process that runs until it is killed. */
 async function another(): Promise<ChildProcess> {
   const child = spawn(process.execPath, ["-e", "console.log('up'); process.stdin.resume()"], {
     stdio: ["pipe", "pipe", "inherit"],
@@ -35,7 +35,7 @@ function startOf(pid: number): string {
 }
 
 describe("a lock", () => {
-  it("is had once, says who has it, and is free after its release", () => {
+  it("has one holder at a time, names the holder, and is free after release", () => {
     const first = tryAcquireLock(path, "one");
     expect(tryAcquireLock(path, "two")).toMatchObject({ kind: "busy", by: { pid: process.pid, token: "one" } });
     if (first.kind === "held") first.release();
@@ -44,7 +44,7 @@ describe("a lock", () => {
   });
 
   it.skipIf(process.platform !== "linux")(
-    "of a process that lives is respected; of one that was killed it is taken over",
+    "is respected while its process is alive, and taken over after the process is killed",
     async () => {
       const child = await another();
       const pid = child.pid ?? 0;
@@ -57,7 +57,7 @@ describe("a lock", () => {
   );
 
   it.skipIf(process.platform !== "linux")(
-    "of a dead process whose number was given to another is taken over",
+    "is taken over if its process is dead and the PID has been reused",
     async () => {
       const child = await another();
       writeFileSync(path, holder(child.pid ?? 0, "1"));
@@ -66,7 +66,7 @@ describe("a lock", () => {
     },
   );
 
-  it("of another host, or one that cannot be read, is respected", () => {
+  it("is respected if it belongs to another host or cannot be read", () => {
     writeFileSync(path, JSON.stringify({ host: "elsewhere", pid: 1, startedAt: null, token: "x" }));
     expect(tryAcquireLock(path, "one")).toMatchObject({ kind: "busy", by: { host: "elsewhere" } });
     writeFileSync(path, '{"held":"as a later version says it"}');
@@ -78,9 +78,9 @@ const machine = existsSync("/etc/machine-id") ? readFileSync("/etc/machine-id", 
 const bootPath = "/proc/sys/kernel/random/boot_id";
 const boot = existsSync(bootPath) ? readFileSync(bootPath, "utf8").trim() : null;
 
-describe.skipIf(!/^[0-9a-f]{32}$/.test(machine))("a lock of a machine that has an id", () => {
+describe.skipIf(!/^[0-9a-f]{32}$/.test(machine))("a lock on a machine with a machine ID", () => {
   it.skipIf(boot === null)(
-    "is taken over when its process is gone, though the machine was named anew since it started",
+    "is taken over when its process is dead, even if the machine was renamed since boot",
     async () => {
       const child = await another();
       const { pid = 0 } = child;
@@ -95,7 +95,7 @@ describe.skipIf(!/^[0-9a-f]{32}$/.test(machine))("a lock of a machine that has a
   );
 
   it.each(["3f6c1c56-9d0a-4f0e-8d0f-6a2b7c1d9e10", null])(
-    "is respected under another name when it did not start with this one (%s): machines of one image share their id",
+    "is respected if its host name and boot ID differ (%s), because cloned machines share a machine ID",
     (other) => {
       const left = { host: "its-clone", machine, boot: other, pid: 2 ** 22 + 1, startedAt: null, token: "x" };
       writeFileSync(path, JSON.stringify(left));
@@ -103,7 +103,7 @@ describe.skipIf(!/^[0-9a-f]{32}$/.test(machine))("a lock of a machine that has a
     },
   );
 
-  it("is respected when it is another machine's, though that has the same name", () => {
+  it("is respected if it belongs to another machine with the same host name", () => {
     const left = { host: hostname(), machine: "0".repeat(32), pid: 2 ** 22 + 1, startedAt: null, token: "x" };
     writeFileSync(path, JSON.stringify(left));
     expect(tryAcquireLock(path, "one").kind).toBe("busy");
@@ -114,7 +114,7 @@ it.each([
   ["empty", ""],
   ["filled with zeros", "\0".repeat(160)],
   ["cut short", '{"host":"db-desk","pid":'],
-])("a lock that a power cut left %s is nobody's, and is taken", (_how, text) => {
+])("a lock file that a power cut left %s has no holder and is taken over", (_how, text) => {
   writeFileSync(path, text);
   const lock = tryAcquireLock(path, "one");
   expect(lock.kind).toBe("held");
@@ -129,7 +129,7 @@ describe("a document that two processes write", () => {
       noted: () => undefined,
     });
 
-  it("loses nothing: each change is made to what is on the disk", async () => {
+  it("loses no update, because each change is applied to the contents on disk", async () => {
     const app = open();
     const commandLine = open();
     await app.update((now) => [...now, "a"]);
@@ -142,7 +142,7 @@ describe("a document that two processes write", () => {
     expect([app.read().toSorted(), commandLine.read().toSorted()]).toEqual([all, all]);
   });
 
-  it("is left as it is, and says who has it, while the other does not let go; everything else goes on", async () => {
+  it("is left unchanged while the other process holds the lock, and the error names the holder without blocking other work", async () => {
     const app = open();
     await app.update(() => ["a"]);
     tryAcquireLock(join(directory, "inventory.json.lock"), "other");
@@ -155,7 +155,7 @@ describe("a document that two processes write", () => {
   });
 
   it.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)(
-    "is whole, old or new, on a disk that is full at any point of a change, and nothing is left beside it",
+    "is either fully old or fully new if the disk fills during a change, with no temporary file left",
     async () => {
       const disk = join(directory, "disk");
       mkdirSync(disk);
@@ -167,7 +167,7 @@ describe("a document that two processes write", () => {
         let now = ["first"];
         await document.write(now);
         let refused = 0;
-        // Pages of 4 KiB and names of files, each a little less than the last time.
+        // Each case leaves slightly fewer free 4 KiB pages or inodes than the previous one.
         const levels = [
           ...Array.from({ length: 32 }, (_, at) => ({ pages: at, names: 0 })),
           ...Array.from({ length: 9 }, (_, at) => ({ pages: 0, names: at })),

@@ -1,7 +1,10 @@
 import { createEventHistoryStore } from "../../../main/store/past";
 import { withFinding } from "./assessments";
 
-/** Notes a finding that comes and goes, and says each time when that is on disk, until it is killed. */
+/**
+ * Records a finding that appears and clears repeatedly, and prints a line after each change is on disk, until the
+ * process is killed.
+ */
 const [path = ""] = process.argv.slice(2);
 const past = createEventHistoryStore({ path, nowMs: Date.now, maxBytes: 2 ** 26 });
 for (let step = 0; ; step += 1) {

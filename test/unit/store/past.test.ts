@@ -25,7 +25,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Findings and levels in a line each, in seconds after the start. */
+/** Formats each finding and level as one line, with times in seconds since the start. */
 function told({ episodes }: EventHistory): readonly string[] {
   const after = (ms: number): number => (ms - start) / 1_000;
   return episodes.flatMap(({ told: one, fromMs, untilMs, end }) => {
@@ -51,7 +51,7 @@ describe("the evidence of a past finding", () => {
       problem: null,
     }) as const;
 
-  it("is the answer it began with, without secrets, over a restart, and of no other moment", async () => {
+  it("is the response from when the finding started, without secrets, and survives a restart", async () => {
     const first = openAt();
     first.note(withFinding(start, "critical"), answer("password=hunter2 gone"));
     first.note(withFinding(start + 5_000, "critical"), answer("later"));
@@ -69,7 +69,7 @@ describe("the evidence of a past finding", () => {
     await past.close();
   });
 
-  it("is cut, and gives way before any event does, that of an outage last", async () => {
+  it("is truncated, and is pruned before any event, with outage evidence pruned last", async () => {
     const past = openAt(2 ** 20);
     const long = answer("长".repeat(100_000));
     past.note(withFinding(start, "critical"), long);
@@ -82,15 +82,15 @@ describe("the evidence of a past finding", () => {
   });
 });
 
-describe("the past", () => {
-  it("is kept at the pace of a large fleet, which is no whole number", async () => {
+describe("the event history", () => {
+  it("accepts the fractional poll interval of a large fleet", async () => {
     const past = openAt();
     past.note({ ...assessmentAt(start, 1), staleAfterMs: 221_764.7 });
     expect((await past.read("one", 0, everMs)).problem).toBeNull();
     await past.close();
   });
 
-  it("keeps an explained line of a log over a restart, once however often it is read or repeated", async () => {
+  it("stores an explained log line once, however often it is read or repeated, and keeps it across a restart", async () => {
     const explanation = { code: "postgresql/log.panic", level: "critical" } as const;
     const line = { member: "db-2", node: "db-2", at: start, text: "PANIC", explanation };
     const first = openAt();
@@ -108,7 +108,7 @@ describe("the past", () => {
     await again.close();
   });
 
-  it("tells from when until when something was so, and what still is", async () => {
+  it("reports when each condition started and ended, and which are still active", async () => {
     const past = openAt();
     for (const [second, level] of [
       [0, null],
@@ -140,7 +140,7 @@ describe("the past", () => {
     await past.close();
   });
 
-  it("takes one look at something critical for no proof, and tells it from the first look once there is a second", async () => {
+  it("records a critical finding only after a second poll confirms it, dated from the first poll", async () => {
     const past = openAt();
     const seenOnce = (atMs: number): Assessment => {
       const seen = withFinding(atMs, "unknown");
@@ -164,7 +164,7 @@ describe("the past", () => {
     await past.close();
   });
 
-  it("does not say that something ended while nobody looked, nor that it went on", async () => {
+  it("does not claim that a finding ended or continued while the cluster was not monitored", async () => {
     const first = openAt();
     first.note(withFinding(start, "critical"));
     first.note(withFinding(start + 5_000, "critical"));
@@ -178,7 +178,7 @@ describe("the past", () => {
     await again.close();
   });
 
-  it("loses nothing to a clock that leaps years ahead and is set back", async () => {
+  it("loses nothing if the clock jumps years ahead and is then set back", async () => {
     const past = openAt();
     past.note(withFinding(start, "critical"));
     for (const atMs of [start + 5_000, start + 3_000 * dayMs, start + 3_001 * dayMs, start + 10_000, start + 15_000])
@@ -194,7 +194,7 @@ describe("the past", () => {
     await past.close();
   });
 
-  it("keeps thirteen months of days on which something was read", async () => {
+  it("retains thirteen months, counting only days with readings", async () => {
     const past = openAt();
     for (let day = 0; day < 400; day += 1) {
       past.note(withFinding(start + day * dayMs, "watch"));
@@ -208,7 +208,7 @@ describe("the past", () => {
     await past.close();
   });
 
-  it("stays within its size: the cluster with the most to tell gives its oldest away, and no other anything", async () => {
+  it("stays within its size limit by pruning only the oldest events of the cluster with the most events", async () => {
     const maxBytes = 100 * 4096;
     const past = openAt(maxBytes);
     past.note(withFinding(start, "watch", { clusterId: "quiet" }));
@@ -230,7 +230,7 @@ describe("the past", () => {
     await past.close();
   });
 
-  it("says when there was more than one answer holds", async () => {
+  it("reports when a result was truncated", async () => {
     const past = openAt();
     for (let at = 0; at < 4_000; at += 1) past.note(withFinding(start + at * 5_000, at % 2 === 0 ? "watch" : null));
     now = start + 4_000 * 5_000;
@@ -241,7 +241,7 @@ describe("the past", () => {
     await past.close();
   });
 
-  it("forgets a cluster and no other", async () => {
+  it("deletes one cluster's events without affecting other clusters", async () => {
     const past = openAt();
     for (const clusterId of ["one", "two"]) past.note(assessmentAt(start, 1, clusterId));
     await past.forget("one");
@@ -253,7 +253,7 @@ describe("the past", () => {
     await past.close();
   });
 
-  it("loses nothing it called written when it is killed in the middle", async () => {
+  it("loses no acknowledged write when the process is killed", async () => {
     const writer = spawn(process.execPath, ["--import", "tsx", "test/unit/store/past-writer.ts", path], {
       stdio: ["ignore", "pipe", "inherit"],
     });
@@ -273,7 +273,7 @@ describe("the past", () => {
     await past.close();
   });
 
-  it("moves a damaged file aside, says so, and begins anew", async () => {
+  it("moves a corrupt file aside, reports this, and starts a new file", async () => {
     writeFileSync(path, Buffer.alloc(8_192, "not a database "));
     const past = openAt();
     past.note(withFinding(start, null));
@@ -285,7 +285,7 @@ describe("the past", () => {
   });
 
   it.runIf(process.getuid?.() === 0)(
-    "tells what happened on a full disk, says so, and writes it once there is room",
+    "still returns new events on a full disk, reports the error, and writes them once space is freed",
     async () => {
       const disk = join(directory, "disk");
       mkdirSync(disk);

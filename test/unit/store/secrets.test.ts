@@ -40,15 +40,15 @@ const everyFile = (): string =>
     .map((entry) => readFileSync(join(entry.parentPath, entry.name), "latin1"))
     .join("\n");
 
-/** The ways in which a secret could stand in a file without standing in it word for word. */
+/** Returns the encoded forms in which a secret could appear in a file. */
 function formsOf(text: string): readonly string[] {
   const bytes = Buffer.from(text);
   const shifted = [0, 1, 2].map((skip) => bytes.subarray(skip).toString("base64").slice(0, 12));
   return [text, bytes.toString("hex"), encodeURIComponent(text), ...shifted];
 }
 
-describe("kept secrets", () => {
-  it("are found again by a later start, by their own name only", async () => {
+describe("saved secrets", () => {
+  it("are found after a restart, and only under their own name", async () => {
     await keep(vaultOn(fakeKeyStorage("me")), ofHost);
     await keep(vaultOn(fakeKeyStorage("me")), ofKey, "");
     const later = vaultOn(fakeKeyStorage("me"));
@@ -58,7 +58,7 @@ describe("kept secrets", () => {
     expect(await later.read()).toMatchObject({ problem: null, kept: [{ name: ofHost, keptAt: 1 }, { name: ofKey }] });
   });
 
-  it("stand in no file in any form, and nobody else reads the file", async () => {
+  it("appear in no file in any encoding, and only the owner can read the file", async () => {
     const vault = vaultOn(fakeKeyStorage("me"));
     await keep(vault, ofHost);
     await keep(vault, ofHost, `${secret} anew`);
@@ -67,7 +67,7 @@ describe("kept secrets", () => {
     expect(statSync(`${path}.bak`).mode & 0o777).toBe(0o600);
   });
 
-  it("tell nothing of their length", async () => {
+  it("do not reveal their length", async () => {
     const vault = vaultOn(fakeKeyStorage("me"));
     await keep(vault, ofHost, "short");
     await keep(vault, ofKey, "a good deal longer than that one is");
@@ -75,7 +75,7 @@ describe("kept secrets", () => {
     expect(entries[0]?.sealed.length).toBe(entries[1]?.sealed.length);
   });
 
-  it("are forgotten one by one or all at once, in the copy before too", async () => {
+  it("can be deleted individually or all at once, including from the backup file", async () => {
     const vault = vaultOn(fakeKeyStorage("me"));
     for (const name of [ofHost, ofAll, ofKey]) await keep(vault, name);
     await vault.forget(ofHost);
@@ -88,7 +88,7 @@ describe("kept secrets", () => {
     expect(JSON.parse(readFileSync(path, "utf8"))).toEqual({ format: 1, key: null, entries: [] });
   });
 
-  it("put in the place of another are not opened", async () => {
+  it("cannot be decrypted if moved to another secret's entry", async () => {
     const vault = vaultOn(fakeKeyStorage("me"));
     await keep(vault, ofHost);
     const file = JSON.parse(readFileSync(path, "utf8")) as { entries: { name: SecretName }[] };
@@ -99,7 +99,7 @@ describe("kept secrets", () => {
     expect(await found(later, { kind: "password", user: "admin", node: "db-2" })).toBeUndefined();
   });
 
-  it("with any byte of seal, nonce or tag changed are not opened", async () => {
+  it("cannot be decrypted if any byte of the ciphertext, nonce or tag is changed", async () => {
     await keep(vaultOn(fakeKeyStorage("me")), ofHost);
     const whole = readFileSync(path, "utf8");
     for (const field of ["nonce", "sealed", "tag", "key"] as const) {
@@ -115,12 +115,12 @@ describe("kept secrets", () => {
   });
 });
 
-describe("where there is no key storage worth the name", () => {
+describe("without secure key storage", () => {
   it.each([
     ["no-desktop", "store/secrets-no-desktop"],
     ["unavailable", "store/secrets-unavailable"],
     ["plain-text", "store/secrets-plain-text"],
-  ] as const)("nothing is kept and nothing written: %s", async (why, code) => {
+  ] as const)("nothing is saved or written: %s", async (why, code) => {
     const storage = why === "no-desktop" ? noKeyStorage : fakeKeyStorage("me");
     if ("is" in storage) storage.is = { kind: "none", why };
     const vault = vaultOn(storage);
@@ -129,7 +129,7 @@ describe("where there is no key storage worth the name", () => {
     expect(await vault.read()).toEqual({ storage: { kind: "none", why }, kept: [], problem: null });
   });
 
-  it("what was kept before is named, not opened, and can be forgotten", async () => {
+  it("previously saved secrets are listed and can be deleted, but are not decrypted", async () => {
     await keep(vaultOn(fakeKeyStorage("me")), ofHost);
     const before = readFileSync(path, "utf8");
     const vault = vaultOn(noKeyStorage);
@@ -143,7 +143,7 @@ describe("where there is no key storage worth the name", () => {
     expect((await vault.read()).kept).toEqual([]);
   });
 
-  it("a storage that was locked and is unlocked while the app runs is used from then on", async () => {
+  it("a locked key storage is used as soon as it is unlocked, without an app restart", async () => {
     await keep(vaultOn(fakeKeyStorage("me")), ofHost);
     const storage = fakeKeyStorage("me");
     const vault = vaultOn(storage);
@@ -154,8 +154,8 @@ describe("where there is no key storage worth the name", () => {
   });
 });
 
-describe("a file that is not this desktop's", () => {
-  it("is told, left as it is, and moved aside whole when something new is kept", async () => {
+describe("a secrets file from another computer", () => {
+  it("is reported and left unchanged, then moved aside intact when a new secret is saved", async () => {
     await keep(vaultOn(fakeKeyStorage("another machine")), ofHost);
     const theirs = readFileSync(path, "utf8");
     const vault = vaultOn(fakeKeyStorage("me"));
@@ -167,7 +167,7 @@ describe("a file that is not this desktop's", () => {
     expect(await vault.read()).toMatchObject({ problem: null, kept: [{ name: ofAll }] });
     const aside = readdirSync(join(directory, "damaged")).map((name) => join(directory, "damaged", name));
     expect(aside.map((one) => readFileSync(one, "utf8"))).toContain(theirs);
-    // Back on its own machine it opens.
+    // The file can still be decrypted on its original machine.
     rmSync(path);
     rmSync(`${path}.bak`, { force: true });
     writeFileSync(path, theirs);
@@ -180,7 +180,7 @@ describe("a file that is not this desktop's", () => {
     ["of a format that never existed", (text: string) => text.replace('"format": 1', '"format": 0')],
     ["not JSON", () => "\0\0\0\0"],
     ["of another shape", () => "[]"],
-  ])("damaged (%s), with the copy before too, is moved aside and told; nothing stands still", async (_name, damage) => {
+  ])("that is corrupt (%s), along with its backup, is moved aside and reported without blocking the app", async (_name, damage) => {
     await keep(vaultOn(fakeKeyStorage("me")), ofHost);
     const damaged = damage(readFileSync(path, "utf8"));
     writeFileSync(path, damaged);
@@ -195,7 +195,7 @@ describe("a file that is not this desktop's", () => {
     expect((await vault.read()).problem).toBeNull();
   });
 
-  it("of a newer format is named as newer and left as it is", async () => {
+  it("in a newer format is reported as newer and left unchanged", async () => {
     await keep(vaultOn(fakeKeyStorage("me")), ofHost);
     const newer = readFileSync(path, "utf8").replace('"format": 1', '"format": 2');
     writeFileSync(path, newer);
@@ -206,7 +206,7 @@ describe("a file that is not this desktop's", () => {
     expect(readFileSync(path, "utf8")).toBe(newer);
   });
 
-  it("damaged with a good copy before it gives the copy", async () => {
+  it("that is corrupt falls back to a valid backup", async () => {
     const vault = vaultOn(fakeKeyStorage("me"));
     await keep(vault, ofHost);
     await keep(vault, ofAll);
@@ -215,9 +215,9 @@ describe("a file that is not this desktop's", () => {
   });
 });
 
-describe("a disk that takes no more", () => {
+describe("an unwritable disk", () => {
   it.skipIf(process.getuid?.() !== 0 || process.platform !== "linux")(
-    "full: keeping is refused with the reason, what was kept before stays and opens",
+    "full: saving is refused with the reason, and existing secrets remain readable",
     async () => {
       const small = join(directory, "small");
       mkdirSync(small);
@@ -237,7 +237,7 @@ describe("a disk that takes no more", () => {
     },
   );
 
-  it("a path that cannot be written to: keeping is refused with the reason", async () => {
+  it("an unwritable path: saving is refused with the reason", async () => {
     writeFileSync(join(directory, "file"), "");
     path = join(directory, "file", "secrets.json");
     await expect(keep(vaultOn(fakeKeyStorage("me")), ofHost)).rejects.toMatchObject({ kind: "unwritable" });

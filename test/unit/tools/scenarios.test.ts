@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { scenariosIn } from "../../../tools/record/scenarios";
 
-it("finds the scenario that records a case, whatever its row is called", () => {
+it("finds the scenario that records a case, regardless of its row name", () => {
   const scenarios = scenariosIn(readFileSync("test/live/etcd.test.ts", "utf8"));
   const rowOf = (name: string): string | undefined =>
     scenarios

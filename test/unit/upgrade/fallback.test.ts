@@ -4,7 +4,8 @@ import { describe, expect, it, vi } from "vitest";
 import { createAutoRecoveryScheduler } from "../../../main/core/automatic/scheduler";
 import { openFixture } from "./fixture";
 
-// Only to see the switch that the core gives its scheduler; test/unit/recovery/by-itself.test.ts shows that the scheduler obeys it.
+// The spy only exposes the on/off switch that the core passes to its scheduler. test/recovery/auto-recovery.test.ts
+// shows that the scheduler obeys the switch.
 vi.mock("../../../main/core/automatic/scheduler", { spy: true });
 const isAutomaticOff = () => vi.mocked(createAutoRecoveryScheduler).mock.lastCall![0].isOff();
 
@@ -43,7 +44,7 @@ describe("after a fallback to older data", () => {
     },
   );
 
-  it("a running process stops too, and goes on when the command line confirms", async () => {
+  it("a running process also suspends automatic recovery, and resumes after confirmation on the command line", async () => {
     const fixture = openFixture(2);
     fixture.openCore();
     expect(isAutomaticOff()).toBe(false);
@@ -54,7 +55,7 @@ describe("after a fallback to older data", () => {
     expect(isOff()).toBe(false);
   });
 
-  it("of the preferences both switches are off, even when the file is only missing", async () => {
+  it("of the preferences, both switches are off, even if the file is only missing", async () => {
     const fixture = openFixture(2);
     fixture.write("preferences.json.bak", fixture.read("preferences.json"));
     rmSync(join(fixture.data, "preferences.json"));

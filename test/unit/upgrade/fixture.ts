@@ -14,7 +14,7 @@ export const releasedFormats = [1, 2];
 const fixtureFile = (format: number, ...names: string[]) =>
   join(import.meta.dirname, "../../fixtures", `format-${format}`, ...names);
 
-/** What the released build itself printed when the fixture was recorded. */
+/** Returns the output that the released build printed when the fixture was recorded. */
 export function readReleased(format: number) {
   return JSON.parse(readFileSync(fixtureFile(format, "released.json"), "utf8"));
 }
@@ -90,7 +90,7 @@ export function openFixture(format: number) {
       });
       return { code, out: out.join("\n"), err: err.join("\n") };
     },
-    /** The core as the app starts it, but without polling. */
+    /** Opens the core as the app does, but without polling. */
     openCore() {
       const core = createCore({
         userDataDirectory: data,

@@ -16,7 +16,7 @@ function setUserVersion(path: string) {
   database.close();
 }
 
-describe("data of a newer version", () => {
+describe("data from a newer version", () => {
   const lists = ["inventory", "hosts", "mutes", "maintenance", "reported", "certificates"];
   const marks: [string, (fixture: ReturnType<typeof openFixture>, name: string) => void][] = [
     ...lists.map((name) => [`${name}.json`, (fixture, file) => fixture.write(file, JSON.stringify([{ format }]))]),
@@ -35,7 +35,7 @@ describe("data of a newer version", () => {
     ]),
   ] as never;
 
-  it.each(marks)("in %s is named as newer, and the directory stays byte-identical", async (name, mark) => {
+  it.each(marks)("in %s is reported as newer, and the directory stays byte-identical", async (name, mark) => {
     const fixture = openFixture(2);
     mark(fixture, name);
     const before = fixture.digests();
@@ -83,7 +83,7 @@ describe("data of a newer version", () => {
     expect(findNewerFormatFile(fixture.data)?.facts).toMatchObject({ format: String(format) });
   });
 
-  it("that appears while the app runs is reported, is not overwritten, and bars recoveries", async () => {
+  it("that appears while the app runs is reported, is not overwritten, and blocks recoveries", async () => {
     const fixture = openFixture(2);
     const { ask } = fixture.openCore();
     const [{ clusterId }] = await ask("fleet:read");
@@ -99,7 +99,7 @@ describe("data of a newer version", () => {
     expect(fixture.digests()).toEqual(before);
   });
 
-  it("without a number, in an intact log line, is not called damaged", async () => {
+  it("without a format number, in an intact log line, is not reported as corrupt", async () => {
     const fixture = openFixture(2);
     const { run } = fixture.readLog("journal.log").at(-1);
     fixture.appendLine("journal.log", { run: { ...run, state: "paused" } });
@@ -113,8 +113,8 @@ describe("data of a newer version", () => {
   });
 });
 
-describe("what this version writes", () => {
-  it("carries the format in every file, log line and database", async () => {
+describe("data written by this version", () => {
+  it("has the format number in every file, log line and database", async () => {
     const fixture = openFixture(2);
     const { ask } = fixture.openCore();
     const [{ clusterId }] = await ask("fleet:read");

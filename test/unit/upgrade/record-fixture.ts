@@ -98,7 +98,7 @@ try {
   if (format >= 2) await core.ask("maintenance:begin", { node: "keel-3", forMs: 3_600_000, reason: "kernel update" });
   await core.end("close");
 
-  // The run in doubt: the core dies after it has sent a step, and the hosts are gone when it starts again.
+  // Creates the in-doubt run: the core is killed after it sends a step, and the hosts are down when it restarts.
   core = startCore(false);
   await core.ask("cluster:refresh", { clusterId });
   await core.recover({ clusterId, action: "postgresql/rejoin-as-standby", target: "keel-1" }, "bring it back", (run) =>
@@ -147,7 +147,7 @@ for (const name of readdirSync(data))
   writeFileSync(join(fixture, "data", `${name}.gz`), gzipSync(readFileSync(join(data, name)), { level: 9 }));
 writeFileSync(join(fixture, "released.json"), `${JSON.stringify(released, null, 2)}\n`);
 
-// Message codes with their parameter names, one a line.
+// Writes the message codes with their parameter names, one per line.
 const reader = startCore(false);
 const catalogue = await reader.ask("catalogue:read", { language: "en" });
 await reader.end("close");

@@ -32,7 +32,7 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
     return readFileSync(path, "utf8");
   };
 
-  it("opens whole: cluster, logins, hosts, preferences, runs and history", async () => {
+  it("loads completely: cluster, logins, hosts, preferences, runs and history", async () => {
     const fixture = openFixture(format);
     const [stored] = fixture.readJson("inventory.json");
     const { clusterId } = stored;
@@ -94,7 +94,7 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
     );
   });
 
-  it("describes its runs in words", async () => {
+  it("shows its runs as translated text", async () => {
     const html = await exportReport(openFixture(format));
     expect(html).toContain("primary lost");
     expect(html).not.toMatch(/[a-z]\/[\w.-]+ \{(&#34;|&quot;|"|\})/);
@@ -148,7 +148,7 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
     }
   });
 
-  it("holds no key, password or path of the machine that recorded it", () => {
+  it("contains no key, password or path from the machine that recorded it", () => {
     const fixture = openFixture(format);
     const text = readdirSync(fixture.data)
       .flatMap((name) =>
@@ -164,7 +164,7 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
     expect(text.match(/PRIVATE KEY|password=[^*\s]|(?<![\w-])\/(?:home|root|srv|work|Users)\/\S*/g)).toBeNull();
   });
 
-  it("has words for every message code it could have stored, in both languages", () => {
+  it("has text in both languages for every message code it could have stored", () => {
     const codes = readReleasedCodes(format).map(([code]) => code);
     expect(codes.length).toBeGreaterThan(2_000);
     // Move a code that is no longer raised to main/store/retired-messages.*.json.
@@ -182,8 +182,8 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
   });
 });
 
-describe("what only format 2 stored", () => {
-  it("opens: environment, mute, permissions, maintenance, incident and past assessments", async () => {
+describe("data that only format 2 stored", () => {
+  it("loads: environment, mute, permissions, maintenance, incident and past assessments", async () => {
     const fixture = openFixture(2);
     const [{ clusterId, addedAt }] = fixture.readJson("inventory.json");
     const { ask } = fixture.openCore();

@@ -52,7 +52,7 @@ describe("keys that this version does not know", () => {
     expect(written.steps.slice(0, 2).map(({ step }) => step.costMs)).toEqual([undefined, 5]);
   });
 
-  it("follow their entry when a list is reordered, and leave with it", () => {
+  it("stay with their entry when a list is reordered, and are removed with that entry", () => {
     const known = [
       { node: "a", port: 1 },
       { node: "b", port: 1 },

@@ -3,14 +3,14 @@ import { cassandra } from "../../../../main/engine/cassandra";
 import { offered } from "../../../support/altered";
 import { editCase, listLevels, readAdvice } from "../../../support/field-cases";
 
-describe("while gossip cannot be read", () => {
+describe("while gossip state cannot be read", () => {
   const blind = (name: string) => editCase(cassandra, name).fail(/./, ["gossip"], "wire/permission-denied");
 
-  it.each(["healthy", "split", "gossip-stopped"])("no running node of %s is stopped", (name) => {
+  it.each(["healthy", "split", "gossip-stopped"])("no action stops a running node in %s", (name) => {
     expect(offered(blind(name).assess())).toEqual([]);
   });
 
-  it("a stopped node is started, with a goal that can be observed", () => {
+  it("a stopped node can be started, with a goal that can be verified", () => {
     expect(offered(blind("node-killed").assess())).toEqual(["cassandra/restart-node cs3"]);
     expect(blind("node-killed").plan("cassandra/restart-node", "cs3").goal).toMatchObject([
       { code: "cassandra/holds.answers" },
@@ -18,7 +18,7 @@ describe("while gossip cannot be read", () => {
   });
 });
 
-it("is critical when the role's only replica is down, and offers to start it", () => {
+it("is critical when the only replica of the login role is down, and offers to start it", () => {
   const problem = "Unable to perform authentication: Cannot achieve consistency level QUORUM";
   const probes = ["local", "peers", "gossip", "outbound", "keyspaces"];
   const seen = editCase(cassandra, "node-killed")
@@ -30,7 +30,7 @@ it("is critical when the role's only replica is down, and offers to start it", (
   expect(offered(seen)).toEqual(["cassandra/restart-node cs3"]);
 });
 
-it("names a peer that only one node lists", () => {
+it("reports a peer that only one node lists", () => {
   const ghost = { peer: "192.0.2.9", host_id: "11111111-2222-4333-8444-555555555555", tokens: ["42"] };
   const seen = editCase(cassandra, "healthy", (raw, probe, member) =>
     probe === "peers" && member === "cs1"
@@ -43,7 +43,7 @@ it("names a peer that only one node lists", () => {
 it.each([
   ['"DC1": "3"', "critical"],
   ['"dc1": "3", "DC1": "3"', "degraded"],
-])("names the data centre without nodes in %s", (replication, level) => {
+])("reports the data centre without nodes in %s", (replication, level) => {
   const seen = editCase(cassandra, "healthy", (raw, probe) =>
     probe === "keyspaces" ? raw.replace('"dc1": "3"', replication) : raw,
   ).assess();
@@ -54,7 +54,7 @@ it.each([
 it.each([
   ["dc1", false],
   ["dc2", true],
-])("counts a repair limited to %s only if all replicas are there", (dataCenters, isOverdue) => {
+])("counts a repair limited to %s only if it covers all replicas", (dataCenters, isOverdue) => {
   const repair = {
     keyspace_name: "shop",
     columnfamily_names: ["orders"],
@@ -68,7 +68,7 @@ it.each([
   expect(listLevels(seen).includes("degraded cassandra/RepairOverdue")).toBe(isOverdue);
 });
 
-it("names a node that advertises a loopback address to clients", () => {
+it("reports a node that advertises a loopback address to clients", () => {
   const seen = editCase(cassandra, "healthy", (raw, probe, member) =>
     probe === "local" && member === "cs2" ? raw.replace(/"rpc_address": "[^"]*"/, '"rpc_address": "127.0.0.1"') : raw,
   ).assess();

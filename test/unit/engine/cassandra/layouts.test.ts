@@ -26,8 +26,8 @@ type Row = Readonly<Record<string, unknown>>;
 const changeRows = (raw: string, change: (rows: readonly Row[]) => readonly Row[]): string =>
   JSON.stringify(change(JSON.parse(raw) as Row[]));
 
-describe("work on all nodes", () => {
-  /** cs3 is stopped and in the inventory, and somebody has removed it from the ring. */
+describe("actions on all nodes", () => {
+  /** cs3 is stopped and still in the inventory, but has been removed from the ring. */
   const removed: Alter = (raw, probe) =>
     probe === "peers" ? changeRows(raw, (rows) => rows.filter(({ peer }) => !String(peer).endsWith(".133"))) : raw;
 
@@ -35,28 +35,28 @@ describe("work on all nodes", () => {
     [rollingRestart, "ONE"],
     [rollingRestartByRack, "ONE"],
     [cleanUp, "all"],
-  ])("starts and asks no node that the ring does without, and says so: $action", (recovery, target) => {
+  ])("skip a node that was removed from the ring and warn about it: $action", (recovery, target) => {
     const { steps, warnings } = recovery.plan(snapshotOf("node-killed", removed), target);
     expect([...new Set(steps.map(({ node }) => node))]).toEqual(["cs1", "cs2"]);
     expect(warnings).toContainEqual({ code: "cassandra/warning.left-out", facts: { members: "cs3" } });
   });
 
-  it("repairs a ring that does without a node of the inventory", () => {
+  it("allow a repair when an inventory node was removed from the ring", () => {
     expect(repairKeyspace.objections(snapshotOf("node-killed", removed))).toEqual([]);
   });
 
-  it("names the nodes of the ring that are not among the hosts here", () => {
+  it("report ring nodes that are not among the monitored hosts", () => {
     const two = buildCassandraSnapshot(replay(engine, "healthy").slice(0, 2));
     expect(rollingRestart.plan(two, "ONE").warnings).toMatchObject([{ facts: { members: "198.18.0.133:7000" } }]);
   });
 
-  // It takes no clients, and is among nobody's peers, until it has all its rows.
+  // A joining node accepts no clients and is not listed as a peer until it has streamed all its data.
   const joining: Alter = (raw, probe) =>
     ["gossip", "outbound"].includes(probe)
       ? changeRows(raw, (rows) => [...rows, { ...rows[0], address: "198.18.0.134", status_with_port: "BOOT,7" }])
       : raw;
 
-  it("waits for a node that joins, whose copying it would break", () => {
+  it("are blocked while a node is joining, because they would interrupt its streaming", () => {
     expect(offered(assessAltered("cassandra", "healthy", joining))).toEqual(
       ["cs1", "cs2", "cs3"].map((member) => `cassandra/restart-node ${member}`),
     );
@@ -67,7 +67,7 @@ describe("work on all nodes", () => {
   });
 });
 
-it("says that rows with one copy are lost when their node is replaced, and takes it for the risk that it is", () => {
+it("warns that replacing a node loses rows with a single replica, and rates the plan as possible data loss", () => {
   const planWith = (copies: number) =>
     replaceNode.plan(
       snapshotOf("node-killed", (raw) => raw.replace('"dc1": "3"', `"dc1": "${copies}"`)),
@@ -79,14 +79,14 @@ it("says that rows with one copy are lost when their node is replaced, and takes
   expect(codes(planWith(3).warnings)).not.toContain("cassandra/warning.rows-lost");
 });
 
-describe("a node that was away for longer than deletions are remembered, while another is down too", () => {
+describe("a node that was down for longer than gc_grace_seconds, while another node is also down", () => {
   const hints =
     '[{"host_id": "x", "address": "198.18.0.133", "port": 7000, "files": 3, "oldest": "2026-01-01T00:00:00Z"}]';
   const afterOutage = snapshotOf("rows-refused", (raw, probe) => (probe === "hints" ? hints : raw));
   const objections = (snapshot: CassandraSnapshot): readonly string[] =>
     codes(restartNode.targets(snapshot).find(({ target }) => target === "cs3")?.objections ?? []);
 
-  it("may be started on a person's word where the whole ring may have been off: nothing could replace it", () => {
+  it("can be started with operator confirmation if the whole ring may have been down, because it cannot be replaced", () => {
     expect(objections(afterOutage)).toEqual([]);
     expect(restartNode.plan(afterOutage, "cs3")).toMatchObject({
       risk: "R3",
@@ -94,7 +94,7 @@ describe("a node that was away for longer than deletions are remembered, while a
     });
   });
 
-  it("is not started where another has run all that time", () => {
+  it("is not started if another node was running for that entire time", () => {
     const nodes = afterOutage.nodes.map((node) => {
       const { liveness } = node;
       if (liveness.kind !== "value" || liveness.value.kind !== "running") return node;
@@ -104,11 +104,11 @@ describe("a node that was away for longer than deletions are remembered, while a
   });
 });
 
-describe("the keyspaces that are judged", () => {
+describe("the keyspaces that are checked", () => {
   const served = (alter: Alter): readonly string[] =>
     listClientKeyspaces(snapshotOf("healthy", alter)).map(({ name }) => name);
 
-  it("are those of the schema that most nodes have", () => {
+  it("come from the schema that most nodes have", () => {
     const firstBehind: Alter = (raw, probe, member) => {
       if (member !== "cs1") return raw;
       if (probe === "local") return raw.replace(/("schema_version": ")\w/, "$10");
@@ -117,12 +117,12 @@ describe("the keyspaces that are judged", () => {
     expect(served(firstBehind)).toEqual(["shop"]);
   });
 
-  it("may have a name that begins as Cassandra's own do", () => {
+  it("include user keyspaces whose names start with \"system\"", () => {
     expect(served((raw) => raw.replaceAll('"shop"', '"system_events"'))).toEqual(["system_events"]);
   });
 });
 
-it("calls no repair overdue that may be older than the history and still in time", () => {
+it("reports a repair as unknown, not overdue, if gc_grace_seconds is longer than the repair history", () => {
   const overdue = (graceDays: number): unknown =>
     assessAltered("cassandra", "repair-overdue", (raw, probe) =>
       probe === "tables"
@@ -137,17 +137,17 @@ it("calls no repair overdue that may be older than the history and still in time
 });
 
 describe("data centres of different sizes", () => {
-  /** cs1 and cs2 share one copy; cs3 keeps one alone. */
+  /** cs1 and cs2 share one replica of the data; cs3 holds another replica alone. */
   const twoCentres: Alter = (raw) =>
     raw.replace('"dc1", "rack": "rack3"', '"dc2", "rack": "rack3"').replace('"dc1": "3"', '"dc1": "1", "dc2": "1"');
   const { balances, consistency } = assessAltered("cassandra", "healthy", twoCentres);
 
-  it("are not held against each other", () => {
-    // cs1 has two thirds, against a half in its own data centre; that cs3 has all rows is no skew.
+  it("are not compared with each other for balance", () => {
+    // cs1 owns two thirds of its data centre instead of one half. cs3 owning all rows of its data centre is not skew.
     expect(balances[0]).toMatchObject({ verdict: "skewed", skew: { value: expect.closeTo(4 / 3, 2) as number } });
   });
 
-  it("each have their own preview: nobody takes over from the only node of one", () => {
+  it("each get their own preview, in which a data centre's only node is replaced instead of removed", () => {
     const previews = consistency.maps[0]?.whatIf.map(({ change: { code, facts }, slotCount }) => [
       code.replace(/^.*\.|-with$/g, ""),
       facts["member"] ?? facts["keyspace"],
@@ -165,7 +165,7 @@ describe("data centres of different sizes", () => {
   });
 });
 
-it("calls no node removed that is known here by a name alone: the others list addresses", () => {
+it("does not report a node as removed if it is known only by host name while its peers list addresses", () => {
   const members = replay(engine, "node-killed").map(({ memberConfig, ...rest }) => ({
     ...rest,
     memberConfig: { ...memberConfig, settings: { ...memberConfig.settings, address: `${memberConfig.member}:7000` } },
@@ -174,7 +174,7 @@ it("calls no node removed that is known here by a name alone: the others list ad
   expect(snapshot.nodes.filter((node) => isRemoved(snapshot, node))).toEqual([]);
 });
 
-it("has the history of repairs, which all nodes share, read by three nodes of a data centre", () => {
+it("reads the shared repair history from three nodes per data centre", () => {
   const [, , third] = replay(engine, "healthy");
   const { memberConfig, readings } = third!;
   const isAskedAfter = (count: number, dataCentre: string, connections: number): unknown => {
@@ -191,7 +191,7 @@ it("has the history of repairs, which all nodes share, read by three nodes of a 
   expect([isAskedAfter(3, "dc2", 1), isAskedAfter(3, "dc1", 0)]).toEqual([true, true]);
 });
 
-it("takes no identity that nodetool would read as an order, and no token beyond all partitioners", () => {
+it("rejects a host ID that nodetool would read as a command, and a token outside every partitioner's range", () => {
   let local = "";
   replay(engine, "healthy", (raw, probe) => (probe === "local" ? (local = raw) : raw));
   expect(() => parseLocal(local.replace(/("host_id": ")[^"]+/, "$1force"))).toThrow(ParseError);

@@ -22,7 +22,7 @@ const engine = parts as unknown as Engine<typeof cassandraSettings, CassandraPro
 
 const recorded = (name: string): Members => replay(engine, name);
 
-/** Who may be restarted in a recorded ring whose keyspace had two copies instead of three. */
+/** Lists the nodes that may be restarted in a recorded ring if the keyspace has two replicas instead of three. */
 function offered(name: string): readonly string[] {
   const members = recorded(name).map((one): Members[number] => {
     const { keyspaces } = one.readings;
@@ -37,19 +37,19 @@ function offered(name: string): readonly string[] {
     .flatMap(({ target, objections }) => (objections.length === 0 ? [target] : []));
 }
 
-it("restarts a node of a keyspace with two copies, unless the other copy is away already", () => {
+it("restarts a node of a keyspace with two replicas unless the other replica is already down", () => {
   expect(offered("healthy")).toEqual(["cs1", "cs2", "cs3"]);
   expect(offered("node-killed")).toEqual(["cs3"]);
 });
 
-it("takes no name of a keyspace that nodetool would read as an option", () => {
+it("rejects a keyspace name that nodetool would read as an option", () => {
   const told = (name: string): string =>
     `[{"keyspace_name": "${name}", "replication": {"class": "org.apache.cassandra.locator.SimpleStrategy", "replication_factor": "3"}}]`;
   expect(parseKeyspaces(told("shop"))).toHaveLength(1);
   expect(() => parseKeyspaces(told("--in-local-dc"))).toThrow(ParseError);
 });
 
-it("says that nobody serves where every node is gone, and not where one of them is unseen", () => {
+it("reports a total outage if every node is down, but not if one is only unreachable", () => {
   const nobodyServes = (members: Members): readonly unknown[] =>
     cassandraHealthRules
       .filter(({ code }) => code === "cassandra/NobodyServes")
@@ -73,7 +73,7 @@ it("says that nobody serves where every node is gone, and not where one of them 
   expect(nobodyServes([unseen, ...others])).toEqual(["cassandra/not-all-seen"]);
 });
 
-it("calls no rows refused that nodes on the other side of a split may serve", () => {
+it("does not confirm rows as unavailable if nodes across a network partition may serve them", () => {
   const refused = (isSeen: boolean): readonly unknown[] => {
     const members = recorded("rows-refused").map((one): Members[number] => {
       if (isSeen || one.memberConfig.member === "cs1") return one;
@@ -90,7 +90,7 @@ it("calls no rows refused that nodes on the other side of a split may serve", ()
   expect(refused(false)).toEqual(["cassandra/not-all-seen"]);
 });
 
-describe("a stopped node that would bring deleted rows back", () => {
+describe("a stopped node that would resurrect deleted rows", () => {
   const restart = "cassandra/restart-node cs3";
   const hintsSince =
     (oldest: string): Alter =>
@@ -99,14 +99,14 @@ describe("a stopped node that would bring deleted rows back", () => {
         ? `[{"host_id": "728c221c-885b-48f3-997c-cd2c76c8daf5", "address": "198.18.0.133", "port": 7000, "files": 3, "oldest": "${oldest}"}]`
         : raw;
 
-  it("is not started where the others have kept writes for it longer than deletions are remembered", () => {
+  it("is not started if other nodes hold hints for it that are older than gc_grace_seconds", () => {
     expect(offeredBy(assessAltered("cassandra", "node-killed", hintsSince("2026-12-05T00:00:00Z")))).not.toContain(
       restart,
     );
     expect(offeredBy(assessAltered("cassandra", "node-killed", hintsSince("2026-12-16T00:00:00Z")))).toContain(restart);
   });
 
-  it("is not started, nor missed, where the ring does without it", () => {
+  it("is neither started nor reported as stopped if it was removed from the ring", () => {
     const removed = assessAltered("cassandra", "node-killed", (raw, probe, member) =>
       member !== "cs3" && ["peers", "gossip", "outbound", "inbound"].includes(probe)
         ? JSON.stringify(
@@ -121,14 +121,14 @@ describe("a stopped node that would bring deleted rows back", () => {
     expect(codesOf(removed)).not.toContain("cassandra/NodeStopped");
   });
 
-  it("is started with a warning where nobody can tell how long it was away", () => {
+  it("is started with a warning if its downtime is unknown", () => {
     const warnings = restartNode.plan(buildCassandraSnapshot(recorded("node-killed")), "cs3").warnings;
     expect(warnings.map(({ code }) => code)).toEqual(["cassandra/warning.time-away"]);
   });
 });
 
-describe("a node is removed from the ring", () => {
-  /** Why cs3 may not be removed where its own host and port say this; the others do not hear it. */
+describe("removing a node from the ring", () => {
+  /** Returns the blockers for removing cs3, given the state of its host and port. The other nodes see cs3 as down. */
   function objections(code: MessageCode, liveness: Liveness | null): readonly string[] | undefined {
     const members = recorded("node-killed").map((one): Members[number] => {
       if (one.memberConfig.member !== "cs3") return one;
@@ -142,12 +142,12 @@ describe("a node is removed from the ring", () => {
   }
   const running = { kind: "running", pid: 7, isStopped: false, ageMs: 900_000 } as const;
 
-  it("where its host shows no process, or cannot be asked", () => {
+  it("is allowed if its host shows no process or is unreachable", () => {
     expect(objections("ssh/dial-refused", { kind: "not-running" })).toEqual([]);
     expect(objections("ssh/dial-refused", null)).toEqual([]);
   });
 
-  it("not while it runs, be it cut off from the others, hung or refusing this login", () => {
+  it("is blocked while it runs, even if it is partitioned, hung or rejecting the login", () => {
     const why = ["cassandra/not-proven-down"];
     expect(objections("ssh/deadline", running)).toEqual(why);
     expect(objections("ssh/deadline", { ...running, isStopped: true })).toEqual(why);
@@ -156,8 +156,8 @@ describe("a node is removed from the ring", () => {
   });
 });
 
-describe("a node that the others ask for no rows, though they are connected to it", () => {
-  /** cs3 has stopped its gossip, and cannot be read from here. */
+describe("a node that is connected to its peers but receives no requests from them", () => {
+  /** cs3 has stopped gossip and cannot be read from this computer. */
   const unread = (status: string): CassandraSnapshot =>
     buildCassandraSnapshot(
       replay(engine, "gossip-stopped", (raw) => raw.replaceAll("shutdown,true", status)).filter(
@@ -165,14 +165,14 @@ describe("a node that the others ask for no rows, though they are connected to i
       ),
     );
 
-  it.each(["shutdown,true", "hibernate,true"])("is no live copy, and is not removed: %s", (status) => {
+  it.each(["shutdown,true", "hibernate,true"])("does not count as a live replica and is not removed: %s", (status) => {
     const codes = ({ objections }: { readonly objections: readonly Message[] }) => objections.map(({ code }) => code);
     expect(restartNode.targets(unread(status)).flatMap(codes)).toEqual(Array(2).fill("cassandra/rows-at-risk"));
     expect(removeNode.targets(unread(status)).flatMap(codes)).toEqual(["cassandra/not-proven-down"]);
   });
 });
 
-it("answers a schema that differs by restarting the node that is alone with it", () => {
+it("resolves a schema disagreement by restarting the only node with a different schema", () => {
   const seen = assessAltered("cassandra", "schemas-differ", (raw) => raw);
   const [finding] = seen.findings.filter(({ code }) => code === "cassandra/SchemasDiffer");
   const versions = String(finding?.facts["members"])
@@ -183,20 +183,20 @@ it("answers a schema that differs by restarting the node that is alone with it",
   expect(finding && listSuggestedActions(finding, seen.findings, seen.recoveries)[0]).toMatchObject({ target: alone[0]?.[0] });
 });
 
-it("restarts all nodes only at a level that every range keeps without any one of them", () => {
+it("runs a rolling restart only at a consistency level that every range meets with any one node down", () => {
   const levelsWith = (copies: string, alter: Alter = (raw) => raw): readonly string[] =>
     offeredBy(
       assessAltered("cassandra", "healthy", (raw, ...of) => alter(raw.replace('"dc1": "3"', copies), ...of)),
     ).flatMap((one) => /^cassandra\/rolling-restart (.*)/.exec(one)?.[1] ?? []);
   expect(levelsWith('"dc1": "3"')).toEqual(["QUORUM", "ONE"]);
   expect(levelsWith('"dc1": "2"')).toEqual(["ONE"]);
-  // Two copies of three are left in all, and no majority in the data centre of the one that is away.
+  // Two of three replicas remain overall, but the data centre of the stopped node has no quorum.
   const twoCentres: Alter = (raw) => raw.replace('"dc1", "rack": "rack3"', '"dc2", "rack": "rack3"');
   expect(levelsWith('"dc1": "2", "dc2": "1"', twoCentres)).toEqual(["QUORUM", "ONE"]);
   expect(levelsWith('"dc1": "3"', (raw, probe) => (probe === "keyspaces" ? "?" : raw))).toEqual([]);
 });
 
-it("shows no heap, and says why, where JMX wants a login", () => {
+it("shows the reason instead of heap usage if JMX requires a login", () => {
   const { members } = assessAltered("cassandra", "repair-interrupted", (raw, probe) =>
     probe === "jvm" ? '{"error":"java.lang.SecurityException: Authentication failed! Credentials required"}' : raw,
   );

@@ -18,13 +18,13 @@ const engine = { id: "cassandra", settings: cassandraSettings, probes: createCas
   unknown
 >;
 
-/** cs1 has repaired its two subranges of six. */
+/** cs1 has repaired its two subranges, out of six in total. */
 const interrupted = (alter?: Alter): CassandraSnapshot =>
   buildCassandraSnapshot(replay(engine, "repair-interrupted", alter));
 const all = listSubrangesToRepair(interrupted(), "stock");
 const leftIn = (snapshot: CassandraSnapshot): number => listRemainingSubranges(snapshot, "stock", all).length;
 
-/** The recorded repair as if it had been of these subranges instead, one after the other. */
+/** Rewrites the recorded repair history as consecutive repairs of these subranges. */
 function after(spans: readonly TokenSpan[], change: Partial<Repair> = {}): CassandraSnapshot {
   const members = replay(engine, "repair-interrupted").map((one) => {
     const { repairs } = one.readings;
@@ -36,7 +36,7 @@ function after(spans: readonly TokenSpan[], change: Partial<Repair> = {}): Cassa
   return buildCassandraSnapshot(members);
 }
 
-it("cuts a large ring into subranges that leave nothing out and go over no token, in few steps", () => {
+it("splits a large ring into subranges that leave no gaps and cross no token, using few steps", () => {
   const large = interrupted((raw) => raw.replace(/"load": "[^"]+"/g, '"load": "5.0E11"'));
   const pieces = listSubrangesToRepair(large, "stock");
   expect(pieces).toHaveLength(510);
@@ -48,8 +48,8 @@ it("cuts a large ring into subranges that leave nothing out and go over no token
   expect(repairKeyspace.plan(large, "stock").steps.length).toBeLessThan(52);
 });
 
-describe("a repair that was stopped", () => {
-  it("goes on with the subranges that are left, also in the round after a whole one", () => {
+describe("an interrupted repair", () => {
+  it("resumes with the remaining subranges, also in the round after a complete one", () => {
     expect(leftIn(interrupted())).toBe(4);
     expect(leftIn(after(all.slice(0, 3)))).toBe(3);
     expect(leftIn(after(all))).toBe(6);
@@ -63,28 +63,28 @@ describe("a repair that was stopped", () => {
     { copies: 2 },
     { tables: ["another"] },
     { startedAt: 1 },
-  ])("leaves nothing out for a repair with %o", (change) => {
+  ])("skips no subrange for a repair with %o", (change) => {
     expect(leftIn(after(all.slice(0, 3), change))).toBe(6);
   });
 
-  it("is not the end of a whole round whose beginning was forgotten", () => {
+  it("starts over if the history may show only the end of a complete round", () => {
     expect(leftIn(after(all.slice(1)))).toBe(6);
   });
 
-  it("begins anew where a node started since, or a table was made", () => {
+  it("starts over if a node has restarted or a table was created since", () => {
     expect(leftIn(interrupted((raw) => raw.replace(/("generation": )\d+/, "$14000000000")))).toBe(6);
     const seen = interrupted();
     expect(leftIn({ ...seen, tables: seen.tables.map((one) => ({ ...one, createdAt: 4e12 })) })).toBe(6);
   });
 
-  it("is not the table's last good one until no subrange is left", () => {
+  it("does not count as the table's last successful repair until all subranges are done", () => {
     const table = interrupted().tables.find(({ keyspace }) => keyspace === "stock")!;
     expect(getLastRepairTime(after(all.slice(1)), table)).toBeNull();
     expect(getLastRepairTime(after(all), table)).toEqual(expect.any(Number));
   });
 });
 
-it("tells how far a step has come, and takes no earlier repair for it", () => {
+it("reports the progress of a step without counting earlier repairs", () => {
   const told = (planned: CassandraSnapshot, now: CassandraSnapshot): unknown =>
     createConditionEvaluator(cassandraEvaluators)(now, repairKeyspace.plan(planned, "stock").steps[0]!.postconditions[0]!);
   expect(told(after([]), after(all.slice(0, 1)))).toMatchObject({ facts: { done: 1, all: 2 } });

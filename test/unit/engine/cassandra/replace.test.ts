@@ -65,12 +65,12 @@ function siteWith(changed: Partial<Member["memberConfig"]["settings"]>): Member[
 }
 
 interface Looked {
-  /** Come before the programs of this host. */
+  /** A directory of fake programs that comes first in PATH. */
   readonly fakes?: string;
   readonly storageDirectory?: string;
 }
 
-/** The probe's own script, by a login that is not root. */
+/** Runs the probe's real script as a non-root user. */
 function look({ fakes = "", storageDirectory = home }: Looked = {}): NodeStorage {
   const { ask, parse } = createStorageProbe(siteWith({ storageDirectory }));
   const [program = "", ...words] = ask.kind === "run" ? ask.command.argv : [];
@@ -83,7 +83,7 @@ function look({ fakes = "", storageDirectory = home }: Looked = {}): NodeStorage
   return parse(text);
 }
 
-/** The stopped node with what was read of its disks. */
+/** Returns the stopped node with this storage reading. */
 function stopped(value: NodeStorage): CassandraNode {
   const members = recorded.map((one): Member => {
     const { evidence } = one.readings.storage;
@@ -102,11 +102,11 @@ function run(effect: StepEffect | undefined): number | null {
 const objectionsTo = (storage: NodeStorage): readonly string[] =>
   listStorageBlockers(stopped(storage), null).map(({ code, facts }) => `${code} ${String(facts["path"])}`);
 
-describe("the directories of a node that is to start empty", () => {
+describe("the directories of a node that must start empty", () => {
   const held = (storage: NodeStorage): readonly string[] =>
     storage.directories.map(({ path, holds }) => `${path.slice(home.length)} ${holds}`);
 
-  it("are all named, that of Cassandra's own tables among them", () => {
+  it("are all listed, including the directory of the system tables", () => {
     mkdirSync(join(home, "own/system"), { recursive: true });
     configure(`local_system_data_file_directory: ${home}/own`);
     const seen = look();
@@ -120,14 +120,14 @@ describe("the directories of a node that is to start empty", () => {
     expect(objectionsTo(seen)).toEqual([]);
   });
 
-  it("are closed, not empty, where this login cannot go to them", () => {
+  it("are reported as inaccessible, not empty, if the SSH user cannot enter them", () => {
     chmodSync(home, 0o600);
     const seen = look();
     expect(held(seen)).toEqual(["/data closed", "/commitlog closed", "/hints closed", "/saved_caches closed"]);
     expect(objectionsTo(seen)).toHaveLength(4);
   });
 
-  it("are not guessed where the node was started with another directory than that of its data", () => {
+  it("are reported as unknown if they cannot be derived from the node's storage directory or configuration", () => {
     expect(objectionsTo(look({ storageDirectory: "" }))).toEqual([
       "cassandra/directory-untold hints_directory",
       "cassandra/directory-untold saved_caches_directory",
@@ -139,7 +139,7 @@ describe("the directories of a node that is to start empty", () => {
     ]);
   });
 
-  it("stay in the answer where their disk does not tell how much room it has", () => {
+  it("are still listed if their disk does not report its free space", () => {
     const fakes = join(root, "fakes");
     mkdirSync(fakes);
     writeFileSync(join(fakes, "df"), "#!/bin/sh\nexit 1\n", { mode: 0o755 });
@@ -149,7 +149,7 @@ describe("the directories of a node that is to start empty", () => {
     expect(look().directories[0]?.availableBytes).toBeGreaterThan(0);
   });
 
-  it("are not moved aside where one is a link: Cassandra would fill the disk that the link lies on", () => {
+  it("are not moved aside if one is a symbolic link, because Cassandra would fill the link's own disk", () => {
     mkdirSync(join(root, "big/system"), { recursive: true });
     rmSync(join(home, "data"), { recursive: true });
     symlinkSync(join(root, "big"), join(home, "data"));
@@ -158,20 +158,20 @@ describe("the directories of a node that is to start empty", () => {
     expect(objectionsTo(look())).toEqual([`cassandra/directory-closed ${home}/data`]);
   });
 
-  it("get other names all together or not at all, and their own back", () => {
+  it("are renamed all together or not at all, and can be renamed back", () => {
     const [step] = buildMoveAsideSteps(stopped(look()), ".kept-1");
     const back = step?.undo.kind === "by" ? step.undo.effect : undefined;
     const before = readdirSync(home);
     expect([run(step?.effect), readdirSync(home)]).toEqual([0, ["commitlog.kept-1", "data.kept-1", "hints"]]);
     mkdirSync(join(home, "data"));
     expect([run(back), readdirSync(home)]).toEqual([0, before]);
-    // The second one cannot be renamed.
+    // The second directory cannot be renamed.
     rmSync(join(home, "commitlog"), { recursive: true });
     expect([run(step?.effect), readdirSync(home)]).toEqual([1, ["data", "hints"]]);
   });
 });
 
-it("is not started again where it last wrote before the others forgot deletions", () => {
+it("does not start a node whose last write is older than gc_grace_seconds", () => {
   const offered = (): readonly string[] | undefined => {
     const node = stopped(look());
     const members = recorded.map((one) => (one.memberConfig.member === "cs3" ? { ...one, readings: node.readings } : one));
@@ -184,7 +184,7 @@ it("is not started again where it last wrote before the others forgot deletions"
   expect(offered()).toEqual(["cassandra/away-too-long"]);
 });
 
-it("is kept from starting, and let start again, by a line of its configuration", () => {
+it("blocks and unblocks a node's start with one line in its configuration", () => {
   const file = join(root, "cassandra.yaml");
   const before = readFileSync(file, "utf8");
   const step = buildBlockStartupStep({ ...stopped(look()), memberConfig: siteWith({}) });
@@ -194,7 +194,7 @@ it("is kept from starting, and let start again, by a line of its configuration",
   expect([look().isBarred, readFileSync(file, "utf8")]).toEqual([false, before]);
 });
 
-it("tells by its files for whom it keeps hints, and since when", () => {
+it("reads from the hint files which nodes have pending hints, and since when", () => {
   const { ask, parse } = createHintFilesProbe(siteWith({ hintsDirectory: join(home, "hints") }));
   const look = (): unknown =>
     parse(spawnSync("/bin/sh", ["-c", ask.kind === "read" ? ask.script : ""], { encoding: "utf8" }).stdout);
@@ -207,7 +207,7 @@ it("tells by its files for whom it keeps hints, and since when", () => {
   expect(look).toThrow(ValueUnavailableError);
 });
 
-describe("the log of clean-ups", () => {
+describe("the cleanup log", () => {
   const log = (at: string, what: string): string =>
     `INFO  [main] 2026-12-23T${at},123 CompactionManager.java:512 - ${what}\n`;
   function cleaned(): unknown {
@@ -216,7 +216,7 @@ describe("the log of clean-ups", () => {
     return parse(spawnSync(program, words, { encoding: "utf8" }).stdout);
   }
 
-  it("is read on in the files that it was packed into since yesterday", () => {
+  it("includes the compressed log files rotated since yesterday", () => {
     const packed =
       log("10:00:00", "Finished Cleanup for shop.orders successfully") +
       log("10:00:01", "No sstables to CLEANUP for shop.carts");
@@ -235,13 +235,16 @@ describe("the log of clean-ups", () => {
     );
   });
 
-  it("bars a clean-up where it cannot be read: nothing else tells that one is over", () => {
+  it("blocks a cleanup if it is unreadable, because nothing else shows that a cleanup has finished", () => {
     expect(cleaned).toThrow(ValueUnavailableError);
   });
 });
 
-describe("the start of a replacement", () => {
-  /** Its own script, where `systemctl show` says one after the other, and the last for ever. */
+describe("starting a replacement node", () => {
+  /**
+   * Runs the real start script against a fake `systemctl show` that prints these states in order and then repeats the
+   * last.
+   */
   function start(port: number, ...states: readonly string[]): number | null {
     const fakes = join(root, "fakes");
     mkdirSync(fakes, { recursive: true });
@@ -263,14 +266,14 @@ sed -n 1p ${root}/states | tr ' ' '\\n'
   }
   const running = "SubState=running ActiveEnterTimestampMonotonic=7";
 
-  it("is over when it takes clients", async () => {
+  it("succeeds when the node accepts clients", async () => {
     const server = createServer().listen(0, "127.0.0.1");
     await new Promise((done) => server.once("listening", done));
     expect(start((server.address() as AddressInfo).port, running)).toBe(0);
     server.close();
   });
 
-  it("has failed when its process is gone, though its unit stays active, or when it was started once more", () => {
+  it("fails if the process exits while its unit stays active, or if the unit restarts", () => {
     expect(start(1, running, "SubState=exited ActiveEnterTimestampMonotonic=7")).toBe(1);
     expect(start(1, running, "SubState=running ActiveEnterTimestampMonotonic=9")).toBe(1);
   });

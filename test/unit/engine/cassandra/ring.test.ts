@@ -48,14 +48,14 @@ const replications = fc.oneof(
   })),
 );
 
-/** Every way to choose so many of them. */
+/** Returns all combinations of `count` elements. */
 function choices<T>(from: readonly T[], count: number): readonly (readonly T[])[] {
   if (count === 0) return [[]];
   return from.flatMap((one, at) => choices(from.slice(at + 1), count - 1).map((rest) => [one, ...rest]));
 }
 
 describe("the ring", () => {
-  it("recorded: cassandra / E: what may fail is what trying every choice of failures shows, in nodes and in racks", () => {
+  it("recorded: cassandra / E: node and rack failure tolerance matches trying every combination of failures", () => {
     fc.assert(
       fc.property(
         rings,
@@ -91,7 +91,7 @@ describe("the ring", () => {
     );
   });
 
-  it("needs the nodes without which rows that are served now would be refused, as taking each away shows", () => {
+  it("the nodes required to serve the currently available rows match removing each node in turn", () => {
     fc.assert(
       fc.property(
         rings,
@@ -116,7 +116,7 @@ describe("the ring", () => {
     );
   });
 
-  it("places as many copies as there are nodes for, on as many racks as there are", () => {
+  it("places as many replicas as the nodes allow, across as many racks as possible", () => {
     fc.assert(
       fc.property(rings, fc.integer({ min: 1, max: 5 }), (ring, copies) => {
         const own = ring.nodes.filter(({ dataCentre }) => dataCentre === "dc1");
@@ -133,13 +133,13 @@ describe("the ring", () => {
   });
 });
 
-describe("the history of repairs", () => {
+describe("the repair history", () => {
   const span = (from: number, to: number): { readonly from: bigint; readonly to: bigint } => ({
     from: BigInt(from),
     to: BigInt(to),
   });
 
-  it("tells since when every row was repaired, also over the end of the ring", () => {
+  it("reports the time since which every range was repaired, including ranges that wrap around", () => {
     const first = { startedAt: 1, ranges: [span(0, 10), span(10, 0)] };
     expect(findFullCoverageTime([first])).toBe(1);
     expect(findFullCoverageTime([first, { startedAt: 5, ranges: [span(0, 5)] }])).toBe(1);
@@ -147,7 +147,7 @@ describe("the history of repairs", () => {
     expect(findFullCoverageTime([{ startedAt: 3, ranges: [span(4, 4)] }])).toBe(3);
   });
 
-  it("tells nothing while a part of the ring was never repaired", () => {
+  it("reports no time if part of the ring was never repaired", () => {
     expect(
       findFullCoverageTime([
         { startedAt: 1, ranges: [span(0, 10)] },
@@ -159,7 +159,7 @@ describe("the history of repairs", () => {
 });
 
 describe("a node that leaves the ring", () => {
-  it("has copied what each row's holders before and after show, to those who did not have it", () => {
+  it("streams exactly the ranges whose replicas change, to the nodes that did not have them", () => {
     fc.assert(
       fc.property(rings, replications, (ring, replication) => {
         const replicas = computeReplicas(ring, replication);
@@ -195,14 +195,14 @@ describe("a node that leaves the ring", () => {
   });
 });
 
-describe("a node's own list of seeds", () => {
+describe("a node's own seed list", () => {
   const storage = (line: string, ...seeds: readonly string[]) =>
     parseStorage(
       ["directory files no 1000 /data", `seeds ${line}`, ...seeds.map((seed) => `seed ${seed}`)].join("\n"),
       "10.0.0.2",
     ).seeds;
 
-  it("is written without the node, by whatever name it stands there, and with all that stands around it", () => {
+  it("is rewritten without the node under any of its names, preserving the surrounding text", () => {
     const [one, two] = ["10.0.0.1 10.0.0.1", "cs2:7000 10.0.0.2"];
     expect(storage('   - seeds: "10.0.0.1,cs2:7000"  # ours', one, two)?.lineWithout).toBe(
       '   - seeds: "10.0.0.1"  # ours',

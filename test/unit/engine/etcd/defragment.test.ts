@@ -17,11 +17,11 @@ type Members = readonly MemberReadings<typeof etcdSettings, EtcdProbes>[];
 type Part = "room" | "hash" | "members";
 
 const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
-/** Recordings of real members; what is changed in them is said by each test. */
+/** Loads a recording of real members. Each test describes its own modifications. */
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name);
 
-/** The same with one reading of every member changed; null where it could not be read. */
+/** Replaces one reading of every member. A null value means that the reading failed. */
 function changed<T>(members: Members, part: Part, valueOf: (member: string, now: unknown) => T | null): Members {
   return members.map((one) => {
     const reading: Reading<unknown> = one.readings[part];
@@ -43,7 +43,7 @@ const codes = (sentences: readonly { readonly code: string }[]): readonly string
 const judged = (snapshot: EtcdSnapshot, claims: readonly Condition[]): readonly (string | null)[] =>
   claims.map((claim) => etcdConditionChecks[claim.code]?.(snapshot, claim.facts)?.code ?? null);
 
-describe("the room that defragmenting takes", () => {
+describe("the free space needed for defragmentation", () => {
   const objections = (snapshot: EtcdSnapshot): readonly string[] =>
     defragmentMember
       .targets(snapshot)
@@ -53,7 +53,7 @@ describe("the room that defragmenting takes", () => {
   const full = withRoom("healthy-fragmented", having(40 * mebibyte));
   const blind = withRoom("healthy-fragmented", null);
 
-  it("is asked on the disk of the data before a member is defragmented, and again before the step", () => {
+  it("is checked on the data disk when planning, and again before the step", () => {
     expect(objections(roomy)).toEqual([]);
     expect(objections(full)).toContain("etcd/no-room-to-defragment");
     const [target] = defragmentMember.targets(roomy).filter(({ objections: own }) => own.length === 0);
@@ -64,14 +64,14 @@ describe("the room that defragmenting takes", () => {
     expect(codes(warnings)).toEqual(["etcd/warning.pauses"]);
   });
 
-  it("is warned of where it is not known", () => {
+  it("causes a warning if it is unknown", () => {
     expect(objections(blind)).toEqual([]);
     const [target] = defragmentMember.targets(blind).filter(({ objections: own }) => own.length === 0);
     const { warnings } = defragmentMember.plan(blind, target?.target ?? "");
     expect(codes(warnings)).toContain("etcd/warning.defragment-room-unknown");
   });
 
-  it("is asked before each member's step where the history is compacted first, because what is in use shrinks by it", () => {
+  it("is checked before each member's step if compaction runs first, because compaction reduces the size in use", () => {
     const short = withRoom("no-space", having(40 * mebibyte));
     expect(codes(clearNoSpace.objections(short))).toEqual([]);
     const { steps, warnings } = clearNoSpace.plan(short, "e1");
@@ -83,7 +83,7 @@ describe("the room that defragmenting takes", () => {
   });
 });
 
-describe("the NOSPACE alarm of a cluster of one", () => {
+describe("clearing the NOSPACE alarm of a single-member cluster", () => {
   const alone = (name: string): EtcdSnapshot => {
     const snapshot = buildEtcdSnapshot(recorded(name));
     const leader = findEtcdLeader(snapshot);
@@ -93,13 +93,13 @@ describe("the NOSPACE alarm of a cluster of one", () => {
     );
   };
 
-  it("is refused with its reason, not offered and then without a step", () => {
+  it("is refused with a reason instead of producing an empty plan", () => {
     const snapshot = alone("no-space");
     expect(codes(clearNoSpace.objections(snapshot))).toEqual(["etcd/nobody-to-hand-over"]);
   });
 });
 
-describe("hashes of all keys", () => {
+describe("key space hashes", () => {
   const hashes = (values: Readonly<Record<string, KeyHash>>): EtcdSnapshot =>
     buildEtcdSnapshot(changed(recorded("healthy"), "hash", (member) => values[member] ?? null));
   const at = (revision: number, hash: number): KeyHash => ({ revision, compactRevision: 0, hash });
@@ -108,7 +108,7 @@ describe("hashes of all keys", () => {
   const verdict = (snapshot: EtcdSnapshot): string | undefined =>
     assessEtcdConsistency(snapshot).witnesses.find(({ claim }) => claim === "etcd/claim.keys")?.verdict;
 
-  it("that differ at one revision are named although a third was taken at another", () => {
+  it("are reported if two differ at the same revision, even if a third is from another revision", () => {
     const differing = hashes({ e1: at(10, 1), e2: at(10, 2), e3: at(11, 3) });
     expect(keysDiffer(differing)).toBe(1);
     expect(verdict(differing)).toBe("broken");

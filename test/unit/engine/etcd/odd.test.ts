@@ -8,7 +8,7 @@ const withHash =
   (raw, probe, member) =>
     probe === "hash" && member in hashes ? raw.replace(/"hash":\d+/, `"hash":${hashes[member] ?? 0}`) : raw;
 
-/** Which member is said to be odd among those whose keys differ. */
+/** Returns the members that are reported as diverged when key hashes differ. */
 const oddIn = ({ findings }: Assessment): readonly unknown[] =>
   findings.filter(({ code }) => code === "etcd/KeysDiffer").map(({ facts }) => [facts["who"], facts["odd"]]);
 
@@ -16,7 +16,7 @@ const heirs = (said: Assessment): readonly string[] =>
   offered(said).filter((one) => one.startsWith("etcd/move-leader"));
 
 describe("members whose keys differ", () => {
-  it("are told apart where most agree, and the odd one is not made the leader", () => {
+  it("have the diverged member identified if a majority agrees, and that member is not made the leader", () => {
     const healthy = heirs(assessAltered("etcd", "healthy", (raw) => raw));
     expect(healthy).toHaveLength(2);
     expect(healthy).toContain("etcd/move-leader e1");
@@ -25,7 +25,7 @@ describe("members whose keys differ", () => {
     expect(heirs(one)).toEqual(healthy.filter((heir) => heir !== "etcd/move-leader e1"));
   });
 
-  it("are not told apart where no more than half agree", () => {
+  it("have no member identified as diverged if no majority agrees", () => {
     const all = assessAltered("etcd", "healthy", withHash({ e1: 77, e2: 78, e3: 79 }));
     expect(oddIn(all)).toEqual([["etcd/keys.no-majority", ""]]);
   });
@@ -40,7 +40,7 @@ it("a member with a CORRUPT alarm is not made the leader", () => {
   expect(heirs(ofAnother)).toHaveLength(1);
 });
 
-describe("a member that has applied what the others have", () => {
+describe("a member with the same applied index as the others", () => {
   const at = (revisions: Readonly<Record<string, number>>): Assessment =>
     assessAltered("etcd", "healthy", (raw, probe, member) =>
       probe === "status" ? raw.replace(/"revision":"\d+"/, `"revision":"${revisions[member] ?? 900_000}"`) : raw,
@@ -48,14 +48,14 @@ describe("a member that has applied what the others have", () => {
   const found = ({ findings }: Assessment): readonly unknown[] =>
     findings.filter(({ code }) => code === "etcd/RevisionsDiffer").map(({ level, facts }) => [level, facts["odd"]]);
 
-  it("and stands at another revision is damaged, whatever its index says, and is not made the leader", () => {
+  it("is reported as corrupt and is not made the leader if its revision differs", () => {
     const damaged = at({ e1: 200_000 });
     expect(found(damaged)).toEqual([["critical", "e1"]]);
     expect(heirs(damaged)).not.toContain("etcd/move-leader e1");
     expect(found(at({ e1: 200_000, e2: 500_000 }))).toEqual([["critical", ""]]);
   });
 
-  it("and was read some writes earlier is not", () => {
+  it("is not reported as corrupt if it was only read a few writes earlier", () => {
     expect(found(at({ e1: 899_980 }))).toEqual([]);
   });
 });

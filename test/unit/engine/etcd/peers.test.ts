@@ -16,7 +16,7 @@ const recorded: Members = replay(
   "leader-changing",
 );
 
-/** The recording with further messages between the members, each of which took up to so long. */
+/** Adds `count` peer messages to the recording, each with a round trip of up to `seconds`. */
 function withMessages(count: number, seconds: number): Members {
   const slower = (buckets: readonly HistogramBucket[]): readonly HistogramBucket[] =>
     buckets.map((one) => (one.upTo >= seconds ? { ...one, count: one.count + count } : one));
@@ -34,12 +34,12 @@ const slow = (members: Members): readonly string[] =>
     .find(buildEtcdSnapshot(members))
     .map(({ facts }) => String(facts["member"]));
 
-it("names members whose messages to the others are slow, and not for one slow message among many", () => {
+it("reports members with slow peer round trips, but not for one slow message among many", () => {
   expect(slow(withMessages(30, 0.001))).toEqual([]);
   expect(slow(withMessages(30, 0.3))).toEqual(["e1", "e2", "e3"]);
 });
 
-it("moves the leadership to nobody who is not linked to a majority", () => {
+it("does not transfer leadership to a member that is not connected to a majority", () => {
   const cut = recorded.map((one) => {
     const { metrics } = one.readings;
     if (metrics.kind !== "value" || one.memberConfig.member !== "e2") return one;

@@ -25,7 +25,7 @@ import { replay } from "../../../../tools/record/case";
 type Members = readonly MemberReadings<typeof etcdSettings, EtcdProbes>[];
 
 const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
-/** Recordings of real members; what is changed in them is how their directories and disks look. */
+/** Loads a recording of real members. The tests modify only the readings of their directories and disks. */
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name);
 
@@ -33,7 +33,7 @@ const codes = (sentences: readonly { readonly code: string }[]): readonly string
 
 const roomy: DataDirectorySpace = { availableBytes: 2 ** 30, insideBytes: 2 ** 30, isMountPoint: false };
 
-/** A look at which the data of all members lie so. */
+/** Builds a snapshot in which every member has this data directory state. */
 function looking(
   name: string,
   directory: DataDirectory | null,
@@ -66,7 +66,9 @@ interface Beside {
   readonly walDirectory?: string;
 }
 
-/** The same, with another member list told by all, or other settings of the dead member. */
+/**
+ * Builds the same snapshot with a modified member list on all members, or with different settings for the dead member.
+ */
 function listing(
   name: string,
   change: (list: readonly ListedMember[]) => readonly ListedMember[],
@@ -86,7 +88,7 @@ function listing(
   return buildEtcdSnapshot(changed);
 }
 
-/** The dead one as the recording shows it. */
+/** Returns the dead member as recorded. */
 function memberOf(name: string): EtcdMember | undefined {
   return buildEtcdSnapshot(recorded(name)).members.find(({ memberState }) => memberState.kind === "stopped");
 }
@@ -113,7 +115,7 @@ const objections = (snapshot: EtcdSnapshot): readonly string[] =>
 describe.each([
   ["leader-killed", ["letLinksSettle", "remove", "keepAside", "add", "startAnew"]],
   ["member-removed", ["letLinksSettle", "keepAside", "add", "startAnew"]],
-] as const)("the replacement of a dead member (%s)", (name, titles) => {
+] as const)("replacing a dead member (%s)", (name, titles) => {
   const before = looking(name, inPlace);
   const plan = replaceMember.plan(before, target(before));
   const step = (title: string): (typeof plan.steps)[number] | undefined =>
@@ -123,7 +125,7 @@ describe.each([
   const keptName = kept.slice(kept.lastIndexOf("/") + 1);
   const after = looking(name, { isThere: false, kept: [keptName] });
 
-  it("takes its data for kept aside only where they lie under the other name and no longer in their place", () => {
+  it("treats the data as moved aside only if it exists under the new name and not at the original path", () => {
     expect(codes(plan.steps.map(({ title }) => title))).toEqual(titles.map((title) => `etcd/step.${title}`));
     const postconditions = keepAside?.postconditions ?? [];
     expect(judged(before, postconditions)).toEqual(["etcd/not-kept-aside"]);
@@ -133,14 +135,14 @@ describe.each([
     expect(judged(after, postconditions)).toEqual([null]);
   });
 
-  it("adds and starts nobody while data lie in their place", () => {
+  it("does not add or start the member while its old data is in place", () => {
     for (const title of ["add", "startAnew"]) {
       expect(judged(before, step(title)?.preconditions ?? [])).toContain("etcd/data-there");
       expect(judged(after, step(title)?.preconditions ?? [])).not.toContain("etcd/data-there");
     }
   });
 
-  it("can put the data back, and takes them for back only where they are", () => {
+  it("can restore the data, and verifies that it is back at the original path", () => {
     const undo = keepAside?.undo;
     if (undo?.kind !== "by") throw new Error("it cannot be undone");
     expect(judged(after, undo.preconditions)).toEqual([null, null]);
@@ -148,14 +150,14 @@ describe.each([
     expect(judged(before, undo.postconditions)).toEqual([null]);
   });
 
-  it("keeps the data under a name that nothing has yet", () => {
+  it("moves the data to a name that is not in use", () => {
     const again = looking(name, { isThere: true, kept: [keptName, `${keptName}-2`] });
     const { steps, warnings } = replaceMember.plan(again, target(again));
     expect(steps.find(({ title }) => title.code === "etcd/step.keepAside")?.title.facts.kept).toBe(`${kept}-3`);
     expect(warnings[0]?.facts.kept).toBe(`${kept}-3`);
   });
 
-  it("moves nothing where nothing lies, and goes on only while that is so", () => {
+  it("skips the move if there is no data, and continues only while that remains true", () => {
     const gone = looking(name, { isThere: false, kept: [] });
     const { steps, warnings } = replaceMember.plan(gone, target(gone));
     expect(codes(steps.map(({ title }) => title))).not.toContain("etcd/step.keepAside");
@@ -165,7 +167,7 @@ describe.each([
     expect(judged(before, first)).toContain("etcd/data-there");
   });
 
-  it("is refused before anything is taken out where the data cannot be kept aside, or the disk has no room for two copies", () => {
+  it("is refused before removing the member if the data cannot be moved aside or two copies do not fit", () => {
     expect(objections(before)).toEqual([]);
     expect(objections(looking(name, null))).toEqual(["etcd/directory-not-seen"]);
     expect(objections(looking(name, inPlace, { ...roomy, isMountPoint: true }))).toEqual([
@@ -174,7 +176,7 @@ describe.each([
     expect(objections(looking(name, inPlace, { ...roomy, availableBytes: 2 ** 27 }))).toEqual(["etcd/disk-too-full"]);
   });
 
-  it("is refused while its log lies elsewhere than in its data directory", () => {
+  it("is refused if the WAL is outside the data directory", () => {
     const data = before.members.find(({ member }) => member === target(before))?.memberConfig.settings.dataDirectory ?? "";
     const withWal = (walDirectory: string): readonly string[] =>
       objections(looking(name, inPlace, roomy, { walDirectory }));
@@ -184,7 +186,7 @@ describe.each([
     expect(withWal(`${data}/member/wal/`)).toEqual([]);
   });
 
-  it("is refused where its account may not give the data another name, and takes nobody out when it may no longer", () => {
+  it("is refused if the account cannot rename the data directory, and rechecks that before removing the member", () => {
     const held = looking(name, inPlace, roomy, { rights: { mayRename: false } });
     expect(objections(held)).toEqual(["etcd/may-not-rename"]);
     expect(objections(looking(name, { isThere: false, kept: [] }, roomy, { rights: { mayRename: false } }))).toEqual(
@@ -197,7 +199,7 @@ describe.each([
     expect(judged(looking(name, inPlace, roomy, { rights: null }), plan.assumptions)).toContain("etcd/rights-not-seen");
   });
 
-  it("warns where it is not known whether the data may get another name", () => {
+  it("warns if it is unknown whether the data directory can be renamed", () => {
     const blind = looking(name, inPlace, roomy, { rights: null });
     expect(objections(blind)).toEqual([]);
     const blindPlan = replaceMember.plan(blind, target(blind));
@@ -206,7 +208,7 @@ describe.each([
     expect(codes(plan.warnings)).not.toContain("etcd/warning.rights-unknown");
   });
 
-  it("warns where it is not known how much room there is", () => {
+  it("warns if the free space is unknown", () => {
     const blind = looking(name, inPlace, null);
     expect(objections(blind)).toEqual([]);
     expect(codes(replaceMember.plan(blind, target(blind)).warnings)).toContain("etcd/warning.disk-unknown");
@@ -214,7 +216,7 @@ describe.each([
   });
 });
 
-describe("the list that a dead member is replaced by", () => {
+describe("the member list used to replace a dead member", () => {
   const dead = memberOf("leader-killed");
   const others = ({ id }: ListedMember): boolean => id !== dead?.id;
   const learner: ListedMember = {
@@ -225,7 +227,7 @@ describe("the list that a dead member is replaced by", () => {
     isLearner: true,
   };
 
-  it("names every other member to the new one, learners too: with a list of another length it does not start", () => {
+  it("gives the new member all other members, including learners, because etcd does not start with an incomplete list", () => {
     const snapshot = listing("leader-killed", (list) => [...list, learner]);
     expect(objections(snapshot)).toEqual([]);
     const { steps } = replaceMember.plan(snapshot, target(snapshot));
@@ -233,12 +235,12 @@ describe("the list that a dead member is replaced by", () => {
     for (const { name, peerUrls } of snapshot.listed ?? []) expect(told).toContain(`${name}=${peerUrls.join("")}`);
   });
 
-  it("refuses before anybody is taken out while another that was added has no name", () => {
+  it("blocks the replacement if another added member has never started", () => {
     const unnamed = { ...learner, name: "", clientUrls: [], isLearner: false };
     expect(objections(listing("leader-killed", (list) => [...list, unnamed]))).toContain("etcd/another-never-started");
   });
 
-  it("takes out nobody of its name who is reached elsewhere, or who answers", () => {
+  it("does not allow removing a member of the same name that has another address or still responds", () => {
     const elsewhere = listing("leader-killed", (list) =>
       list.map((one) => (others(one) ? one : { ...one, id: "2f", peerUrls: ["http://198.18.1.99:2380"] })),
     );
@@ -255,11 +257,11 @@ describe("the list that a dead member is replaced by", () => {
     expect(removedIn(elsewhere)).toEqual([]);
   });
 
-  it("tells nobody by the name alone", () => {
+  it("is never matched to a member by name alone", () => {
     expect(objections(listing("leader-killed", (list) => list, { peerUrl: "" }))).toContain("etcd/peer-unknown");
   });
 
-  it("takes out nobody the leader is linked to", () => {
+  it("does not allow removing a member that is connected to the leader", () => {
     const snapshot = looking("leader-killed", inPlace);
     const leader = findEtcdLeader(snapshot);
     if (leader?.metrics.kind !== "value") throw new Error("the leader tells no links");
@@ -277,19 +279,19 @@ describe("the list that a dead member is replaced by", () => {
   });
 });
 
-describe("what a host shows of a data directory", () => {
-  it("is that a login may not look there", () => {
+describe("parsing the state of a data directory", () => {
+  it("reports that the SSH user has no access", () => {
     expect(() => parseDirectory("closed\n")).toThrow("etcd/directory-closed");
   });
 
-  it("is nothing where the answer says nothing", () => {
+  it("throws on an empty or incomplete response", () => {
     expect(() => parseDirectory("")).toThrow("the data directory");
     expect(() => parseFreeSpace("", "/var/lib/etcd")).toThrow("the free space");
     expect(() => parseRenamePermission("account 107 107\n")).toThrow("who may rename");
   });
 });
 
-describe("who may rename a data directory, as a host with such folders tells", () => {
+describe("permission to rename a data directory, checked on real directories", () => {
   const folder = mkdtempSync(join(tmpdir(), "evenkeel-folder-"));
   const data = join(folder, "default");
   mkdirSync(data);
@@ -307,7 +309,7 @@ describe("who may rename a data directory, as a host with such folders tells", (
     return parse(execFileSync(program, words, { encoding: "utf8" }));
   }
 
-  it("is whoever may write in the folder, and in a sticky one only the owners", () => {
+  it("requires write access to the parent directory, and ownership if the parent is sticky", () => {
     expect(asked(0o755, "nobody")).toEqual({ mayRename: false });
     expect(asked(0o777, "nobody")).toEqual({ mayRename: true });
     expect(asked(0o776, "nobody")).toEqual({ mayRename: false });
@@ -315,16 +317,16 @@ describe("who may rename a data directory, as a host with such folders tells", (
     expect(asked(0o1755, userInfo().username)).toEqual({ mayRename: true });
   });
 
-  it("is root in any", () => {
+  it("is always granted to root", () => {
     expect(asked(0o555, "root")).toEqual({ mayRename: true });
   });
 
-  it("is not told for an account that the host does not know", () => {
+  it("cannot be determined for an account that does not exist on the host", () => {
     expect(() => asked(0o777, "evenkeel-nobody")).toThrow("who may rename");
   });
 });
 
-describe("two dead members that are listed at other addresses than are known of them", () => {
+describe("two dead members that are listed under different addresses than the saved ones", () => {
   const https = (list: readonly ListedMember[]): readonly ListedMember[] =>
     list.map((one) => ({ ...one, peerUrls: one.peerUrls.map((url) => url.replace("http://", "https://")) }));
   const seen = (snapshot: EtcdSnapshot): readonly unknown[] =>
@@ -334,11 +336,11 @@ describe("two dead members that are listed at other addresses than are known of 
         : [],
     );
 
-  it("are counted by their names, and the majority is lost", () => {
+  it("are matched by name, and quorum is reported as lost", () => {
     expect(seen(listing("quorum-lost", https))).toEqual([["etcd/QuorumLost", "e1, e2", null]]);
   });
 
-  it("are not counted where a name does not tell one from the other", () => {
+  it("are not matched if their names are ambiguous", () => {
     const twice = listing("quorum-lost", (list) =>
       https(list).map((one) => (one.name === "e2" ? { ...one, name: "e1" } : one)),
     );
@@ -349,14 +351,14 @@ describe("two dead members that are listed at other addresses than are known of 
     ]);
   });
 
-  it("are not taken out by their names alone", () => {
+  it("are not removed based on their names alone", () => {
     const dead = listing("leader-killed", https);
     expect(objections(dead)).toContain("etcd/listed-elsewhere");
   });
 });
 
-describe("a name that another member gave itself", () => {
-  it("sets nothing else in the environment of the one that is started", () => {
+describe("a name chosen by another member", () => {
+  it("cannot inject variables into the environment of the member being started", () => {
     const naming = (change: (own: string) => string): readonly string[] =>
       objections(listing("leader-killed", (list) => list.map((one) => ({ ...one, name: change(one.name) }))));
     expect(naming((own) => own)).not.toContain("etcd/name-unsafe");

@@ -11,7 +11,7 @@ const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
 const recorded = (name: string): EtcdSnapshot =>
   buildEtcdSnapshot(replay(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name));
 
-it("a rolling restart stops no member that leads: one elected meanwhile, or the old leader elected again", () => {
+it("a rolling restart never stops the current leader, even after a new election", () => {
   const now = recorded("healthy");
   const leading = findEtcdLeader(now)?.member;
   const stops = rollingRestart.plan(now, "all").steps.filter(({ title }) => title.code === "etcd/step.stop");

@@ -11,7 +11,7 @@ const objectionsToRestart = ({ recoveries }: Assessment): readonly string[] | un
     ?.targets.find(({ target }) => target === "h1:datanode")
     ?.objections.map(({ code }) => code);
 
-it("counts no replica as lost when a DataNode that was emptied is switched off", () => {
+it("counts no replica as lost when a decommissioned DataNode is switched off", () => {
   const seen = hdfs.open((opened) => {
     const killed = replay(opened, "datanode-killed").find(({ memberConfig }) => memberConfig.member === "h3:datanode")!;
     const members = replay(opened, "after-emptying").map((one) => (one.memberConfig.member === "h3:datanode" ? killed : one));
@@ -20,8 +20,8 @@ it("counts no replica as lost when a DataNode that was emptied is switched off",
   expect([seen.level, replicas(seen), objectionsToRestart(seen)]).toEqual(["ok", 2, []]);
 });
 
-describe("a dead DataNode while no block is counted as short", () => {
-  /** On the lab it is dead after 12 s. */
+describe("a dead DataNode while no block is reported as under-replicated", () => {
+  /** In the lab, a DataNode is declared dead after 12 s. */
   const dead = (silentSeconds: number, state = "In Service"): Assessment => {
     const node = { lastContact: silentSeconds, adminState: state, xferaddr: "198.18.1.74:9866" };
     const listed = JSON.stringify(JSON.stringify({ "h4:9866": node }));
@@ -29,15 +29,15 @@ describe("a dead DataNode while no block is counted as short", () => {
     return hdfs.open((opened) => assessCase(opened, "healthy-uneven", alter));
   };
 
-  it("may still have its replicas counted, until the NameNode's next look", () => {
+  it("blocks restarts until the NameNode has recounted its replicas", () => {
     expect([replicas(dead(14)), objectionsToRestart(dead(14))]).toEqual([2, ["hdfs/blocks-not-whole"]]);
   });
 
-  it("bars nothing once its blocks have been copied", () => {
+  it("blocks nothing once its blocks have been re-replicated", () => {
     expect([replicas(dead(3_600)), objectionsToRestart(dead(3_600))]).toEqual([3, []]);
   });
 
-  it("is missed for as long as it is in maintenance, where nothing is copied for it", () => {
+  it("counts as a missing replica while it is in maintenance, because its blocks are not re-replicated", () => {
     const seen = dead(3_600, "In Maintenance");
     expect([replicas(seen), objectionsToRestart(seen)]).toEqual([2, ["hdfs/blocks-not-whole"]]);
   });

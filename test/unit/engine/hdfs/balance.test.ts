@@ -16,21 +16,21 @@ const moves = (...stores: readonly (readonly [usedBytes: number, capacityBytes?:
   ).map(({ from, to, bytes }) => `${from.member} ${to.member} ${bytes}`);
 const seen = (name: string, alter?: Alter) => hdfs.open((opened) => assessCase(opened, name, alter));
 
-it("moves nothing within ten points of the mean, whatever the sizes", () => {
+it("moves nothing if all DataNodes are within ten percentage points of the mean, regardless of size", () => {
   expect(moves([60], [50], [40])).toEqual([]);
   expect(moves([500, 1_000], [50])).toEqual([]);
   expect(moves()).toEqual([]);
 });
 
-it("moves no more than brings each within ten points", () => {
+it("moves only enough data to bring each DataNode within ten percentage points of the mean", () => {
   expect(moves([90], [30], [30])).toEqual(["d0 d1 20", "d0 d2 10"]);
 });
 
-it("fills a new DataNode though no other is too full, and takes none below the mean for it", () => {
+it("fills a new DataNode even if no other is too full, without taking any below the mean", () => {
   expect(moves([40], [40], [40], [40], [0])).toEqual(["d0 d4 8", "d1 d4 8", "d2 d4 6"]);
 });
 
-it("previews both balancers with a button that is offered", () => {
+it("previews both balancers, each with an available action", () => {
   const { balances, recoveries } = seen("healthy-uneven");
   const plans = balances.flatMap(({ plan }) => plan ?? []);
   expect(plans.map(({ action }) => action)).toEqual(["hdfs/start-balancer", "hdfs/start-disk-balancer"]);
@@ -40,21 +40,21 @@ it("previews both balancers with a button that is offered", () => {
   }
 });
 
-it("does not hold an SSD against a disk", () => {
+it("does not compare an SSD with a spinning disk", () => {
   const { balances } = seen("healthy-uneven", (raw, probe, member) =>
     probe === "dataNode" && member === "h3:datanode" ? raw.replace(/(storageType\\":\\")DISK/, "$1SSD") : raw,
   );
   expect(balances.find(({ measure }) => measure === "hdfs/balance.volumes")?.plan).toBeNull();
 });
 
-it("starts no balancer while blocks lack replicas", () => {
+it("does not start a balancer while blocks are under-replicated", () => {
   const { recoveries } = seen("healthy-uneven", (raw) => raw.replace(/("UnderReplicatedBlocks" : )0/g, "$13"));
   expect(recoveries.find(({ action }) => action === "hdfs/start-balancer")?.objections).toMatchObject([
     { code: "hdfs/blocks-not-whole" },
   ]);
 });
 
-it("tells whether the blocks of a DataNode that stops would find a host, and room", () => {
+it("reports whether other hosts with enough space could take the blocks of a stopped DataNode", () => {
   const outcome = (name: string, alter?: Alter) =>
     seen(name, alter).ifGone.find(({ member }) => member === "h3:datanode")?.outcome;
   expect(outcome("healthy")).toMatchObject({ code: "hdfs/gone.no-host", facts: { count: 7 } });
@@ -64,7 +64,7 @@ it("tells whether the blocks of a DataNode that stops would find a host, and roo
   );
 });
 
-it("does not start a balancer again for ever that dies after each round", { timeout: 120_000 }, () => {
+it("does not endlessly restart a balancer that exits after each round", { timeout: 120_000 }, () => {
   const cwd = mkdtempSync(join(tmpdir(), "hdfs-"));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const dies = `printf . >>starts

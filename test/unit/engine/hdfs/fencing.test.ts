@@ -10,7 +10,10 @@ import { buildMemberConfig } from "../../../../main/monitor/gather";
 import { readCase } from "../../../../tools/record/case";
 import { assessCase } from "../../../../tools/record/judged";
 
-/** What the probe's script prints of these two files, by a shell that can start no program, and what is made of that. */
+/**
+ * Runs the probe's script on these two files in a shell that cannot start programs. Returns the output and the parsed
+ * result.
+ */
 function read(hdfsSite: string, coreSite = "") {
   const folder = mkdtempSync(join(tmpdir(), "hdfs-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -30,7 +33,7 @@ const property = (name: string, value: string): string =>
   `<property>\n<name>${name}</name><value>${value}</value></property> `;
 const methods = (value: string): string => property("dfs.ha.fencing.methods", value);
 
-it("takes no arguments of a fencing command off the host, which may be passwords", () => {
+it("does not send a fencing command's arguments from the host, because they may contain passwords", () => {
   const told = read(
     methods("sshfence\nshell(/sbin/fence_ipmilan -l admin -p hunter2 $(cat /x) )\nshell(/bin/true)") +
       property("dfs.ha.automatic-failover.enabled", "true"),
@@ -43,7 +46,7 @@ it("takes no arguments of a fencing command off the host, which may be passwords
   expect(read(methods("shell(/sbin/fence -p hunter2)")).methods).toEqual(["shell(/sbin/fence ...)"]);
 });
 
-it("reads fencing from core-site.xml where hdfs-site.xml has none, and takes nothing else of it off the host", () => {
+it("falls back to core-site.xml for fencing, and sends none of its other settings from the host", () => {
   const secret = property("fs.s3a.secret.key", "hunter2");
   const core = `${secret}${methods("sshfence\nshell(/sbin/fence -p hunter2)")}${secret}<!-- hunter2\n${methods("old")} -->${property("dfs.namenode.handler.count", "64")}`;
   const told = read("", core);
@@ -57,11 +60,11 @@ const unlisted = (from: string | RegExp, to: string) =>
     assessCase(opened, "fencing-key-not-listed", (raw, probe) => (probe === "fencing" ? raw.replace(from, to) : raw)),
   );
 
-it("counts on no takeover by sshfence alone where the other host does not list its key", () => {
+it("expects no failover if sshfence is the only method and the other host does not authorize its key", () => {
   const { findings, tolerances } = unlisted("\nshell(/bin/true)", "");
   expect(findings).toMatchObject([
     { code: "hdfs/FencingKeyNotListed", level: "degraded" },
-    // The other way round the key is listed.
+    // In the opposite direction, the key is authorized.
     { code: "hdfs/FencingNeedsHost", level: "watch" },
   ]);
   expect(tolerances[0]?.tolerates).toBe(0);
@@ -73,7 +76,7 @@ it.each([
   ["the home is closed to this login", "home seen\n", ""],
   ["there is no .pub file", /^public .*\n/m, ""],
   ["it logs in as somebody else", "sshfence", "sshfence(root:22)"],
-])("does not know whether the key is taken where %s", (_, from, to) => {
+])("reports it as unknown whether the key is accepted if %s", (_, from, to) => {
   const { findings, members } = unlisted(from, to);
   const figures = members.find(({ member }) => member === "h2:namenode")?.figures;
   expect(findings).toEqual([]);

@@ -14,7 +14,7 @@ function siteOf(member: string, settings: Partial<HdfsMemberConfig["settings"]>)
   return { ...memberConfig, settings: { ...memberConfig.settings, ...settings } };
 }
 
-it("reads a journal that is not called as its nameservice", () => {
+it("reads a journal whose name differs from its nameservice", () => {
   const configuration = parseConfiguration(recorded("h1:namenode", "fencing").replace("8485/lab", "8485/edits"));
   const { journal } = parseHdfsLayout(configuration);
   expect(journal).toBe("edits");
@@ -22,12 +22,12 @@ it("reads a journal that is not called as its nameservice", () => {
   expect(createHdfsProbes(siteOf("h1:journalnode", { journal })).journal?.parse(answer)).toMatchObject({ lag: 0 });
 });
 
-it("does not ask the only NameNode of a cluster whether it could take over, which it would refuse for ever", () => {
+it("does not send the failover readiness query to a cluster's only NameNode, which would always refuse it", () => {
   expect(createHdfsProbes(siteOf("h1:namenode", {})).readiness).toBeDefined();
   expect(createHdfsProbes(siteOf("h1:namenode", { nameNodeId: "" })).readiness).toBeUndefined();
 });
 
-it("reads a DataNode that counts fewer than no blocks on a volume, as it does after the disk balancer", () => {
+it("reads a DataNode that reports a negative block count for a volume, as happens after the disk balancer", () => {
   const answer = recorded("h3:datanode", "dataNode").replace(/(numBlocks\\":)\d+/, "$1-2");
   expect(answer).toContain(":-2");
   expect(createHdfsProbes(siteOf("h3:datanode", {})).dataNode?.parse(answer).volumes).toHaveLength(2);

@@ -3,7 +3,7 @@ import { hdfs } from "../../../../main/engine/hdfs";
 import { replay, type Alter } from "../../../../tools/record/case";
 import { assessCase } from "../../../../tools/record/judged";
 
-/** h1 had the active NameNode and is without power; h2 fences by sshfence alone. */
+/** h1 ran the active NameNode and has lost power. h2 has sshfence as its only fencing method. */
 const recording = "host-lost";
 
 const objections = (alter: Alter, name = recording): readonly string[] => {
@@ -17,12 +17,12 @@ const planned = (alter: Alter) =>
       .find(({ action }) => action === "hdfs/take-over")!
       .plan(opened.snapshot(replay(opened, recording, alter)), "h2:namenode"),
   );
-/** Seconds since a DataNode had an answer from the NameNode of a host. */
+/** Sets the seconds since a DataNode last had a response from the NameNode on `host`. */
 const heard = (raw: string, host: string, seconds: number): string =>
   raw.replace(new RegExp(`(${host}:8020.*?LastHeartbeatResponseTime\\W+)\\d+`), `$1${seconds}`);
 
-describe("a takeover from a NameNode whose host is not reached", () => {
-  it("stops the failover controller, has ZooKeeper forget the lost one, and starts it again", () => {
+describe("a takeover from a NameNode whose host is unreachable", () => {
+  it("stops the failover controller, removes the lost NameNode's record from ZooKeeper, and starts the controller again", () => {
     expect(objections((raw) => raw)).toEqual([]);
     expect(
       planned((raw) => raw).steps.map(({ effect }) => effect.kind === "run" && effect.command.argv.join(" ")),
@@ -33,18 +33,18 @@ describe("a takeover from a NameNode whose host is not reached", () => {
     ]);
   });
 
-  it("is one call where there is no automatic failover", () => {
+  it("is a single call if automatic failover is disabled", () => {
     const byHand: Alter = (raw) => raw.replace(/(failover.enabled\S*)true/, "$1false");
     expect(objections(byHand)).toEqual([]);
     expect(planned(byHand).steps).toMatchObject([{ node: "h2", effect: { method: "transitionToActive" } }]);
   });
 
-  it("is not offered where this desktop alone is cut off, or with the few DataNodes that it reaches", () => {
+  it("is not offered if this computer is partitioned off, alone or with a minority of DataNodes", () => {
     for (const name of ["one-node-silent", "majority-partition"])
       expect(objections((raw) => raw, name)).toEqual(["hdfs/none-lost"]);
   });
 
-  it("is not offered while one DataNode hears from it, nor on the word of those that hear from nobody", () => {
+  it("is not offered if any DataNode still reaches that NameNode, or if a DataNode reaches neither NameNode", () => {
     const onThird =
       (host: string, seconds: number): Alter =>
       (raw, _probe, member) =>
@@ -53,7 +53,7 @@ describe("a takeover from a NameNode whose host is not reached", () => {
     expect(objections(onThird("h2", 60))).toEqual(["hdfs/none-lost"]);
   });
 
-  it("is not offered while it holds the lock, or the lock cannot be read", () => {
+  it("is not offered while that NameNode holds the lock or the lock is unreadable", () => {
     const lock =
       (answer: string): Alter =>
       (raw, probe) =>
@@ -64,7 +64,7 @@ describe("a takeover from a NameNode whose host is not reached", () => {
     expect(objections(lock('{"error":-102}'))).toEqual(["hdfs/lock-unread"]);
   });
 
-  it("leaves a failover controller that has another way to fence its time", () => {
+  it("waits for a failover controller that has another fencing method to try it first", () => {
     const after =
       (seconds: number): Alter =>
       (raw) =>

@@ -28,7 +28,7 @@ const recorded = (name: string): Members =>
 const without = (...names: readonly string[]): Members =>
   recorded("healthy").filter(({ memberConfig }) => !names.includes(memberConfig.member));
 
-/** The healthy recording, with something changed in what both NameNodes tell. */
+/** Returns the healthy recording with a change applied to what both NameNodes report. */
 function told(change: (view: NameNodeView) => Partial<NameNodeView>): HdfsSnapshot {
   return buildHdfsSnapshot(
     recorded("healthy").map((one): Members[number] => {
@@ -46,7 +46,7 @@ function found(snapshot: HdfsSnapshot): readonly string[] {
   );
 }
 
-describe("a DataNode that is silent and not yet dead", () => {
+describe("a DataNode that is unresponsive but not yet declared dead", () => {
   const silent = (silentMs: number): HdfsSnapshot =>
     told(({ dataNodes }) => ({
       dataNodes: dataNodes.map((one) => (one.name === "h3:9866" ? { ...one, silentMs } : one)),
@@ -56,19 +56,19 @@ describe("a DataNode that is silent and not yet dead", () => {
       .targets(snapshot)
       .flatMap(({ target, objections }) => (target.endsWith("datanode") && objections.length === 0 ? [target] : []));
 
-  it("keeps the others, which may hold the last replicas, from being restarted", () => {
+  it("blocks restarts of the other DataNodes, which may hold the last replicas", () => {
     expect(offered(silent(1_000))).toEqual(["h1:datanode", "h2:datanode", "h3:datanode"]);
     expect(offered(silent(15_000))).toEqual([]);
   });
 
-  it("is not shown to be back", () => {
+  it("does not pass the heartbeat check", () => {
     const heard = hdfsEvaluators["hdfs/holds.heard"];
     expect(heard?.(silent(1_000), { member: "h3:datanode" })).toBeNull();
     expect(heard?.(silent(15_000), { member: "h3:datanode" })?.code).toBe("hdfs/not-heard");
   });
 });
 
-it("tells of a DataNode that runs for long and that no NameNode has taken", () => {
+it("reports a long-running DataNode that is not registered with any NameNode", () => {
   const members = recorded("healthy").map((one): Members[number] => {
     const { dataNode } = one.readings;
     if (dataNode === undefined || one.memberConfig.member !== "h3:datanode") return one;
@@ -82,7 +82,7 @@ it("tells of a DataNode that runs for long and that no NameNode has taken", () =
   expect(found(buildHdfsSnapshot(members))).toEqual(["hdfs/StillStarting"]);
 });
 
-it("hands no role over between NameNodes whose hosts may not reach each other, as a DataNode beside one shows", () => {
+it("blocks a failover if a co-located DataNode shows that the NameNode hosts may not reach each other", () => {
   const heardAgo = (silentMs: number): HdfsSnapshot =>
     buildHdfsSnapshot(
       recorded("healthy").map((one): Members[number] => {
@@ -102,13 +102,13 @@ it("hands no role over between NameNodes whose hosts may not reach each other, a
 });
 
 describe("daemons that are not in the inventory", () => {
-  it("are named, since they may have been down when the hosts were searched", () => {
+  it("are reported, because they may have been down during discovery", () => {
     expect(found(buildHdfsSnapshot(recorded("healthy")))).toEqual([]);
     for (const name of ["h2:namenode", "h2:zkfc", "h2:journalnode"])
       expect(found(buildHdfsSnapshot(without(name))), name).toEqual(["hdfs/DaemonNotFound hdfs/not-found"]);
   });
 
-  it("keep HDFS from being called without an active NameNode where one of them is", () => {
+  it("make the lack of an active NameNode unconfirmed if one of them is a NameNode", () => {
     expect(found(buildHdfsSnapshot(without("h1:namenode")))).toEqual([
       "hdfs/NoActiveNameNode hdfs/not-all-seen",
       "hdfs/DaemonNotFound hdfs/not-found",
@@ -117,11 +117,11 @@ describe("daemons that are not in the inventory", () => {
 });
 
 describe("JournalNodes", () => {
-  it("are in sync right after a failover, when some still tell the epoch before", () => {
+  it("count as in sync right after a failover, when some still report the previous epoch", () => {
     expect(listInSyncJournalNodes(buildHdfsSnapshot(recorded("leader-killed")))).toHaveLength(3);
   });
 
-  it("that are gone are told of, and that too few are left", () => {
+  it("are reported when they are down, and when too few remain", () => {
     const gone = (...names: readonly string[]): readonly string[] =>
       found(
         buildHdfsSnapshot(
@@ -142,29 +142,29 @@ describe("JournalNodes", () => {
     expect(gone("h2:journalnode", "h3:journalnode")).toContain("hdfs/JournalQuorumLost");
   });
 
-  it("that run and are not written to are told of", () => {
+  it("are reported if they run but receive no writes", () => {
     expect(found(told(() => ({ writtenJournals: 2 })))).toEqual(["hdfs/JournalNodesSkipped"]);
     expect(found(told(() => ({ writtenJournals: 0 })))).toEqual([]);
   });
 });
 
-it("counts what others have put on the disks as space that is used", () => {
+it("counts non-HDFS data on the disks as used space", () => {
   const full = told(({ capacity }) => ({ capacity: { ...capacity, remainingBytes: capacity.totalBytes * 0.05 } }));
   expect(found(full)).toEqual(["hdfs/SpaceShort"]);
 });
 
-describe("a DataNode that is emptied", () => {
+describe("a decommissioning DataNode", () => {
   const emptied = (state: string): HdfsSnapshot =>
     told(({ dataNodes }) => ({
       dataNodes: dataNodes.map((one) => (one.name === "h3:9866" ? { ...one, state, blocksToCopy: 7 } : one)),
     }));
 
-  it("is told of with what is left to copy, until it is empty", () => {
+  it("is reported with the blocks left to copy until it is finished", () => {
     expect(found(emptied("Decommission In Progress"))).toEqual(["hdfs/DataNodeEmptying"]);
     expect(found(emptied("Decommissioned"))).toEqual([]);
   });
 
-  it("can be taken back, by every way that it may stand in the list", () => {
+  it("can be recommissioned, however it is written in the exclude file", () => {
     const snapshot = emptied("Decommissioned");
     expect(recommissionDataNode.targets(snapshot)).toEqual([{ target: "h3:datanode", objections: [] }]);
     expect(listAfter(recommissionDataNode, snapshot, "h30\nh3\nh3:9866\nother\n")).toBe("h30\nother\n");
@@ -173,14 +173,14 @@ describe("a DataNode that is emptied", () => {
   });
 });
 
-it("writes a DataNode to be emptied on a line of its own, also behind a last line without an end", () => {
+it("adds a DataNode to the exclude file on its own line, even if the file has no final newline", () => {
   const snapshot = told(() => ({}));
   expect(listAfter(decommissionDataNode, snapshot, "")).toBe("h3:9866\n");
   expect(listAfter(decommissionDataNode, snapshot, "other")).toBe("other\nh3:9866\n");
   expect(listAfter(decommissionDataNode, snapshot, "other\n")).toBe("other\nh3:9866\n");
 });
 
-describe("the list of DataNodes to be emptied", () => {
+describe("the exclude file", () => {
   const listing = (lines: string): HdfsSnapshot =>
     buildHdfsSnapshot(
       recorded("healthy").map((one): Members[number] => {
@@ -196,13 +196,13 @@ describe("the list of DataNodes to be emptied", () => {
   const says = (condition: string, lines: string, others = ""): string | undefined =>
     hdfsEvaluators[`hdfs/holds.${condition}`]?.(listing(lines), { member: "h1:namenode", name: "h3:9866", others })?.code;
 
-  it("is read as Hadoop reads it, with several names on a line and comments", () => {
+  it("is parsed as Hadoop parses it, including comments and several names per line", () => {
     expect(says("not-excluded", "line h1 h3:9866 # bad disk\n")).toBe("hdfs/in-list");
     expect(says("excluded", "line h1 h3:9866 # bad disk\n")).toBeUndefined();
     expect(says("not-excluded", "line # h3:9866 h3\nline h1 # h3\n")).toBeUndefined();
   });
 
-  it("is not read anew when another name has gone from it or come to it", () => {
+  it("is not reloaded if another name was added or removed in the meantime", () => {
     expect(says("others-kept", "line h1 h3 h2\n", "h1, h2")).toBeUndefined();
     expect(says("others-kept", "", "h1, h2")).toBe("hdfs/others-changed");
     expect(says("others-kept", "line h1\n")).toBe("hdfs/others-changed");
@@ -214,22 +214,22 @@ describe("the list of DataNodes to be emptied", () => {
     expect(steps.filter(({ effect }) => effect.kind === "hadoop")[0]?.preconditions).toContainEqual(othersKept);
   });
 
-  it("is left as it was where there is no room for a new one", () => {
+  it("is left unchanged if there is no space to write the new version", () => {
     const noRoom = ["/bin/sh", "-c", 'ulimit -f 0; "$@" 2>/dev/null || true', "sh"];
     for (const action of [decommissionDataNode, recommissionDataNode])
       expect(listAfter(action, listing(""), "h1\nh3\n", noRoom)).toBe("h1\nh3\n");
   });
 });
 
-describe("a DataNode is emptied only where every NameNode is told", () => {
+describe("decommissioning a DataNode requires refreshing every NameNode", () => {
   const objections = (members: Members): readonly string[] =>
     decommissionDataNode.objections(buildHdfsSnapshot(members)).map(({ code }) => code);
 
-  it("so not where one is not in the inventory", () => {
+  it("is blocked if a NameNode is not in the inventory", () => {
     expect(objections(without("h2:namenode"))).toEqual(["hdfs/DaemonNotFound"]);
   });
 
-  it("and an observer is told like a standby", () => {
+  it("refreshes an observer like a standby", () => {
     const observed = recorded("healthy").map((one): Members[number] => {
       const { nameNode } = one.readings;
       if (nameNode?.kind !== "value" || nameNode.value.state !== "standby") return one;
@@ -240,7 +240,7 @@ describe("a DataNode is emptied only where every NameNode is told", () => {
   });
 });
 
-it("says that the end of a DataNode may lose blocks where each has one replica", () => {
+it("warns that losing a DataNode may lose blocks if the replication factor is 1", () => {
   const ends = (replication: number): readonly string[] => {
     const members = recorded("healthy").map((one) => ({
       ...one,
@@ -253,7 +253,7 @@ it("says that the end of a DataNode may lose blocks where each has one replica",
   expect([ends(1), ends(2)]).toEqual([["critical"], ["ok"]]);
 });
 
-/** What the first step of the plan makes of the list of DataNodes to be emptied. */
+/** Runs the first step of the plan and returns the resulting exclude file. */
 function listAfter(
   action: typeof decommissionDataNode,
   snapshot: HdfsSnapshot,
@@ -269,7 +269,7 @@ function listAfter(
     writeFileSync(file, before, { mode: 0o640 });
     const [program, ...words] = [...within, ...effect.command.argv].map((word) => (word === excludeFile ? file : word));
     execFileSync(program ?? "", words);
-    // The NameNode has to read it, by its group at times.
+    // The NameNode must be able to read the file, sometimes through its group.
     expect(statSync(file).mode & 0o777).toBe(0o640);
     return readFileSync(file, "utf8");
   } finally {
@@ -289,7 +289,7 @@ it("raises no alarm for a DataNode that is switched off during its maintenance",
 });
 
 describe("failover controllers", () => {
-  /** The healthy recording, where the host of each of these is connected to no ZooKeeper. */
+  /** Returns the healthy recording in which the hosts of these members have no ZooKeeper connection. */
   const cutOff = (gone: readonly string[], nameNodeAgeMs = 3_600_000): HdfsSnapshot =>
     buildHdfsSnapshot(
       recorded("healthy").map((one): Members[number] => {
@@ -308,7 +308,7 @@ describe("failover controllers", () => {
       }),
     );
 
-  it("that have lost ZooKeeper are told together, and nobody is counted on to take over", () => {
+  it("that lost ZooKeeper are reported in one finding, and no automatic failover is expected", () => {
     expect(found(cutOff([]))).toEqual([]);
     const both = cutOff(["h1:zkfc", "h2:zkfc"]);
     expect(found(both)).toEqual(["hdfs/NoZooKeeper"]);
@@ -316,7 +316,7 @@ describe("failover controllers", () => {
     expect(failover.objections(both).map(({ code }) => code)).toEqual(["hdfs/no-session"]);
   });
 
-  it("are given half a minute after the start of their NameNode, without which they take no part", () => {
+  it("get a 30-second grace period after their NameNode starts, because they need it to join the election", () => {
     expect(found(cutOff(["h1:zkfc", "h2:zkfc"], 10_000))).toEqual([]);
   });
 });
@@ -340,14 +340,14 @@ describe("NameNodes without failover controllers", () => {
   const methods = (steps: readonly Step[]): readonly string[] =>
     steps.map(({ effect, node }) => `${node} ${effect.kind === "hadoop" ? effect.method : effect.kind}`);
 
-  it("are made active by a button where all stand by, and by none where one is active", () => {
+  it("can be made active if all are standby, but not if one is already active", () => {
     const idle = byHand({});
     expect(makeActive.objections(idle)).toEqual([]);
     expect(methods(makeActive.plan(idle, "h2:namenode").steps)).toEqual(["h2 transitionToActive"]);
     expect(makeActive.objections(byHand({ h1: "active" })).map(({ code }) => code)).toContain("hdfs/one-is-active");
   });
 
-  it("hand over one after the other", () => {
+  it("fail over by demoting one and then promoting the other", () => {
     const led = byHand({ h1: "active" });
     expect(failover.objections(led)).toEqual([]);
     expect(methods(failover.plan(led, "h2:namenode").steps)).toEqual([
@@ -357,7 +357,7 @@ describe("NameNodes without failover controllers", () => {
   });
 });
 
-describe("a NameNode that is stopped and has no image of the file system", () => {
+describe("a stopped NameNode without a file system image", () => {
   const lost = (hasImage: boolean): HdfsSnapshot =>
     buildHdfsSnapshot(
       recorded("leader-killed").map((one): Members[number] => {
@@ -369,12 +369,12 @@ describe("a NameNode that is stopped and has no image of the file system", () =>
       }),
     );
 
-  it("is told apart from one that only has to be started", () => {
+  it("is distinguished from one that only needs to be started", () => {
     expect(found(lost(true))).toEqual(["hdfs/NameNodeStopped"]);
     expect(found(lost(false))).toEqual(["hdfs/NoImage"]);
   });
 
-  it("is set up from the active one, and what another has is kept and warned of", () => {
+  it("is bootstrapped from the active NameNode, with a warning if an existing image would be set aside", () => {
     const [target] = bootstrapStandby.targets(lost(false));
     expect(target?.objections).toEqual([]);
     const plans = [false, true].map((hasImage) => bootstrapStandby.plan(lost(hasImage), target?.target ?? ""));
@@ -386,7 +386,7 @@ describe("a NameNode that is stopped and has no image of the file system", () =>
     ]);
   });
 
-  it("is looked at by its directories, and one that this login may not look into proves nothing", () => {
+  it("is detected from its directories, and an inaccessible directory is not treated as empty", () => {
     expect(parseImagePresence("empty\nimage\n")).toBe(true);
     expect(parseImagePresence("empty\nempty\n")).toBe(false);
     expect(() => parseImagePresence("empty\nclosed\n")).toThrow(ValueUnavailableError);

@@ -8,19 +8,19 @@ const planned = (recording: string, names: string, wanted = "hdfs/refresh-nodes"
     return opened.recoveries.find(({ action }) => action === wanted)!.plan(opened.snapshot(members), target);
   });
 
-it("says whom a list that was changed by hand empties, and refuses where too few would be left", () => {
+it("names the DataNodes that a manually edited exclude file decommissions, and refuses if too few would remain", () => {
   expect(planned("healthy-two-replicas", "h3").warnings[0]?.facts).toEqual({ leaving: "h3:9866", returning: "" });
   expect(planned("healthy-two-replicas", "h3").objections).toEqual([]);
   expect(planned("healthy-two-replicas", "h2 h3").objections).toMatchObject([{ code: "hdfs/too-few-left" }]);
 });
 
-it("waits for no DataNode to come back that the list may call by another name", () => {
+it("does not wait for a DataNode to return if the exclude file may list it under another name", () => {
   const { warnings, steps } = planned("after-emptying", "h3.example.org");
   expect(warnings).toContainEqual({ code: "hdfs/warning.strangers", facts: { names: "h3.example.org" } });
   expect(steps.flatMap(({ postconditions }) => postconditions)).toEqual([]);
 });
 
-it("empties no DataNode while the list would change the state of another with it", () => {
+it("does not decommission a DataNode if reloading the exclude file would also change another DataNode's state", () => {
   const objections = (names: string) =>
     planned("healthy-two-replicas", names, "hdfs/empty-datanode", "h3:datanode").objections;
   expect([objections(""), objections("h3")]).toEqual([[], []]);

@@ -7,7 +7,7 @@ import { replay, type Alter } from "../../../../tools/record/case";
 import { assessCase, assessMembers } from "../../../../tools/record/judged";
 
 const seen = (alter: Alter): Assessment => hdfs.open((opened) => assessCase(opened, "healthy-uneven", alter));
-/** What is found, and how many NameNodes may fail. */
+/** Returns the findings and the number of NameNode failures that can be tolerated. */
 const told = ({ findings, tolerances }: Assessment): readonly unknown[] => [
   ...new Set(findings.map(({ code }) => code)),
   tolerances[0]?.tolerates,
@@ -18,24 +18,24 @@ describe("fencing", () => {
     told(seen((raw, probe) => (probe === "fencing" ? more + raw.replace("sshfence\nshell(/bin/true)", methods) : raw)));
   const keyGone = "absent /home/hdfs/.ssh/id_ecdsa\n";
 
-  it("by /bin/true is named as none, unless a method that works is tried before", () => {
+  it("with /bin/true is reported as no fencing, unless a working method is tried first", () => {
     expect(withMethods("shell(/bin/true)")).toEqual(["hdfs/NoFencing", 1]);
     expect(withMethods("shell(true)\nsshfence")).toEqual(["hdfs/NoFencing", 1]);
     expect(withMethods("sshfence\nshell(/bin/true)", keyGone)).toEqual(["hdfs/NoFencing", 1]);
     expect(withMethods("shell(/sbin/fence ...)\nshell(/bin/true)")).toEqual([1]);
   });
 
-  it("by sshfence alone lets nobody take over where its key is gone", () => {
+  it("with only sshfence prevents any failover if its key is missing", () => {
     expect(withMethods("sshfence")).toEqual(["hdfs/FencingNeedsHost", 1]);
     expect(withMethods("sshfence", keyGone)).toEqual(["hdfs/FencingKeyMissing", 0]);
   });
 });
 
-describe("the stop of the active NameNode's whole host", () => {
+describe("losing the active NameNode's entire host", () => {
   const ends = ({ ifGone, ifHostGone }: Assessment): readonly (string | undefined)[] =>
     [ifGone, ifHostGone].map((all) => all.find(({ member }) => member === "h1:namenode")?.outcome.code);
 
-  it("is followed by nobody where sshfence is the only method, though the end of its process is", () => {
+  it("causes no failover if sshfence is the only method, although losing only the process does", () => {
     expect(ends(seen((raw) => raw))).toEqual(["hdfs/gone.heir", "hdfs/gone.heir"]);
     expect(ends(seen((raw) => raw.replace("\nshell(/bin/true)", "")))).toEqual([
       "hdfs/gone.heir",
@@ -43,7 +43,7 @@ describe("the stop of the active NameNode's whole host", () => {
     ]);
   });
 
-  it("is followed by nobody where it takes the quorum of ZooKeeper with it", () => {
+  it("causes no failover if ZooKeeper loses its quorum with that host", () => {
     const out = "This ZooKeeper instance is not currently serving requests";
     expect(ends(seen((raw, probe) => (probe === "serves2" ? out : raw)))).toEqual([
       "hdfs/gone.heir",
@@ -52,7 +52,7 @@ describe("the stop of the active NameNode's whole host", () => {
   });
 });
 
-it("does not count on a standby that has stopped reading what the active NameNode writes", () => {
+it("does not count a standby that has stopped tailing the edit log as a failover candidate", () => {
   const behindFor = (ageMs: number): Assessment =>
     seen((raw, _probe, member) =>
       member === "h1:namenode"
@@ -63,7 +63,7 @@ it("does not count on a standby that has stopped reading what the active NameNod
   expect(told(behindFor(900_000))).toEqual(["hdfs/StandbyBehind", 0]);
 });
 
-it("shows a lock in ZooKeeper that names another NameNode than the active one", () => {
+it("reports a ZooKeeper lock that is held by a NameNode other than the active one", () => {
   const [first, second] = ["nn1", "nn2"].map((id) => Buffer.from(id).toString("hex"));
   const { consistency } = seen((raw, probe) => (probe.startsWith("lock") ? raw.replace(first!, second!) : raw));
   expect(consistency.witnesses.find(({ claim }) => claim === "hdfs/claim.lock")?.witnesses).toMatchObject([
@@ -73,7 +73,7 @@ it("shows a lock in ZooKeeper that names another NameNode than the active one", 
   ]);
 });
 
-it("calls ZooKeeper lost only on proof: not where the link is slow, nor where sshd forbids the way", () => {
+it("reports ZooKeeper as down only with proof, not for a slow link or forwarding denied by sshd", () => {
   const failing = (reason: Message, probes = /^serves/): readonly unknown[] =>
     hdfs.open((opened) => {
       const members = replay(opened, "healthy-uneven").map((one) => {
@@ -93,7 +93,7 @@ it("calls ZooKeeper lost only on proof: not where the link is slow, nor where ss
   expect(failing(refused("Connection refused"))).toEqual(["hdfs/ZooKeeperQuorumLost", "hdfs/NoZooKeeper", 0]);
 });
 
-it("with Kerberos fails over by the command line, says whose ticket it takes, and tries that first", () => {
+it("with Kerberos, fails over with the command-line tool, names the ticket's owner and tests the ticket first", () => {
   const planned = (tool: string) =>
     hdfs.open((opened) => {
       const members = replay(opened, "healthy").map((one) => ({
@@ -113,17 +113,17 @@ it("with Kerberos fails over by the command line, says whose ticket it takes, an
   expect(planned("").objections).toMatchObject([{ code: "hdfs/no-tool" }]);
 });
 
-describe("without automatic failover no standby is made active", () => {
+describe("without automatic failover", () => {
   const objections = ({ recoveries }: Assessment): readonly string[] | undefined =>
     recoveries.find(({ action }) => action === "hdfs/make-active")?.objections.map(({ code }) => code);
 
-  it("beside a NameNode that hangs, and may wake as the active one", () => {
+  it("no standby is made active while another NameNode is hung and could resume as active", () => {
     const byHand: Alter = (raw) =>
       raw.replace('"State" : "active"', '"State" : "standby"').replace(/(failover.enabled\S*)true/, "$1false");
     expect(objections(hdfs.open((opened) => assessCase(opened, "standby-hung", byHand)))).toEqual(["hdfs/may-wake"]);
   });
 
-  it("and the active one does not give its role up then, which none could be given", () => {
+  it("the active NameNode is not demoted while the standby is hung", () => {
     const byHand: Alter = (raw) => raw.replace(/(failover.enabled\S*)true/, "$1false");
     const { recoveries } = hdfs.open((opened) => assessCase(opened, "standby-hung", byHand));
     expect(recoveries.find(({ action }) => action === "hdfs/failover")?.objections).toMatchObject([
@@ -131,7 +131,7 @@ describe("without automatic failover no standby is made active", () => {
     ]);
   });
 
-  it("beside a NameNode that is not watched", () => {
+  it("no standby is made active while another NameNode is not monitored", () => {
     const alone = hdfs.open((opened) => {
       const members = replay(opened, "both-standby").filter(({ memberConfig }) => memberConfig.member !== "h1:namenode");
       return assessMembers(opened, "changed", members);
@@ -140,23 +140,23 @@ describe("without automatic failover no standby is made active", () => {
   });
 });
 
-describe("the DataNodes as witnesses of who is active", () => {
+describe("the active NameNode as reported by the DataNodes", () => {
   const said = ({ consistency }: Assessment): readonly unknown[] | undefined =>
     consistency.witnesses[0]?.witnesses.flatMap(({ member, says }) =>
       member === "h3:datanode" && says.state === "known" ? [says.value] : [],
     );
 
-  it("name the one that answers them, and not one that was active when they last heard from it", () => {
+  it("is the one that responds to them, not one that was active at their last contact", () => {
     expect(said(hdfs.open((opened) => assessCase(opened, "split-view")))).toEqual(["h2:namenode"]);
   });
 
-  it("name the same one where they call it at a port of their own", () => {
+  it("is recognized when they connect to a separate service port", () => {
     const atServicePort = seen((raw, probe) => (probe === "dataNode" ? raw.replaceAll(":8020", ":8022") : raw));
     expect(said(atServicePort)).toEqual(["h1:namenode"]);
   });
 });
 
-it("cannot tell whether a standby takes over where its configuration is closed to the login", () => {
+it("reports a standby's takeover as unknown if the SSH user cannot read its configuration", () => {
   const { tolerances, ifGone } = seen((raw, probe) => (probe === "fencing" ? "closed\n" : raw));
   expect(tolerances[0]).toMatchObject({ has: null, tolerates: null });
   expect(ifGone.filter(({ level }) => level === "critical")).toEqual([]);

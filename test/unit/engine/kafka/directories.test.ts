@@ -18,7 +18,7 @@ type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
 const failed = "/var/lib/kafka/b";
 
-/** What a broker tells of a directory that it has given up. */
+/** Modifies a broker's response to report an offline log directory. */
 const givenUp: Alter = (raw, probe, member) => {
   if (probe !== "directories" || member !== "k3") return raw;
   const told = JSON.parse(raw) as { readonly results: readonly { readonly logDir: string }[] };
@@ -31,7 +31,7 @@ const givenUp: Alter = (raw, probe, member) => {
 const cluster = "ZXZlbmtlZWwta2Fma2EtMQ";
 const works = `directory formatted cluster=${cluster} node=3 mount= /var/lib/kafka/a`;
 
-/** With what lies on the disk of k3. */
+/** Builds a snapshot with the given directory state on the disk of k3. */
 function seen(onDisk: string): KafkaSnapshot {
   const members: Members = replay(
     parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>,
@@ -56,8 +56,8 @@ const settingsWith = (logDirectories: string): KafkaMemberConfig["settings"] => 
 
 const planned = (onDisk: string) => restoreLogDirectories.plan(seen(onDisk), "k3");
 
-describe("a log directory that a broker has given up", () => {
-  it("held what is the broker's to have and lies in none of its others", () => {
+describe("an offline log directory", () => {
+  it("is assumed to hold the broker's replicas that are in none of its other directories", () => {
     const snapshot = seen(works);
     const k3 = findServer(snapshot, "k3");
     const kept =
@@ -68,7 +68,7 @@ describe("a log directory that a broker has given up", () => {
     expect(lost?.length).toBeGreaterThan(0);
   });
 
-  it("is tried before the broker is restarted, and formatted where a new disk lies in its place", () => {
+  it("is tested before the broker restarts, and is formatted if its disk was replaced", () => {
     const titles = (onDisk: string) => planned(onDisk).steps.map(({ title }) => title.code);
     const restart = ["kafka/step.stop", "kafka/step.start"];
     expect(titles(`directory formatted cluster=${cluster} node=3 mount= ${failed}`)).toEqual([
@@ -78,7 +78,7 @@ describe("a log directory that a broker has given up", () => {
     expect(titles(`directory nothing cluster= node= mount= ${failed}`)).toEqual(["kafka/step.format", ...restart]);
   });
 
-  it("costs no restart where the broker would not start with what is there, or fill another disk", () => {
+  it("does not lead to a restart if the broker would fail to start or would fill another disk", () => {
     const refused: Readonly<Record<string, string>> = {
       "directory closed cluster= node= mount=": "kafka/directory-closed",
       "directory lost+found cluster= node= mount=": "kafka/lost-found",
@@ -94,7 +94,7 @@ describe("a log directory that a broker has given up", () => {
     expect(planned(works).objections).toMatchObject([{ code: "kafka/directory-unknown" }]);
   });
 
-  it("is read from its host as it lies there", () => {
+  it("has its state read correctly from the host's file system", () => {
     const root = mkdtempSync(join(tmpdir(), "evenkeel-directories-"));
     const names = ["whole", "with space", "half", "new disk", "missing"];
     const paths = names.map((name) => join(root, name));
@@ -122,7 +122,7 @@ describe("a log directory that a broker has given up", () => {
   });
 });
 
-it("counts as many replicas by log directory and by rack as by broker, and as many leaders by rack", () => {
+it("gives the same replica totals by log directory, rack and broker, and the same leader totals by rack", () => {
   const { balances } = assessAltered("kafka", "healthy", (raw) => raw);
   const sumOf = (measure: string): number =>
     (balances.find((one) => one.measure === `kafka/balance.${measure}`)?.shares ?? []).reduce(

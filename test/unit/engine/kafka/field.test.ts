@@ -15,7 +15,7 @@ import {
   type Parsed,
 } from "../../../support/field-cases";
 
-/** The topic `payments` becomes the topic of committed offsets, and one probe's answer is edited. */
+/** Makes `payments` the consumer offsets topic and edits one probe's response. */
 const editAnswer = (name: string, wanted: string, edit: (answer: Parsed) => void) =>
   editCase(kafka, name, (recorded, probe) => {
     const raw = recorded.replaceAll('"payments"', '"__consumer_offsets"');
@@ -27,7 +27,7 @@ const editAnswer = (name: string, wanted: string, edit: (answer: Parsed) => void
 const findOffsets = (topics: Parsed[]) => topics.find(({ name }) => name === "__consumer_offsets")?.partitions ?? [];
 
 describe("addresses that Kafka advertises", () => {
-  it("are a finding if one broker's is loopback", () => {
+  it("are reported if one broker advertises a loopback address", () => {
     const seen = editCase(kafka, "healthy", (raw) => raw.replaceAll('"host":"k3"', '"host":"localhost"')).assess();
     expect(seen.findings).toMatchObject([{ code: "kafka/AdvertisesLoopback", facts: { member: "k3" } }]);
   });
@@ -59,8 +59,8 @@ describe("addresses that Kafka advertises", () => {
   });
 });
 
-describe("the topic of committed offsets", () => {
-  it("is a finding with one replica", () => {
+describe("the consumer offsets topic", () => {
+  it("is reported if it has only one replica", () => {
     const seen = editAnswer("healthy", "layout", ({ topics }) => {
       for (const one of findOffsets(topics)) one.replicaNodes = one.isrNodes = [one.leaderId];
     });
@@ -70,7 +70,7 @@ describe("the topic of committed offsets", () => {
   it.each([
     [6e9, "watch"],
     [6e11, "degraded"],
-  ])("is a finding when a partition has %d bytes", (bytes, level) => {
+  ])("is reported when a partition has %d bytes", (bytes, level) => {
     const seen = editAnswer("healthy", "directories", ({ results }) => {
       for (const one of results.flatMap(({ topics }: Parsed) => findOffsets(topics)))
         one.partitionSize = one.partitionIndex === 1 ? bytes : 2e6;
@@ -87,7 +87,7 @@ it.each([
   ],
 ])("explains the log line %s", (line, code) => expect(explainLogLine(kafka, line)).toBe(code));
 
-describe("a login with few rights", () => {
+describe("a login with limited permissions", () => {
   it("makes consumer lag unknown instead of absent", () => {
     const seen = editAnswer("consumer-lag", "committed", ({ groups }) => {
       for (const group of groups) Object.assign(group, { topics: [], errorCode: 30 });
@@ -111,7 +111,7 @@ describe("a login with few rights", () => {
 });
 
 describe("brokers before 3.0", () => {
-  it("are asked for each group's offsets separately", async () => {
+  it("are queried separately for each group's offsets", async () => {
     // An empty version 7 response: no header tags, no throttle, no topics, no error, no tags.
     const empty = decodeResponse("OffsetFetch", 7, Buffer.from([0, 0, 0, 0, 0, 1, 0, 0, 0]));
     const topics = [{ name: "orders", partitions: [{ partitionIndex: 0, committedOffset: 7, errorCode: 0 }] }];
@@ -125,7 +125,7 @@ describe("brokers before 3.0", () => {
     expect(parseCommittedOffsets(JSON.stringify(answer)).get("billing")).toEqual(new Map([["orders-0", 7]]));
   });
 
-  it("are asked for metadata if they lack DescribeCluster", async () => {
+  it("are sent a Metadata request if they lack DescribeCluster", async () => {
     const unknown = new WireError("request-unknown", { service: "Kafka", node: "k1" });
     const ask = (request: string) =>
       request === "Metadata" ? Promise.resolve({ clusterId: "c" }) : Promise.reject(unknown);
@@ -158,7 +158,7 @@ describe("Kafka with ZooKeeper", () => {
     expect(cluster.plan("kafka/rolling-restart", "all").steps.at(-1).turnOf).toBe(controller);
   });
 
-  it("stops no broker while ZooKeeper names another controller", () => {
+  it("does not stop a broker while ZooKeeper names a different controller", () => {
     const seen = naming(9).assess();
     expect([listLevels(seen), offered(seen)]).toEqual([["watch kafka/RunsWithZooKeeper"], []]);
   });
@@ -168,7 +168,7 @@ describe("Kafka with ZooKeeper", () => {
     expect(readAdvice(lose().assess())).toContain("w1:2181");
   });
 
-  it.each(["w1", "w2", "w3"])("has offline partitions when %s dies too, and asks for ZooKeeper first", (broker) => {
+  it.each(["w1", "w2", "w3"])("has offline partitions when %s also dies, and advises restoring ZooKeeper first", (broker) => {
     const seen = lose().kill(new RegExp(broker)).assess();
     expect(listLevels(seen)).toContain("critical kafka/PartitionsOffline");
     expect(listObjections(seen, "kafka/restart-server", broker)).toEqual(["kafka/zookeeper-first"]);

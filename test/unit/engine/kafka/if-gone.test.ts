@@ -16,7 +16,10 @@ interface Partition {
 
 const brokers = [1, 2, 3, 4, 5, 6];
 
-/** Partitions of brokers 1 to 8, of which 7 and 8 are dead: any replicas, and of the living ones any in sync, or none. */
+/**
+ * Generates partitions on brokers 1 to 8, where 7 and 8 are dead. Any subset of the live replicas may be in sync,
+ * including none.
+ */
 const partition = fc
   .uniqueArray(fc.integer({ min: 1, max: 8 }), { minLength: 1, maxLength: 5 })
   .chain((replicas) =>
@@ -30,13 +33,16 @@ const partition = fc
 
 type State = "offline" | "read-only" | "serving";
 
-/** What Kafka does with a partition while only these brokers run. */
+/** Returns the state of a partition in Kafka if only these brokers are running. */
 function stateOf({ inSync, least }: Partition, running: readonly number[]): State {
   const left = inSync.filter((id) => running.includes(id)).length;
   return left === 0 ? "offline" : left < least ? "read-only" : "serving";
 }
 
-/** Stops each broker in turn, with the `ended` ones, and looks at every partition anew that it has a part in. */
+/**
+ * Stops each broker in turn, together with the `ended` brokers, and re-evaluates every partition that has a replica on
+ * it.
+ */
 function tried(partitions: readonly Partition[], ended: ReadonlySet<number>): ReadonlyMap<number, AffectedPartitions<Partition>> {
   return new Map(
     brokers.map((id) => {
@@ -57,7 +63,7 @@ function tried(partitions: readonly Partition[], ended: ReadonlySet<number>): Re
   );
 }
 
-it("recorded: kafka / E: what stops with a broker is what stopping each one in turn shows, on generated clusters", () => {
+it("recorded: kafka / E: the predicted impact of stopping each broker matches a simulation on generated clusters", () => {
   fc.assert(
     fc.property(fc.array(partition, { maxLength: 40 }), fc.subarray(brokers), (partitions, together) => {
       const ended = new Set(together);
@@ -67,7 +73,7 @@ it("recorded: kafka / E: what stops with a broker is what stopping each one in t
   );
 });
 
-describe("where it was not read how many replicas must be in sync", () => {
+describe("when min.insync.replicas is unknown", () => {
   const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
   const healthy = buildKafkaSnapshot(
     replay(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy"),
@@ -79,12 +85,12 @@ describe("where it was not read how many replicas must be in sync", () => {
   const told = (snapshot: KafkaSnapshot): readonly string[] =>
     assessKafkaFailureImpact(snapshot, new Set()).map(({ member, level }) => `${member} ${level}`);
 
-  it("no broker is said to be spared, and one that is certainly needed is named", () => {
+  it("no broker is reported as safe to stop, but a broker that is certainly needed is reported", () => {
     expect(told(unread(healthy))).toEqual(["q1 ok", "q2 ok", "q3 ok"]);
     expect(told(unread(healthy, [1]))).toEqual(["q1 ok", "q2 ok", "q3 ok", "k1 critical", "k2 ok", "k3 ok"]);
   });
 
-  it("nor is one that is a controller too", () => {
+  it("a broker that is also a controller is not reported as safe to stop", () => {
     const voters = [1, 2, 3].map((id) => ({ id, behindMs: 0 }));
     const quorum = healthy.quorum === null ? null : { ...healthy.quorum, leader: 1, voters };
     expect(told({ ...healthy, quorum })).toEqual(["k1 ok", "k2 ok", "k3 ok"]);

@@ -27,12 +27,14 @@ type Altered = readonly (Pick<Throttle, "resourceType" | "resourceName"> & {
   readonly configs: readonly { readonly name: string; readonly value: string | null }[];
 })[];
 
-/** The recorded cluster with what is laid upon it: it does what Kafka does with the requests of a plan, and copies at once. */
+/**
+ * Simulates Kafka on top of the recorded cluster. It applies a plan's requests as Kafka would and replicates instantly.
+ */
 class Cluster {
   throttles: readonly Throttle[] = [];
   constructor(
     public partitions: readonly Partition[],
-    /** Of one copy. */
+    /** Returns the size of one replica. */
     private readonly bytesOf: (partition: Partition) => number = () => 0,
   ) {}
 
@@ -58,7 +60,7 @@ class Cluster {
     );
   }
 
-  /** All that a broker holds lies in its first directory. */
+  /** Places all of a broker's data in its first log directory. */
   private directories(all: readonly LogDirectory[], nodeId: number): readonly LogDirectory[] {
     const held = this.partitions.filter(({ replicas }) => replicas.includes(nodeId));
     const sizes = new Map(
@@ -107,7 +109,7 @@ class Cluster {
   }
 }
 
-/** Two copies of each partition, led by the first; on these brokers alone where they are named. */
+/** Builds a cluster on these brokers with two replicas per partition, led by the first replica. */
 function clusterOn(brokers: readonly number[] = [1, 2, 3], bytesOf?: (partition: Partition) => number): Cluster {
   const { partitions } = buildKafkaSnapshot(healthy);
   return new Cluster(
@@ -122,7 +124,7 @@ function clusterOn(brokers: readonly number[] = [1, 2, 3], bytesOf?: (partition:
 const instead = (cluster: Cluster, claims: readonly Condition[]): readonly string[] =>
   claims.flatMap((claim) => judge(cluster.seen(), claim)?.code ?? []);
 
-/** Partitions 0 and 3 of `orders` lie on k1 and k2, and are larger than all others together. */
+/** Partitions 0 and 3 of `orders` are on k1 and k2, and are larger than all others together. */
 const heavy = ({ topic, index }: Partition): number => (topic === "orders" && index % 3 === 0 ? 9_000_000 : 1_000);
 
 const moves = [
@@ -132,7 +134,7 @@ const moves = [
 ];
 
 describe.each(moves)("$action.action", ({ action, target, begin }) => {
-  it("reaches its goal by what it shows, and each step is seen", () => {
+  it("reaches its goal, and each step meets its preconditions and postconditions", () => {
     const cluster = begin();
     expect(action.objections(cluster.seen())).toEqual([]);
     const { steps, goal, assumptions } = action.plan(cluster.seen(), target);
@@ -146,7 +148,7 @@ describe.each(moves)("$action.action", ({ action, target, begin }) => {
     expect(cluster.throttles).toEqual([]);
   });
 
-  it("is taken back from wherever it stopped: the former brokers, their order, their leaders, and no throttle", () => {
+  it("rolls back from any step, restoring the replica lists, their order and the leaders, and removing the throttle", () => {
     const { steps } = action.plan(begin().seen(), target);
     for (let sent = 1; sent <= steps.length; sent += 1) {
       const cluster = begin();
@@ -164,7 +166,7 @@ describe.each(moves)("$action.action", ({ action, target, begin }) => {
 });
 
 describe("moving partitions", () => {
-  it("is refused where every broker has a copy, where something moves, and while copies are throttled", () => {
+  it("is refused if every broker has a replica, a reassignment is running, or replication is throttled", () => {
     const reasons = (cluster: Cluster): readonly string[] => {
       const seen = cluster.seen();
       const own = drainBroker.targets(seen).find(({ target }) => target === "k1");
@@ -179,7 +181,7 @@ describe("moving partitions", () => {
   });
 });
 
-it("nothing is copied back to a broker that is out of service by now", () => {
+it("a rollback copies nothing to a broker that has since gone out of service", () => {
   const cluster = clusterOn();
   const { steps } = drainBroker.plan(cluster.seen(), "k1");
   for (const { effect } of steps) cluster.send(effect);
@@ -190,7 +192,7 @@ it("nothing is copied back to a broker that is out of service by now", () => {
   expect(needed.map((claim) => judge({ ...now, layout }, claim)?.code)).toEqual(["kafka/does-not-serve"]);
 });
 
-describe("emptying a dead broker", () => {
+describe("draining a dead broker", () => {
   const dead = 3;
   const isOn = ({ replicas }: Partition): boolean => replicas.includes(dead);
   const withDead = (change: (partition: Partition) => Partition): Cluster =>
@@ -207,13 +209,13 @@ describe("emptying a dead broker", () => {
     return { ...one, inSync, leader: inSync[0] ?? -1 };
   };
 
-  it("is offered where others have copies, and refused where it has the only one", () => {
+  it("is offered if other brokers have replicas, and refused if it has the only one", () => {
     expect(objectionsTo(withDead(othersLead))).toEqual([]);
     const alone = withDead((one) => ({ ...one, replicas: [dead], inSync: [dead], leader: -1 }));
     expect(objectionsTo(alone)).toEqual(["kafka/nobody-sends"]);
   });
 
-  it("is looked at anew before each part: leaders, room, and copies that others lack", () => {
+  it("rechecks leaders, free space and missing replicas before each batch", () => {
     const cluster = withDead(othersLead);
     const { steps } = drainBroker.plan(cluster.seen(), `k${dead}`);
     const part = steps.find(({ title }) => title.code === "kafka/step.move");
@@ -227,7 +229,7 @@ describe("emptying a dead broker", () => {
   });
 });
 
-describe("a throttle that was left behind", () => {
+describe("a leftover replication throttle", () => {
   const cluster = clusterOn();
   const value = "5000000";
   cluster.throttles = [
@@ -236,7 +238,7 @@ describe("a throttle that was left behind", () => {
     { resourceType: 4, resourceName: "2", name: "leader.replication.throttled.rate", value },
   ];
 
-  it("is named, and each broker is told to forget its own", () => {
+  it("is reported and removed from each broker", () => {
     const found = kafkaHealthRules.flatMap((rule) => rule.find(cluster.seen()).map(({ facts }) => [rule.code, facts]));
     expect(found).toEqual([["kafka/ThrottleLeft", { count: 1, topics: "orders", bytesPerSecond: 5_000_000 }]]);
     const { steps, goal } = removeThrottle.plan(cluster.seen(), "all");

@@ -22,7 +22,7 @@ function withValue<T>(reading: Reading<T>, change: (value: T) => T): Reading<T> 
   return reading.kind === "value" ? { ...reading, value: change(reading.value) } : reading;
 }
 
-/** What is found, with the reason where it cannot be told. */
+/** Returns the findings, each with the reason if it is unconfirmed. */
 function found(members: Members): readonly (readonly [string, string | undefined, unknown])[] {
   const snapshot = buildKafkaSnapshot(members);
   return kafkaHealthRules.flatMap((rule) =>
@@ -30,10 +30,10 @@ function found(members: Members): readonly (readonly [string, string | undefined
   );
 }
 
-describe("without a controller that is seen to lead", () => {
+describe("when no controller is seen as the leader", () => {
   const untold = ["kafka/PartitionsNotTold", "kafka/partitions-of-the-past", undefined];
 
-  it("nobody is called without a leader while one that is not in the inventory may lead", () => {
+  it("the quorum is not reported as leaderless if a controller outside the inventory may lead", () => {
     const all = recorded("healthy");
     const leader = buildKafkaSnapshot(all).quorum?.leader;
     const withoutLeader = all.filter(({ memberConfig }) => memberConfig.settings.nodeId !== leader);
@@ -42,7 +42,7 @@ describe("without a controller that is seen to lead", () => {
     expect(found(onlyBrokers)).toEqual([untold]);
   });
 
-  it("nor while one that serves does not say whether it leads, as where its port for controllers wants a login", () => {
+  it("the quorum is not reported as leaderless if a running controller's role is unknown, as when it requires a login", () => {
     const refused = recorded("healthy").map((one): Members[number] => {
       const { quorum } = one.readings;
       const reason = { code: "wire/connection-lost", facts: {} } as const;
@@ -63,13 +63,13 @@ describe("brokers that are cut off from the controllers", () => {
       return { ...one, readings: { ...one.readings, quorum } };
     });
 
-  it("are not believed when they say that all is well", () => {
+  it("are not trusted when they report that everything is healthy", () => {
     expect(found(recorded("healthy"))).toEqual([]);
     expect(buildKafkaSnapshot(cutOff([1])).layout?.from.member).toBe("k2");
     expect(found(cutOff([1, 2, 3]))).toEqual([["kafka/PartitionsNotTold", "kafka/partitions-of-the-past", undefined]]);
   });
 
-  it("do not outvote the one that keeps up, which tells of partitions without a leader", () => {
+  it("do not outvote an up-to-date broker that reports leaderless partitions", () => {
     const members = cutOff([1, 2], 20_000).map((one): Members[number] => {
       const layout = withValue(one.readings.layout, (value) => ({
         ...value,
@@ -80,7 +80,7 @@ describe("brokers that are cut off from the controllers", () => {
     expect(found(members).map(([code]) => code)).toContain("kafka/PartitionsOffline");
   });
 
-  it("are not shown to be in service, and none of them is restarted", () => {
+  it("are not shown as in service and are not restarted", () => {
     const snapshot = buildKafkaSnapshot(cutOff([1, 2, 3]));
     expect(kafkaEvaluators["kafka/holds.serves"]?.(snapshot, { member: "k1" })?.code).toBe("kafka/partitions-untold");
     const offered = restartServer.targets(snapshot).filter(({ objections }) => objections.length === 0);
@@ -88,7 +88,7 @@ describe("brokers that are cut off from the controllers", () => {
   });
 });
 
-it("one replica on purpose takes writes, though the cluster's standard asks for two in sync", () => {
+it("a deliberately single-replica partition accepts writes although the cluster default requires two in-sync replicas", () => {
   const single: Alter = (raw, probe) =>
     probe === "layout"
       ? raw.replace(
@@ -99,8 +99,8 @@ it("one replica on purpose takes writes, though the cluster's standard asks for 
   expect(codesOf(assessAltered("kafka", "healthy", single))).not.toContain("kafka/PartitionsReadOnly");
 });
 
-describe("a consumer group that nobody is in any more, while messages come", () => {
-  /** What it committed last, as in the recording of the look before. */
+describe("an empty consumer group whose topic still receives messages", () => {
+  /** The group's committed offset in the previous recorded poll. */
   const committedBefore = 1080;
   const left =
     (committed: number, name = "archive"): Alter =>
@@ -116,11 +116,11 @@ describe("a consumer group that nobody is in any more, while messages come", () 
       .findings.filter(({ code }) => code.startsWith("kafka/Group"))
       .map(({ code, facts }) => [code, facts["group"]]);
 
-  it("is named where nothing was committed since, and not where nothing came", () => {
+  it("is reported as abandoned if it has committed nothing while new messages arrived", () => {
     expect(saidOf(left(committedBefore))).toEqual([["kafka/GroupLeftAlone", "archive"]]);
   });
 
-  it("falls behind where something still was: its consumers have just died, or commit without being in it", () => {
+  it("is reported as falling behind if it committed offsets since the previous poll", () => {
     expect(saidOf(left(1380))).toEqual([["kafka/GroupFallsBehind", "archive"]]);
   });
 });
@@ -130,12 +130,12 @@ it.each([
   ["UpgradeNotFinalized", "m", /"maxVersionLevel":21/, '"maxVersionLevel":19'],
   ["RackMissing", "m", /"rack":"rack-2"/, '"rack":null'],
   ["FilesNearLimit", "m1", /^(usage \d+) \d+ \d+/, "$1 1000 1024"],
-])("names %s, and nothing else", (code, whose, was, is) => {
+])("reports only %s", (code, whose, was, is) => {
   const alter: Alter = (raw, _probe, member) => (member.startsWith(whose) ? raw.replace(was, is) : raw);
   expect(codesOf(assessAltered("kafka", "healthy-combined", alter))).toEqual([`kafka/${code}`]);
 });
 
-describe("a partition whose last replica in sync was killed", () => {
+describe("a partition whose last in-sync replica was killed", () => {
   const killed = (change: (readings: Members[number]["readings"]) => Members[number]["readings"] = (same) => same) =>
     buildKafkaSnapshot(
       recorded("last-copy-killed").map((one) =>
@@ -143,7 +143,7 @@ describe("a partition whose last replica in sync was killed", () => {
       ),
     );
 
-  it("is answered by the start of that broker, and by nothing that loses messages", () => {
+  it("suggests starting that broker and no action that loses messages", () => {
     const { findings, recoveries } = assessAltered("kafka", "last-copy-killed", (raw) => raw);
     const acts = listSuggestedActions(
       findings.find(({ code }) => code === "kafka/PartitionsOffline")!,
@@ -155,20 +155,20 @@ describe("a partition whose last replica in sync was killed", () => {
     ]);
   });
 
-  it("tells what an unclean election loses, and never that it is nothing", () => {
+  it("reports what an unclean election would lose, and never claims that it loses nothing", () => {
     expect(electUncleanLeaders.plan(killed(), "notes").warnings[0]?.facts).toMatchObject({ messages: 7 });
     const unread = killed((all) => ({ ...all, checkpoint: withValue(all.checkpoint, () => new Map()) }));
     expect(electUncleanLeaders.plan(unread, "notes").warnings[0]?.code).toBe("kafka/warning.loses-unknown");
   });
 
-  it("gets no unclean election while that broker is starting", () => {
+  it("is not offered an unclean election while that broker is starting", () => {
     const running = { kind: "running", pid: 7, isStopped: false, ageMs: 900 } as const;
     const starting = killed((all) => ({ ...all, liveness: withValue(all.liveness, () => running) }));
     expect(electUncleanLeaders.targets(starting)).toMatchObject([{ objections: [{ code: "kafka/may-come-back" }] }]);
   });
 });
 
-it("names the consumer groups that would feel the end of a broker", () => {
+it("lists the consumer groups that losing a broker would affect", () => {
   const alone: Alter = (raw, probe) =>
     probe === "layout" ? raw.replaceAll(/"isrNodes":\[[^\]]*\]/g, '"isrNodes":[1,2]') : raw;
   const gone = assessAltered("kafka", "consumer-lag", alone).ifGone.find(({ member }) => member === "k1");

@@ -6,7 +6,7 @@ import { planBrokerDemotion, planBrokerDrain, planRebalance, isUneven, planBroke
 
 const lots = 1e15;
 
-/** Up to eight brokers, with or without racks, and up to sixty partitions of three topics anywhere on them. */
+/** Generates up to eight brokers, with or without racks, and up to sixty randomly placed partitions of three topics. */
 const clusters = fc
   .tuple(fc.integer({ min: 2, max: 8 }), fc.integer({ min: 0, max: 4 }), fc.boolean())
   .chain(([brokers, racks, isTight]) => {
@@ -35,7 +35,7 @@ const clusters = fc
 const racksOf = (places: readonly PlacementBroker[], replicas: readonly number[]): number =>
   new Set(replicas.map((id) => places.find((place) => place.id === id)?.rack)).size;
 
-/** What no plan may break, whatever it is for. */
+/** Checks the placement rules that every plan must follow. */
 function expectRulesKept(moves: readonly PartitionMove[], places: readonly PlacementBroker[]): void {
   const taken = new Map<number, number>();
   for (const { replicas, to, bytes } of moves) {
@@ -51,8 +51,8 @@ function after(partitions: readonly PartitionPlacement[], moves: readonly Partit
   return partitions.map((one) => ({ ...one, replicas: moved.get(one.index) ?? one.replicas }));
 }
 
-describe("emptying a broker", () => {
-  it("leaves nothing on it but what no other may take, and touches nothing else", () => {
+describe("draining a broker", () => {
+  it("moves every replica that another broker can take, and changes nothing else", () => {
     fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
         const { moves, stuck } = planBrokerDrain(partitions, places, 1);
@@ -71,7 +71,7 @@ describe("emptying a broker", () => {
     );
   });
 
-  it("gives what a dead broker held to the others, which are all that are left", () => {
+  it("moves a dead broker's replicas to the remaining brokers", () => {
     const places = [1, 2, 3].map((id): PlacementBroker => ({ id, rack: null, roomBytes: lots }));
     const partitions = [0, 1, 2, 3, 4, 5].map((index): PartitionPlacement => ({ topic: "a", index, replicas: [4, 1], bytes: 7 }));
     const { moves } = planBrokerDrain(partitions, places, 4);
@@ -80,7 +80,7 @@ describe("emptying a broker", () => {
   });
 });
 
-describe("emptying a dead broker whose rack nobody tells", () => {
+describe("draining a dead broker whose rack is unknown", () => {
   const dead = 9;
   const takenBy = (racks: readonly string[], replicas: readonly number[]): readonly (readonly number[])[] => {
     const places = racks.map((rack, at): PlacementBroker => ({ id: at + 1, rack, roomBytes: lots }));
@@ -89,18 +89,18 @@ describe("emptying a dead broker whose rack nobody tells", () => {
     return moves.map(({ to }) => to.toSorted());
   };
 
-  it("finds a place where all are in one rack, and where there are fewer racks than replicas", () => {
+  it("finds a destination if all brokers share one rack, or if there are fewer racks than replicas", () => {
     expect(takenBy(["a", "a", "a"], [dead, 1])).toEqual([[1, 2]]);
     expect(takenBy(["a", "b", "a"], [dead, 1, 2])).toEqual([[1, 2, 3]]);
   });
 
-  it("still keeps the copies in different racks", () => {
+  it("still keeps the replicas in different racks", () => {
     expect(takenBy(["a", "a", "b"], [dead, 1])).toEqual([[1, 3]]);
   });
 });
 
 describe("spreading partitions evenly", () => {
-  it("breaks no rule, puts racks right, never makes it worse, and has nothing to add when it is done", () => {
+  it("follows the placement rules, fixes rack placement, never worsens the balance, and needs no second pass", () => {
     fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
         const { moves } = planRebalance(partitions, places);
@@ -114,7 +114,7 @@ describe("spreading partitions evenly", () => {
         const sharesRack = ({ replicas }: PartitionPlacement): boolean =>
           racksOf(places, replicas) < Math.min(racks, replicas.length);
         if (places.every(({ roomBytes }) => roomBytes === lots)) expect(then.filter(sharesRack)).toEqual([]);
-        // Racks come first.
+        // Rack placement takes priority over balance.
         if (!partitions.some(sharesRack)) expect(apart(then)).toBeLessThanOrEqual(apart(partitions));
         const isFree = places.every(({ rack, roomBytes }) => rack === null && roomBytes === lots);
         if (isFree) expect(planRebalance(then, places).moves).toEqual([]);
@@ -122,7 +122,7 @@ describe("spreading partitions evenly", () => {
     );
   });
 
-  it("brings a new broker in by moving its share and nothing more, of every topic alike", () => {
+  it("moves exactly a new broker's share to it, evenly from every topic", () => {
     const places = [1, 2, 3, 4, 5, 6].map((id): PlacementBroker => ({ id, rack: null, roomBytes: lots }));
     const partitions = Array.from({ length: 100 }, (_, index): PartitionPlacement => ({
       topic: index % 2 === 0 ? "orders" : "payments",
@@ -141,7 +141,7 @@ describe("spreading partitions evenly", () => {
     expect(isUneven(then, places)).toBe(false);
   });
 
-  it("moves no data where only the leaders are uneven", () => {
+  it("moves no data if only the leaders are uneven", () => {
     const places = [1, 2, 3].map((id): PlacementBroker => ({ id, rack: `rack-${id}`, roomBytes: 0 }));
     const partitions = Array.from({ length: 9 }, (_, index): PartitionPlacement => ({
       topic: "orders",
@@ -156,8 +156,8 @@ describe("spreading partitions evenly", () => {
   });
 });
 
-describe("taking data off a broker", () => {
-  it("breaks no rule, takes from that one alone, and never makes another one the heaviest", () => {
+describe("reducing the data on a broker", () => {
+  it("follows the placement rules, moves data only from that broker, and never makes another broker the fullest", () => {
     fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
         const { moves } = planBrokerOffload(partitions, places, 1);
@@ -171,7 +171,7 @@ describe("taking data off a broker", () => {
     );
   });
 
-  it("moves the few large partitions that make it heavy, and not the many small ones", () => {
+  it("moves a few large partitions instead of many small ones", () => {
     const places = [1, 2, 3, 4].map((id): PlacementBroker => ({ id, rack: null, roomBytes: lots }));
     const partitions = Array.from({ length: 40 }, (_, index): PartitionPlacement => ({
       topic: "events",
@@ -185,7 +185,7 @@ describe("taking data off a broker", () => {
   });
 });
 
-it("a demoted broker is the preferred leader of nothing that has another replica, and nothing is copied", () => {
+it("demoting a broker moves its preferred leadership wherever another replica exists, without copying data", () => {
   fc.assert(
     fc.property(clusters, ({ partitions }) => {
       const moves = planBrokerDemotion(
@@ -199,7 +199,7 @@ it("a demoted broker is the preferred leader of nothing that has another replica
   );
 });
 
-it("as many racks may fail as trying every set of them shows", () => {
+it("rack failure tolerance matches trying every combination of racks", () => {
   fc.assert(
     fc.property(clusters, fc.integer({ min: 1, max: 3 }), ({ places, partitions }, asked) => {
       const racks = [...new Set(places.map(({ rack }) => rack))];

@@ -21,7 +21,7 @@ const healthy: Members = replay(
   "healthy",
 );
 
-/** As Kafka 4.4.0 answered: the first transaction is open, and the second was opened by a message that came late. */
+/** Responses from Kafka 4.4.0. The first transaction is open, and the second was opened by a late message. */
 const writtenAt = 1_797_525_935_484;
 const openWrites = `{"topics":[{"name":"payments","partitions":[
  {"partitionIndex":0,"errorCode":0,"errorMessage":null,"activeProducers":[{"producerId":0,"producerEpoch":0,"lastSequence":0,"lastTimestamp":1797525894122,"coordinatorEpoch":-1,"currentTxnStartOffset":0}]},
@@ -32,13 +32,13 @@ const idleProducers = '{"errorCode":0,"transactionStates":[{"transactionalId":"t
 
 interface Told {
   readonly openWrites?: string;
-  /** Null where it could not be read. */
+  /** Null if the transactions could not be read. */
   readonly transactions?: string | null;
   readonly idleProducers?: string;
 }
 type OfEach = Readonly<Record<string, Told>>;
 
-/** What each broker tells, and told at the look before. */
+/** Builds a snapshot from each broker's current and previous responses. */
 function seen(now: OfEach, before: OfEach = now): ReturnType<typeof buildKafkaSnapshot> {
   const told = ({ memberConfig, readings }: Members[number], of: OfEach) => {
     const own = of[memberConfig.member] ?? {};
@@ -72,8 +72,8 @@ const found = (snapshot: ReturnType<typeof seen>) =>
 
 const told: OfEach = { k1: { openWrites }, k2: { transactions }, k3: { idleProducers } };
 
-describe("a transaction that has not ended in its partition", () => {
-  it("is open where a coordinator knows it, and hangs where one shows its producer without it", () => {
+describe("an unfinished transaction in a partition", () => {
+  it("is open if a coordinator knows it, and hanging if a coordinator lists its producer without it", () => {
     const snapshot = seen(told);
     expect(standings(snapshot)).toEqual([
       ["payments-0", "open"],
@@ -86,17 +86,17 @@ describe("a transaction that has not ended in its partition", () => {
     ]);
   });
 
-  it("hangs too where its producer has another one open by now", () => {
+  it("is also hanging if its producer has since opened another transaction", () => {
     const other = transactions.replace('"producerId":0', '"producerId":1000');
     expect(standings(seen({ k1: { openWrites }, k2: { transactions: other } }))[1]).toEqual(["payments-1", "hanging"]);
   });
 
-  it("is not called hanging while a coordinator may still know it", () => {
+  it("is not reported as hanging while a coordinator may still know it", () => {
     const doubts: readonly (readonly [string, ReturnType<typeof seen>])[] = [
       ["kafka/coordinators-unread", seen({ ...told, k2: { transactions: null } })],
-      // This login may not describe it, and nobody says so.
+      // The login lacks permission to describe the transaction, and Kafka omits it without an error.
       ["kafka/producer-untold", seen({ k1: { openWrites }, k2: { transactions } })],
-      // It began between two answers, or its coordinator is another one by now.
+      // The transaction started between two responses, or its coordinator has changed.
       ["kafka/needs-two-readings", seen(told, { ...told, k1: {} })],
       ["kafka/needs-two-readings", seen(told, { ...told, k3: {} })],
     ];
@@ -107,7 +107,7 @@ describe("a transaction that has not ended in its partition", () => {
     }
   });
 
-  it("is aborted by the leader of its partition alone, and seen to have ended there", () => {
+  it("is aborted only through its partition's leader, which is then checked to confirm the abort", () => {
     const snapshot = seen(told);
     const { steps, goal } = abortTransaction.plan(snapshot, "payments-1");
     const marker = { producerId: 1000, producerEpoch: 0, transactionResult: false, coordinatorEpoch: 0 };

@@ -21,14 +21,17 @@ const without = (name: string, ...gone: readonly string[]): Members =>
 const tableOf = ({ consistency }: Assessment, name: string) =>
   consistency.tables.find((one) => one.name === `kafka/table.${name}`);
 
-/** The healthy cluster with one server as another case has it, while all others tell what they told before. */
+/**
+ * Returns the healthy cluster with one server's readings taken from another case. All other servers still report the
+ * healthy state.
+ */
 function healthyWith(member: string, name: string): Members {
   const other = replay(engine, name).find(({ memberConfig }) => memberConfig.member === member);
   return replay(engine, "healthy").map((one) => (one.memberConfig.member === member ? (other ?? one) : one));
 }
 
 describe("a server that has just died, before Kafka has noticed", () => {
-  it("counts for no partition: no other broker may be stopped", () => {
+  it("does not count as a replica of any partition, so no other broker may be stopped", () => {
     const members = healthyWith("k1", "member-killed");
     const seen = assessed(members);
     expect(offered(seen).filter((one) => /restart-server k|rolling/.test(one))).toEqual(["kafka/restart-server k1"]);
@@ -36,7 +39,7 @@ describe("a server that has just died, before Kafka has noticed", () => {
     expect(kafkaEvaluators["kafka/holds.rack-spared"]?.(buildKafkaSnapshot(members), { members: "k2" })).not.toBeNull();
   });
 
-  it("counts for no majority: no other controller may be stopped", () => {
+  it("does not count toward the quorum, so no other controller may be stopped", () => {
     const gone = replay(engine, "quorum-lost").find(({ memberConfig }) => memberConfig.member === "q1")?.readings;
     const leader = buildKafkaSnapshot(replay(engine, "healthy")).quorum?.leader;
     const dead = leader === 101 ? "q2" : "q1";
@@ -49,7 +52,7 @@ describe("a server that has just died, before Kafka has noticed", () => {
   });
 });
 
-it("a controller that answers is back only when it has caught up with the leader", () => {
+it("a responding controller counts as recovered only after it has caught up with the leader", () => {
   const healthy = buildKafkaSnapshot(replay(engine, "healthy"));
   const serves = (behindMs: number) => {
     const quorum = healthy.quorum === null ? null : { ...healthy.quorum, read: new Map([[101, behindMs]]) };
@@ -58,19 +61,19 @@ it("a controller that answers is back only when it has caught up with the leader
   expect([serves(500), serves(8_000)]).toEqual([undefined, "kafka/does-not-serve"]);
 });
 
-it("what a dead controller wrote down last is no word against the others", () => {
+it("a dead controller's last saved state does not count as disagreement with the others", () => {
   const { witnesses } = assessAltered("kafka", "leader-killed", (raw) => raw).consistency;
   expect(witnesses.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown", "holds"]);
 });
 
-it("no rolling restart begins while a server cannot be read, which would never be seen to be back", () => {
+it("a rolling restart is blocked while a server is unreadable, because its restart could not be verified", () => {
   expect(rollingRestart.objections(buildKafkaSnapshot(replay(engine, "refused")))).toEqual([
     createMessage("kafka/not-read", { member: "k3" }),
   ]);
 });
 
 describe("a broker that is not in the inventory", () => {
-  it("is named, and no table of groups or directories is called complete", () => {
+  it("is reported, and the tables of groups and directories are marked incomplete", () => {
     const seen = assessed(without("throttle-left", "k3"));
     expect(seen.findings.map(({ code, facts }) => [code, facts["members"]])).toContainEqual([
       "kafka/ServersUnwatched",
@@ -79,21 +82,21 @@ describe("a broker that is not in the inventory", () => {
     expect(["groups", "directories"].map((name) => tableOf(seen, name)?.complete)).toEqual([false, false]);
   });
 
-  it("is said to be left out of a rolling restart", () => {
+  it("causes a warning that a rolling restart skips it", () => {
     const { warnings } = rollingRestart.plan(buildKafkaSnapshot(without("healthy", "k3")), "all");
     expect(warnings).toContainEqual(createMessage("kafka/warning.unwatched", { members: "k3 (3)" }));
   });
 });
 
-describe("where the leading controller cannot be read, brokers hand the question on to it", () => {
-  it("so partitions are judged, and nobody is called without a leader", () => {
+describe("when the leading controller is unreadable and brokers forward the query to it", () => {
+  it("partitions are still checked, and the quorum is not reported as leaderless", () => {
     const seen = assessAltered("kafka", "leader-unread", (raw, probe) =>
       probe === "layout" ? raw.replaceAll(/"leaderId":\d+/g, '"leaderId":-1') : raw,
     );
     expect(codesOf(seen)).toEqual(["kafka/PartitionsOffline", "kafka/ServerNotRead"]);
   });
 
-  it("and so where no controller is in the inventory, or only a dead one", () => {
+  it("the same applies if the inventory has no controller, or only a dead one", () => {
     const brokers = without("leader-unread", "q1", "q2", "q3");
     expect(codesOf(assessed(brokers))).toEqual(["kafka/ServersUnwatched"]);
     expect(assessed(brokers).tolerances.map(({ tolerates }) => tolerates)).toEqual([1, 1, 1, 1]);
@@ -109,25 +112,25 @@ describe("the lag of a consumer group", () => {
       .flatMap(({ cells }) => cells.slice(1).map((one) => (one.state === "known" ? one.value : one.reason.code)));
   const seenWith = (alter: Alter): Assessment => assessAltered("kafka", "consumer-lag", alter);
 
-  it("is told with whether it grows", () => {
+  it("is reported with its trend", () => {
     const seen = seenWith((raw) => raw);
     expect(cellsOf(seen, "archive")?.[3]).toBeGreaterThan(0);
     expect(cellsOf(seen, "billing")?.[3]).toBe(0);
   });
 
-  it("is not zero where it never committed", () => {
+  it("is not shown as zero if the group never committed", () => {
     const seen = seenWith((raw, probe) =>
       probe === "committed" ? raw.replaceAll(/"committedOffset":\d+/g, '"committedOffset":-1') : raw,
     );
     expect(cellsOf(seen, "billing")).toEqual(Array(4).fill("kafka/nothing-committed"));
   });
 
-  it("is not zero where the ends of its partitions were not read", () => {
+  it("is not shown as zero if the end offsets were not read", () => {
     const seen = seenWith((raw, probe) => (probe === "ends" ? raw.replaceAll('"errorCode":0', '"errorCode":56') : raw));
     expect(cellsOf(seen, "billing")).toEqual(Array(4).fill("kafka/offsets-untold"));
   });
 
-  it("is judged also while it never gets its partitions shared out", () => {
+  it("is checked even if the group never gets a partition assignment", () => {
     const unassigned = ({ assigned, ...rest }: Members[number]["readings"]): Members[number]["readings"] => ({
       ...rest,
       assigned:
@@ -143,7 +146,7 @@ describe("the lag of a consumer group", () => {
     expect(codesOf(assessed(members))).toContain("kafka/GroupStandsStill");
   });
 
-  it("is not taken from a broker that is out of service, which goes on telling what it knew", () => {
+  it("is not read from an out-of-service broker, which reports stale data", () => {
     const seen = seenWith((raw, probe) =>
       probe === "layout" ? raw.replace(/\{"nodeId":2,[^}]*\},?/, "").replace(",]", "]") : raw,
     );
@@ -159,19 +162,19 @@ describe("a transaction that stays open", () => {
       .findings.filter(({ code }) => code === "kafka/TransactionHangs" || code === "kafka/ServerPartlyRead")
       .map(({ code, level, reason }) => [code, level, reason?.code]);
 
-  it("is a doubt where no coordinator tells of its producer", () => {
+  it("is unconfirmed if no coordinator reports its producer", () => {
     const forgotten: Alter = (raw, probe) =>
       probe === "idleProducers" ? raw.replace(/"transactionStates":\[.*\]/, '"transactionStates":[]') : raw;
     expect(hangs(forgotten)).toEqual([["kafka/TransactionHangs", "unknown", "kafka/producer-untold"]]);
   });
 
-  it("is a doubt where the leader of its partition refuses to tell of it", () => {
+  it("is unconfirmed if its partition's leader refuses to describe it", () => {
     const refused: Alter = (raw, probe) =>
       probe === "openWrites" ? raw.replace('"errorCode":0', '"errorCode":29') : raw;
     expect(hangs(refused)).toContainEqual(["kafka/ServerPartlyRead", "unknown", "kafka/answered-error"]);
   });
 
-  it("does not hang by the word of a broker that is out of service", () => {
+  it("is not reported as hanging based on an out-of-service broker", () => {
     const { transactions, servers } = buildKafkaSnapshot(replay(engine, "transaction-hanging"));
     const teller = transactions.find(({ memberState }) => memberState.kind === "hanging")?.leader;
     const id = servers.find(({ member }) => member === teller)?.nodeId;
@@ -181,7 +184,7 @@ describe("a transaction that stays open", () => {
   });
 });
 
-it("a topic that is deleted between two questions leaves the settings of the others read", () => {
+it("deleting a topic between two queries does not prevent reading the other topics' settings", () => {
   const deleted: Alter = (raw, probe) =>
     probe === "configs"
       ? raw.replace('"results":[', '"results":[{"errorCode":3,"resourceType":2,"resourceName":"gone","configs":[]},')

@@ -8,13 +8,13 @@ const { ask } = linuxProbes.kernel;
 const script = ask.kind === "read" ? ask.script : "";
 
 describe("the kernel's state", () => {
-  it.skipIf(!existsSync("/proc/self/mountinfo"))("is read off this machine with builtins alone", () => {
+  it.skipIf(!existsSync("/proc/self/mountinfo"))("is read from this machine using only shell builtins", () => {
     // Without a PATH no program can be started.
     const told = execFileSync("/bin/sh", ["-c", script], { encoding: "utf8", env: { PATH: "" } });
     expect(parseKernelState(told).degradedArrays).toEqual([]);
   });
 
-  it("tells which file systems are read-only against /etc/fstab, by their own options and not by those of one place", () => {
+  it("reports file systems that are read-only contrary to /etc/fstab, using superblock options instead of per-mount options", () => {
     const { readOnly } =
       parseKernelState(`mount 36 35 98:0 / /var/lib/data rw,relatime - ext4 /dev/sdb1 ro,errors=remount-ro
 mount 37 35 98:1 / /srv/my\\040data rw shared:1 - xfs /dev/sdc1 ro,attr2
@@ -28,7 +28,7 @@ fstab /mnt/old ro,noauto
     expect(readOnly).toEqual(["/var/lib/data", "/srv/my data"]);
   });
 
-  it("tells waiting and arrays that lack disks", () => {
+  it("reports pressure stalls and RAID arrays with missing disks", () => {
     expect(
       parseKernelState(`pressure io some avg10=2.34 avg60=80.00 avg300=2.44 total=95958377
 pressure io full avg10=0.00 avg60=61.50 avg300=0.00 total=17768458
@@ -49,7 +49,7 @@ raid 976630464 blocks super 1.2
   });
 });
 
-it("tells how many connections the firewall tracks, where it tracks any", () => {
+it("reports the firewall's connection tracking count if tracking is enabled", () => {
   const recorded = readResponse("linux", "inodes-used", "e1", "facts");
   expect(parseHostDetails(recorded).tracked).toBeNull();
   expect(parseHostDetails(`${recorded.trimEnd()}\ntracked 250000 262144\n`).tracked).toEqual({

@@ -12,7 +12,7 @@ const said = (alter: Alter): readonly unknown[] =>
     ]),
   );
 
-/** One more file system on every host. */
+/** Adds one file system to every host. */
 const mounted =
   (line: string): Alter =>
   (raw, probe) =>
@@ -22,18 +22,18 @@ const ahead =
   (raw, probe, host) =>
     probe === "facts" && hosts.includes(host) ? raw.replace(/^\d{10}/, (at) => String(Number(at) + seconds)) : raw;
 
-it("calls no image full that nobody can write to", () => {
+it("does not report a read-only image as full", () => {
   expect(said(mounted("/dev/sr0 iso9660 1018992 1018992 0 100% /media/cdrom"))).toEqual([]);
   expect(said(mounted("squashfuse fuse.squashfuse 65536 65536 0 100% /snap/core20/1"))).toEqual([]);
 });
 
-it("only watches a full /boot, and calls any other full disk what it is", () => {
+it("reports a full /boot only at watch level, and any other full disk at its normal level", () => {
   const levels = (line: string): readonly unknown[] => said(mounted(line)).map((one) => (one as readonly unknown[])[1]);
   expect(levels("/dev/sda1 ext4 100000 99000 1000 99% /boot")).toEqual(["watch", "watch", "watch"]);
   expect(levels("/dev/sda2 ext4 100000 99000 1000 99% /bootstrap")).toEqual(["critical", "critical", "critical"]);
 });
 
-it("foretells the future of a disk with data, though /boot is fuller", () => {
+it("bases the forecast on a data disk even if /boot is fuller", () => {
   const fullest = (line: string): unknown =>
     hostEngine.open((host) => {
       const [first] = host.members(host.snapshot(replay(host, "healthy", mounted(line))));
@@ -44,7 +44,7 @@ it("foretells the future of a disk with data, though /boot is fuller", () => {
   expect(fullest("/dev/sda1 ext4 100000 80000 20000 80% /boot")).toBeLessThan(0.8);
 });
 
-it("holds a difference of the clocks against this desktop where all hosts agree, and else against the odd host", () => {
+it("attributes clock skew to this computer if all hosts agree, and otherwise to the host that differs", () => {
   expect(said(ahead(5, "e1", "e2", "e3"))).toEqual([["linux/DesktopClockOff", "watch", "cluster"]]);
   expect(said(ahead(5, "e1"))).toEqual([["linux/ClockOff", "degraded", "e1"]]);
   expect(said(ahead(5, "e1", "e2"))).toEqual([

@@ -30,12 +30,12 @@ it("reads a Patroni replica whose timeline is null", () => {
 });
 
 describe("etcd's alarms", () => {
-  it.each(["corrupt-alarm", "no-space"])("are read with two spaces in %s", (name) => {
+  it.each(["corrupt-alarm", "no-space"])("are parsed when separated by two spaces in %s", (name) => {
     const spaced = editCase(etcd, name, (raw) => raw.replace(/ alarm:(\w+) /g, "  alarm:$1"));
     expect(listLevels(spaced.assess())).toEqual(listLevels(editCase(etcd, name).assess()));
   });
 
-  it("leave a member unread if they are not understood", () => {
+  it("make the member unreadable if they cannot be parsed", () => {
     expect(editCase(etcd, "corrupt-alarm", (raw) => raw.replace(" alarm:", " warning=")).assess().level).toBe(
       "unknown",
     );

@@ -6,7 +6,7 @@ import type { Alter } from "../../../../tools/record/case";
 const found = ({ findings }: Assessment, code: string): readonly unknown[] =>
   findings.filter((one) => one.code === code).map(({ level, reason }) => [level, reason?.code]);
 
-describe("a cluster that follows one elsewhere", () => {
+describe("a standby cluster", () => {
   const withLeader = (change: (status: string) => string): Assessment =>
     assessAltered("patroni", "standby-cluster-unfed", (raw, probe, member) =>
       probe === "status" && member === "t2" ? change(raw) : raw,
@@ -14,13 +14,13 @@ describe("a cluster that follows one elsewhere", () => {
   const saying = (state: string) => (status: string) =>
     status.replace('"timeline": 1', `"replication_state": "${state}", "timeline": 1`);
 
-  it("is not taken for fed because its leader may restore from an archive", () => {
+  it("is not assumed to be receiving WAL just because its leader is in archive recovery", () => {
     const doubt = [["unknown", "patroni/may-follow-archive"]];
     expect(found(withLeader(saying("in archive recovery")), "patroni/StandbyClusterUnfed")).toEqual(doubt);
     expect(found(withLeader(saying("streaming")), "patroni/StandbyClusterUnfed")).toEqual([]);
   });
 
-  it("has replicas that lag behind its own leader", () => {
+  it("measures replica lag against its own standby leader", () => {
     const ahead = withLeader((status) =>
       saying("streaming")(status).replace(/(received_location|replayed_location)": \d+/g, '$1": 90000000000'),
     );
@@ -30,14 +30,14 @@ describe("a cluster that follows one elsewhere", () => {
     ]);
   });
 
-  it("has a leader whose replay may be paused", () => {
+  it("reports paused replay on its leader", () => {
     const paused = withLeader((status) => status.replace('"paused": false', '"paused": true'));
     expect(codesOf(paused)).toContain("patroni/ReplayPaused");
   });
 });
 
-describe("a member that is not kept here", () => {
-  it("may be the leader that all others name: nobody is said to be without one", () => {
+describe("a member that is not in the inventory", () => {
+  it("can be the leader that all others report, so the cluster is not reported as leaderless", () => {
     const stranger: Alter = (raw, probe, member) => {
       if (probe === "cluster")
         return raw.replace(
@@ -56,7 +56,7 @@ describe("a member that is not kept here", () => {
     expect(found(said, "patroni/NoLeader")).toEqual([["unknown", "patroni/leader-not-kept-here"]]);
   });
 
-  it("may be the synchronous replica", () => {
+  it("can be the synchronous replica", () => {
     const stranger: Alter = (raw, probe) =>
       probe === "cluster"
         ? raw.replace(
@@ -76,23 +76,23 @@ describe("a replica that Patroni is creating", () => {
     probe === "status" && member === "t3" ? raw.replace('"state": "running"', '"state": "creating replica"') : raw,
   );
 
-  it("is waited for, and not called a server that fails", () => {
+  it("is reported as being created, not as a failing server", () => {
     expect(found(said, "patroni/ReplicaBeingCreated")).toEqual([["watch", undefined]]);
     expect(codesOf(said)).not.toContain("patroni/ServerNotRunning");
   });
 
-  it("is not copied a second time, nor ended", () => {
+  it("is not reinitialized or stopped", () => {
     const onIt = offered(said).filter((one) => one.endsWith(" t3"));
     expect(onIt).toEqual([]);
   });
 });
 
-describe("a replica that follows a member that is not kept here", () => {
-  it("is not said to receive nothing", () => {
+describe("a replica that follows a member outside the inventory", () => {
+  it("is not reported as receiving nothing", () => {
     const cascade: Alter = (raw, probe, member) => {
       if (probe === "cluster")
         return raw.replace("]}", ', {"name": "t4", "role": "replica", "state": "streaming", "timeline": 1}]}');
-      // The recording is older than the line about who receives.
+      // The recording predates the WAL receiver line in the probe's output.
       if (probe === "postmaster" && member === "t3")
         return raw.replace("seen", "child postgres: lab: walreceiver streaming 0/4000000\nseen");
       return probe === "status" && member === "t2"
@@ -103,15 +103,15 @@ describe("a replica that follows a member that is not kept here", () => {
   });
 });
 
-describe("the first member, which tells otherwise than the others,", () => {
-  it("is believed in no setting", () => {
+describe("when the first member disagrees with the others", () => {
+  it("its settings are ignored", () => {
     const said = assessAltered("patroni", "healthy", (raw, probe, member) =>
       probe === "settings" && member === "t1" ? raw.replace('"ttl": 20', '"ttl": 20, "synchronous_mode": true') : raw,
     );
     expect(codesOf(said)).toEqual([]);
   });
 
-  it("is believed in no list of members where it asks another store", () => {
+  it("its member list is ignored if it uses a different DCS", () => {
     const elsewhere: Alter = (raw, probe, member) => {
       if (member !== "t1") return raw;
       if (probe === "status") return raw.replace('"role": "replica"', '"role": "master"');
@@ -124,7 +124,7 @@ describe("the first member, which tells otherwise than the others,", () => {
   });
 });
 
-describe("members of two database clusters", () => {
+describe("members with two different system identifiers", () => {
   const ofAnother = (who: string): Assessment =>
     assessAltered("patroni", "healthy", (raw, probe, member) =>
       probe === "status" && member === who
@@ -134,12 +134,12 @@ describe("members of two database clusters", () => {
   const oddIn = ({ findings }: Assessment): unknown =>
     findings.find(({ code }) => code === "patroni/SystemIdentifierDiffers")?.facts["odd"];
 
-  it("are told apart by what most hold, and only the odd one is copied anew", () => {
+  it("are resolved by majority, and only the differing member is reinitialized", () => {
     expect(oddIn(ofAnother("t3"))).toBe("t3");
     expect(offered(ofAnother("t3"))).toContain("patroni/reinitialize t3");
   });
 
-  it("are never copied from a leader that was created anew: they hold the only copy of the old data", () => {
+  it("are never reinitialized from a newly created leader, because the replicas hold the only copy of the old data", () => {
     expect(oddIn(ofAnother("t2"))).toBe("t2");
     expect(offered(ofAnother("t2")).filter((one) => one.startsWith("patroni/reinitialize"))).toEqual([]);
   });

@@ -17,11 +17,11 @@ import { replay, type Alter } from "../../../../tools/record/case";
 type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
 
 const parts = { id: "patroni", settings: patroniSettings, probes: createPatroniProbes };
-/** A recording; what is changed in it below is what no lab shows on demand. */
+/** Loads a recording. The tests modify it to simulate states that the lab cannot produce on demand. */
 const recorded = (name: string, alter?: Alter): Members =>
   replay(parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof createPatroniProbes>, unknown>, name, alter);
 
-/** Members whose own word is changed, by place. */
+/** Changes each member's self-reported status, by index. */
 function saying(members: Members, change: (status: MemberStatus, index: number) => Partial<MemberStatus>): Members {
   return members.map((one, index) => {
     const { status } = one.readings;
@@ -36,7 +36,7 @@ function saying(members: Members, change: (status: MemberStatus, index: number) 
   });
 }
 
-/** Synchronous mode with these synchronous replicas, as the store lists them. */
+/** Enables synchronous mode, with these synchronous replicas listed in the DCS. */
 function synchronous(members: Members, names: readonly string[]): Members {
   return members.map((one) => {
     const { settings, cluster } = one.readings;
@@ -72,7 +72,7 @@ describe("a failover", () => {
   const without = recorded("no-leader");
   const [first = "", second = ""] = replicasOf(buildPatroniSnapshot(without));
 
-  it("goes to the replica that has more, also when it was started anew and has received nothing since", () => {
+  it("chooses the replica with the most WAL, even if it was restarted and has received nothing since", () => {
     const restarted = saying(without, (status, index) =>
       without[index]?.memberConfig.member === first
         ? { receivedBytes: 0, replayedBytes: (status.replayedBytes ?? 0) + 4096 }
@@ -83,7 +83,7 @@ describe("a failover", () => {
     expect(reasonsOf(snapshot, second)).toEqual(["patroni/another-has-more"]);
   });
 
-  it("goes to a synchronous replica where there is one, and warns where there is none", () => {
+  it("chooses a synchronous replica if there is one, and warns otherwise", () => {
     const withOne = buildPatroniSnapshot(synchronous(without, [second]));
     expect(reasonsOf(withOne, first)).toEqual(["patroni/another-is-synchronous"]);
     expect(reasonsOf(withOne, second)).toEqual([]);
@@ -92,14 +92,14 @@ describe("a failover", () => {
     expect(codes(failoverAction.plan(withNone, first).warnings)).toContain("patroni/warning.commits-lost");
   });
 
-  it("is not offered to a replica whose replay is paused before version 13: it would stay one", () => {
+  it("is not offered to a replica with paused replay before version 13, because it would remain a replica", () => {
     const paused = (serverVersion: number): PatroniSnapshot =>
       buildPatroniSnapshot(saying(without, () => ({ serverVersion, isReplayPaused: true })));
     expect(reasonsOf(paused(120_022), first)).toContain("patroni/replay-paused-holds");
     expect(reasonsOf(paused(130_000), first)).toEqual([]);
   });
 
-  it("is done only when every other member is seen to take no writes", () => {
+  it("completes only when every other member is confirmed not to accept writes", () => {
     const goal = failoverAction.plan(buildPatroniSnapshot(without), first).goal;
     const others = without.map(({ memberConfig }) => memberConfig.member).filter((member) => member !== first);
     expect(goal).toEqual([conditions.leads(first), ...others.map((member) => conditions.takesNoWrites(member))]);
@@ -110,11 +110,11 @@ describe("while Patroni is paused", () => {
   const paused = buildPatroniSnapshot(recorded("paused"));
   const [replica = ""] = replicasOf(paused);
 
-  it("a switchover says that nobody steps in", () => {
+  it("a switchover warns that there is no automatic failover", () => {
     expect(codes(switchoverAction.plan(paused, replica).warnings)).toContain("patroni/warning.paused-meanwhile");
   });
 
-  it("stopping Patroni is not said to stop its server", () => {
+  it("the plan to stop Patroni does not claim that PostgreSQL stops too", () => {
     expect(restartPatroni.plan(paused, replica).warnings).toEqual([]);
     const healthy = buildPatroniSnapshot(recorded("healthy"));
     expect(codes(restartPatroni.plan(healthy, replicasOf(healthy)[0] ?? "").warnings)).toEqual([
@@ -122,7 +122,7 @@ describe("while Patroni is paused", () => {
     ]);
   });
 
-  it("restarting the leader's server is not said to promote another", () => {
+  it("the plan to restart the leader's server does not claim that another member is promoted", () => {
     const leader = findSoleLeader(paused)?.member ?? "";
     expect(codes(restartMember.plan(paused, leader).warnings)).toEqual([
       "patroni/warning.writes-stop",
@@ -130,7 +130,7 @@ describe("while Patroni is paused", () => {
     ]);
   });
 
-  it("it is not paused for all before every member has taken it in", () => {
+  it("the cluster counts as paused only after every member reports the pause", () => {
     const late = buildPatroniSnapshot(saying(recorded("paused"), (_, index) => (index === 1 ? { isPaused: false } : {})));
     expect(patroniConditionChecks["patroni/holds.paused"]?.(paused, {})).toBeNull();
     expect(patroniConditionChecks["patroni/holds.paused"]?.(late, {})?.code).toBe("patroni/is-not-paused");
@@ -138,8 +138,8 @@ describe("while Patroni is paused", () => {
   });
 });
 
-describe("a replica that receives nothing", () => {
-  it("is said to hold up what stops the leader's server", () => {
+describe("a replica that receives no WAL", () => {
+  it("causes a warning that it delays stopping the leader's server", () => {
     const lagging = buildPatroniSnapshot(recorded("replica-lagging"));
     const behind = lagging.members.find((one) => (getLagBytes(lagging, one) ?? 0) > 1_048_576)?.member ?? "";
     const other = replicasOf(lagging).find((one) => one !== behind) ?? "";
@@ -155,8 +155,8 @@ describe("a replica that receives nothing", () => {
   });
 });
 
-describe("a restart of a server", () => {
-  it("is asked of Patroni for a replica as a replica, so that one promoted meanwhile is left alone", () => {
+describe("restarting a server", () => {
+  it("sends the replica role with the request, so that a member promoted in the meantime is not restarted", () => {
     const healthy = buildPatroniSnapshot(recorded("healthy"));
     const bodyOf = (member: string): unknown => {
       const effect = restartMember.plan(healthy, member).steps[0]?.effect;
@@ -167,10 +167,10 @@ describe("a restart of a server", () => {
   });
 });
 
-describe("a Patroni that does not answer", () => {
+describe("a Patroni that does not respond", () => {
   const hung = recorded("leader-hung");
   const silent = hung.find(({ readings }) => readings.status.kind !== "value")?.memberConfig.member ?? "";
-  /** Two looks between which its processes ran for so long. */
+  /** Builds two polls between which its processes used this much CPU time. */
   const lookedAtTwice = (microseconds: number): PatroniSnapshot =>
     buildPatroniSnapshot(
       hung.map((one): Members[number] => {
@@ -189,7 +189,7 @@ describe("a Patroni that does not answer", () => {
   const standingIn = (snapshot: PatroniSnapshot): string | undefined =>
     snapshot.members.find(({ member }) => member === silent)?.memberState.kind;
 
-  it("is hung only when nothing of it ran between two looks, and its server is then known to be unguarded", () => {
+  it("is reported as hung, with an unguarded server, only if it used no CPU time between two polls", () => {
     expect([buildPatroniSnapshot(hung), lookedAtTwice(40), lookedAtTwice(0)].map(standingIn)).toEqual([
       "silent",
       "silent",
@@ -199,15 +199,15 @@ describe("a Patroni that does not answer", () => {
     expect(found).toEqual(["patroni/PrimaryUnguarded", "patroni/PatroniHung"]);
   });
 
-  it("is ended by its service manager, which would start it again at once, and started anew", () => {
+  it("is stopped through its service manager, to prevent an immediate respawn, and then started again", () => {
     const { steps } = restartPatroni.plan(lookedAtTwice(0), silent);
     expect(codes(steps.map(({ title }) => title))).toEqual(["patroni/step.kill", "patroni/step.start"]);
     expect(JSON.stringify(steps[0]?.effect)).toContain("systemctl stop");
   });
 });
 
-describe("a PostgreSQL that did not answer its own Patroni", () => {
-  it("is not called down while its host shows it, and nothing is offered on it", () => {
+describe("a PostgreSQL server that did not respond to its own Patroni", () => {
+  it("is not reported as down while its process exists, and no action is offered for it", () => {
     const healthy = recorded("healthy");
     const [replica = ""] = replicasOf(buildPatroniSnapshot(healthy));
     const now = buildPatroniSnapshot(
@@ -223,7 +223,7 @@ describe("a PostgreSQL that did not answer its own Patroni", () => {
 });
 
 describe("a planned switchover", () => {
-  it("goes only to a replica that streams from the leader itself, for whom its server waits when it stops", () => {
+  it("targets only a replica that streams directly from the leader, because a stopping leader waits for those", () => {
     const healthy = recorded("healthy");
     const [replica = ""] = replicasOf(buildPatroniSnapshot(healthy));
     const cut = buildPatroniSnapshot(
@@ -238,14 +238,14 @@ describe("a planned switchover", () => {
     );
   });
 
-  it("names no loss in synchronous mode, where all that is acknowledged is on the candidate", () => {
+  it("does not warn of data loss in synchronous mode, because the candidate has every acknowledged commit", () => {
     const healthy = recorded("healthy");
     const [replica = ""] = replicasOf(buildPatroniSnapshot(healthy));
     const snapshot = buildPatroniSnapshot(synchronous(healthy, [replica]));
     expect(codes(switchoverAction.plan(snapshot, replica).warnings)).not.toContain("patroni/warning.link-may-break");
   });
 
-  it("says which one it takes the place of", () => {
+  it("warns that it replaces a scheduled switchover", () => {
     const snapshot = buildPatroniSnapshot(recorded("settings-odd"));
     expect(codes(switchoverAction.plan(snapshot, replicasOf(snapshot)[0] ?? "").warnings)).toContain(
       "patroni/warning.scheduled-is-dropped",
@@ -268,19 +268,19 @@ describe("synchronous mode", () => {
     [', "synchronous_mode": true', disableSynchronousMode, null, true],
     [', "synchronous_mode": false', enableSynchronousMode, true, false],
     ["", enableSynchronousMode, true, null],
-  ])("is put back as it was set%s", (mode, action, sent, undone) => {
+  ])("is restored to its previous value by the undo%s", (mode, action, sent, undone) => {
     const body = (value: unknown): string => JSON.stringify({ synchronous_mode: value });
     expect(stepWith(mode, action)).toMatchObject({ sent: body(sent), undone: body(undone) });
   });
 
-  it("is given the time of two of the leader's loops, which may take thirty seconds each, both ways", () => {
+  it("waits for two leader loops of up to thirty seconds each when it is turned on or off", () => {
     for (const action of [enableSynchronousMode, disableSynchronousMode])
       for (const time of stepWith("", action).times) expect(time).toBeGreaterThan(60_000);
   });
 });
 
 describe("the only synchronous replica", () => {
-  it("is not restarted without saying what waits or may be lost", () => {
+  it("is restarted only with a warning that commits will wait or may be lost", () => {
     const healthy = recorded("healthy");
     const [replica = ""] = replicasOf(buildPatroniSnapshot(healthy));
     const snapshot = buildPatroniSnapshot(synchronous(healthy, [replica]));
@@ -290,7 +290,7 @@ describe("the only synchronous replica", () => {
   });
 });
 
-it("leaves it to a person to fence a server that works and tells no timeline", () => {
+it("rates fencing a running server with an unknown timeline as a data-loss risk for the operator to accept", () => {
   const { risk, warnings } = fenceOldLeader.plan(buildPatroniSnapshot(recorded("split-view")), "t2");
   expect([risk, warnings.at(-1)?.code]).toEqual(["R3", "patroni/warning.timeline-unread"]);
 });

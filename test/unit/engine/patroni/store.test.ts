@@ -14,7 +14,9 @@ import { replay } from "../../../../tools/record/case";
 type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
 
 const parts = { id: "patroni", settings: patroniSettings, probes: createPatroniProbes };
-/** The recording of the healthy cluster; what is changed in it is what no lab shows on demand. */
+/**
+ * The recording of the healthy cluster. The tests modify it to simulate states that the lab cannot produce on demand.
+ */
 const healthy = replay(
   parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof createPatroniProbes>, unknown>,
   "healthy",
@@ -40,8 +42,8 @@ function codesOf(members: Members): readonly string[] {
   return patroniHealthRules.filter(({ find }) => find(snapshot).length > 0).map(({ code }) => code);
 }
 
-describe("the store of the leader key", () => {
-  it("is not lost when the one address that all members are asked at is silent and a leader is there", () => {
+describe("the DCS", () => {
+  it("is not reported as down if its single shared address does not respond but a leader exists", () => {
     const codes = codesOf(withStore(healthy, () => "10.0.0.9"));
     expect(codes).toContain("patroni/StoreUnwell");
     expect(codes).not.toContain("patroni/StoreLost");
@@ -51,7 +53,7 @@ describe("the store of the leader key", () => {
     [false, []],
     [true, ["patroni/StoreUnwell"]],
   ])(
-    "is not blamed for hosts that were just cut off from this computer (the third's is slow: %s)",
+    "is not blamed for hosts that were just cut off from this computer (third host's DCS is slow: %s)",
     (isSlow, expected) => {
       const timeOut = ({ evidence }) => ({ kind: "failed", reason: createMessage("ssh/deadline", {}), evidence }) as const;
       const members = healthy.map((one, index) => {
@@ -63,12 +65,12 @@ describe("the store of the leader key", () => {
     },
   );
 
-  it("is lost when each member's own is silent", () => {
+  it("is reported as down when no member's local DCS node responds", () => {
     expect(codesOf(withStore(healthy, () => "127.0.0.1"))).toContain("patroni/StoreLost");
     expect(codesOf(withStore(healthy, (index) => `10.0.0.${index}`))).toContain("patroni/StoreLost");
   });
 
-  it("keeps every request away that it would have to take, when each member's own is silent", () => {
+  it("blocks every action that needs it when no member's local DCS node responds", () => {
     const lost = buildPatroniSnapshot(withStore(healthy, () => "127.0.0.1"));
     for (const { objections } of [switchoverAction, pauseAction, failoverAction, reinitializeReplica])
       expect(objections(lost).map(({ code }) => code)).toContain("patroni/store-has-no-majority");
@@ -76,7 +78,7 @@ describe("the store of the leader key", () => {
 });
 
 describe("a planned switchover", () => {
-  it("is not offered while a member is unseen that may take writes without the key", () => {
+  it("is not offered while an unreachable member may be accepting writes without the leader key", () => {
     const unread = healthy.map((one, index): Members[number] => {
       const lost = (evidence: (typeof one.readings.status)["evidence"]) =>
         ({ kind: "failed", reason: createMessage("ssh/unreachable", {}), evidence }) as const;

@@ -19,13 +19,13 @@ import { replay } from "../../../../tools/record/case";
 type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
 
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
-/** p2 is the old primary and stopped. */
+/** p2 is the old primary and is stopped. */
 const recorded: readonly Member[] = replay(
   parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>,
   "old-primary-stopped",
 );
 
-/** As recorded, but one is kept from being started. */
+/** Returns the recorded snapshot with one member fenced by these locks. */
 function keptDown(member: string, locks: Liveness["locks"]): ServersSnapshot {
   return buildServersSnapshot(
     recorded.map((one): Member => {
@@ -39,7 +39,7 @@ function keptDown(member: string, locks: Liveness["locks"]): ServersSnapshot {
   );
 }
 
-describe("a server that somebody keeps from being started", () => {
+describe("a fenced server", () => {
   const objections = (action: RecoveryAction<ServersSnapshot>, name: string, locks: Liveness["locks"]): unknown =>
     action.targets(keptDown(name, locks)).flatMap(({ target, objections: told }) => (target === name ? told : []));
   const kept = (member: string, back: string): unknown => ({
@@ -50,7 +50,7 @@ describe("a server that somebody keeps from being started", () => {
   const { dataDirectory } = recorded.find(({ memberConfig }) => memberConfig.member === "p2")!.memberConfig.settings;
   const remove = `rm ${dataDirectory}/recovery.conf`;
 
-  it("is not brought back before that is taken back, and the command that does is told", () => {
+  it("is not rejoined until the fence is removed, and the command to remove it is shown", () => {
     for (const action of [rejoinAsStandby, rewindAction, rebuildAction]) {
       expect(objections(action, "p2", [])).toEqual([]);
       expect(objections(action, "p2", ["masked"])).toEqual([kept("p2", unmask)]);
@@ -58,14 +58,14 @@ describe("a server that somebody keeps from being started", () => {
     }
   });
 
-  it("is not stopped for a restart, which it would not come back from", () => {
+  it("is not stopped for a restart, because it could not start again", () => {
     expect(objections(restartServerAction, "p3", [])).toEqual([]);
     expect(objections(restartServerAction, "p3", ["masked"])).toEqual([kept("p3", unmask)]);
     expect(objections(restartServerAction, "p3", ["own"])).toEqual([kept("p3", remove)]);
   });
 
   it.each([["masked", unmask] as const, ...(["own", "recovery.conf"] as const).map((lock) => [lock, remove] as const)])(
-    "is not switched away from, for it could not take its role back: %s",
+    "blocks a switchover while it is the primary, because the switchover could not be rolled back: %s",
     (lock, back) => {
       const { servers } = keptDown("", []);
       const primary = servers.find(({ memberState }) => memberState.kind === "primary")?.member ?? "";
@@ -77,7 +77,7 @@ describe("a server that somebody keeps from being started", () => {
     },
   );
 
-  it("is named while it runs, for it would not start again", () => {
+  it("is reported while it runs, because it would not start again", () => {
     const found = (member: string, locks: Liveness["locks"]): unknown =>
       postgresqlHealthRules
         .filter(({ code }) => code === "postgresql/ServerWillNotStart")
@@ -87,7 +87,7 @@ describe("a server that somebody keeps from being started", () => {
   });
 });
 
-describe("what keeps a server down", () => {
+describe("fence and process detection on the host", () => {
   let directory: string;
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), "evenkeel-kept-down-"));
@@ -95,14 +95,14 @@ describe("what keeps a server down", () => {
   afterEach(() => {
     rmSync(directory, { recursive: true });
   });
-  /** The script itself, by the shell of this host. */
+  /** Runs the real liveness script in the local shell. */
   const look = (): Liveness => {
     const script = buildLivenessScript(directory, join(directory, "postgresql.service"));
     return parseLiveness(execFileSync("/bin/sh", ["-c", script], { encoding: "utf8" }));
   };
   const locks = (): Liveness["locks"] => look().locks;
 
-  it("is not taken for down by its pid file alone, which was removed or counts in a container, nor for running by what a dead one left", async () => {
+  it("finds a running server despite a missing or wrong PID file, and ignores a dead server's leftover processes", async () => {
     const program = join(directory, "postgres");
     copyFileSync(execFileSync("/bin/sh", ["-c", "readlink -f $(command -v sleep)"]).toString().trim(), program);
     for (const [argv0, kind] of [
@@ -125,7 +125,7 @@ describe("what keeps a server down", () => {
     expect(look().kind).toBe("not-running");
   });
 
-  it("is a unit that leads to /dev/null and a recovery.conf, and no unit of its own", () => {
+  it("treats a masked unit and a recovery.conf as fences, but not an ordinary unit file", () => {
     expect(locks()).toEqual([]);
     writeFileSync(join(directory, "postgresql.service"), "");
     expect(locks()).toEqual([]);
@@ -136,7 +136,7 @@ describe("what keeps a server down", () => {
     expect(locks()).toEqual(["masked", "recovery.conf"]);
   });
 
-  it("is the lock of a failover, which touches nothing where a server was started meanwhile", async () => {
+  it("detects a failover's fence, which is not written if the server was started in the meantime", async () => {
     const old = buildServersSnapshot(recorded).servers.find(({ member }) => member === "p2")!;
     const settings = { ...old.memberConfig.settings, dataDirectory: directory };
     const { effect, undo } = lockFailedPrimary({ ...old, memberConfig: { ...old.memberConfig, settings } });

@@ -5,7 +5,7 @@ import { assessRefusing } from "../../../support/altered";
 import { assessCase } from "../../../../tools/record/judged";
 import { replay, type Alter } from "../../../../tools/record/case";
 
-/** What is said of a recording whose answers are changed to what administrators met. */
+/** Assesses a recording whose responses are modified to match situations that administrators have encountered. */
 function seen(name: string, alter: Alter): Assessment {
   return postgresql.open((opened) => assessCase(opened, name, alter));
 }
@@ -17,13 +17,13 @@ const offered = ({ recoveries }: Assessment): readonly string[] =>
   );
 
 type Row = Record<string, unknown>;
-/** Puts other values into the first row of an answer. */
+/** Overrides values in the first row of a response. */
 const set = (raw: string, values: Row): string => {
   const [first, ...rest] = JSON.parse(raw) as Row[];
   return JSON.stringify([{ ...first, ...values }, ...rest]);
 };
 
-it("says that commits hang where the synchronous standby is there and does not confirm in two looks", () => {
+it("reports hanging commits if a connected synchronous standby confirms nothing across two polls", () => {
   const alter: Alter = (raw, probe, member) => {
     if (member !== "pg-1") return raw;
     if (probe === "state") return set(raw, { synchronous_standby_names: "FIRST 1 (pg-2)", commit_waits: "30" });
@@ -38,7 +38,7 @@ it("says that commits hang where the synchronous standby is there and does not c
   expect(found).toEqual([[], [30]]);
 });
 
-/** pg-3 follows a server that was cloned from pg-1 and runs beside it: same identifier, same timeline, other WAL. */
+/** pg-3 follows a running clone of pg-1, which has the same system identifier and timeline but different WAL. */
 const ofAClone: Alter = (raw, probe, member) => {
   if (member === "pg-1" && probe === "replication") return JSON.stringify((JSON.parse(raw) as Row[]).slice(0, 1));
   return member === "pg-3" && probe === "state"
@@ -51,20 +51,20 @@ const ofAClone: Alter = (raw, probe, member) => {
       })
     : raw;
 };
-it("names a standby that follows a clone of the primary, and does not hand the role to it", () => {
+it("reports a standby that follows a clone of the primary, and does not switch over to it", () => {
   const found = seen("healthy", ofAClone);
   expect.soft(found.level).not.toBe("ok");
   expect.soft(offered(found)).not.toContain("postgresql/switchover pg-3");
 });
 
-it("offers no failover where a standby's own upstream stops that was a standby itself", () => {
+it("offers no failover if the stopped upstream server was itself a standby", () => {
   const found = seen("primary-killed", (raw, probe, member) =>
     probe === "liveness" && member === "pg-1" ? raw.replace("stale\n", "stale\nstandby \nslot  'site_b'\n") : raw,
   );
   expect(offered(found).filter((one) => one.startsWith("postgresql/failover"))).toEqual([]);
 });
 
-it("leaves a standby alone that is fed from the archive on purpose", () => {
+it("does not report a standby that deliberately restores from the archive", () => {
   const found = seen("healthy", (raw, probe, member) =>
     probe === "state" && member === "pg-3"
       ? set(raw, {
@@ -84,7 +84,7 @@ it("leaves a standby alone that is fed from the archive on purpose", () => {
   expect(offered(found).filter((one) => /(rewind|rebuild)/.test(one))).toEqual([]);
 });
 
-it("takes a standby that is told to stay four hours behind for one that does", () => {
+it("accepts four hours of lag on a standby configured with that delay", () => {
   const found = seen("healthy", (raw, probe, member) => {
     if (probe === "replay" && member === "pg-3") return set(raw, { delay_ms: "14400000", lag_ms: "14390000" });
     if (probe !== "state") return raw;
@@ -94,7 +94,7 @@ it("takes a standby that is told to stay four hours behind for one that does", (
   expect(found.level).toBe("ok");
 });
 
-it("does not call writes refused where the primary is a server that is not kept here", () => {
+it("does not report a write outage if the primary is not in the inventory", () => {
   const found = seen("healthy", (raw, probe, member) =>
     probe === "state" && member === "pg-1"
       ? set(raw, {
@@ -112,7 +112,7 @@ it("does not call writes refused where the primary is a server that is not kept 
   expect(found.level).not.toBe("critical");
 });
 
-it("calls no commit hung for a synchronous standby that is missing where none waits for it", () => {
+it("does not report hanging commits for a missing synchronous standby if commits do not wait for one", () => {
   const missing = (more: Row): Assessment =>
     seen("healthy", (raw, probe, member) =>
       probe === "state" && member === "pg-1" ? set(raw, { synchronous_standby_names: "pg-9", ...more }) : raw,
@@ -122,7 +122,7 @@ it("calls no commit hung for a synchronous standby that is missing where none wa
   expect(missing({ commits_alone: "t", commit_waits: "1" }).level).toBe("critical");
 });
 
-it("says of no server that commits would wait for it where none waits for a standby", () => {
+it("does not predict that losing a server blocks commits if commits do not wait for a standby", () => {
   const told = (more: Row): unknown => {
     const { tolerances, ifGone } = seen("healthy", (raw, probe, member) => {
       if (member !== "pg-1") return raw;
@@ -138,7 +138,7 @@ it("says of no server that commits would wait for it where none waits for a stan
   expect(told({ commits_alone: "t" })).toEqual([false, []]);
 });
 
-it("lets nobody resume a standby that has come to a recovery target: it would become a second primary", () => {
+it("does not offer to resume a standby at its recovery target, because it would become a second primary", () => {
   const wayOn = (target: string | null): unknown =>
     seen("healthy", (raw, probe, member) =>
       probe === "replay" && member === "pg-3" ? set(raw, { paused: "t", target }) : raw,
@@ -147,7 +147,7 @@ it("lets nobody resume a standby that has come to a recovery target: it would be
   expect(wayOn("recovery_target_time")).toBe("postgresql/replay.at-target");
 });
 
-it("calls it an outage while the primary recovers from a crash and takes no connection, by its own word", () => {
+it("reports an outage while the primary refuses connections during crash recovery", () => {
   const noPrimary = (member: string): readonly unknown[] =>
     assessRefusing("postgresql", "healthy", member, "wire/starting-up", "the database system is in recovery mode")
       .findings.filter(({ code }) => code === "postgresql/NoPrimary")

@@ -15,7 +15,7 @@ import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/eng
 import { replay } from "../../../../tools/record/case";
 
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
-/** On pg-3; null where its host hides the processes of others. */
+/** Simulates these HA tools on pg-3. Null means that the host hides other users' processes. */
 const managedBy = (name: string, managers: readonly string[] | null): ServersSnapshot => {
   const members: readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] = replay(
     parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>,
@@ -34,7 +34,7 @@ const managedBy = (name: string, managers: readonly string[] | null): ServersSna
   );
 };
 
-it("a tool that may promote a server by itself is named before the primary goes, and is a person's risk", () => {
+it("warns of a tool that may promote a server before stopping the primary, and raises the plan's risk", () => {
   const said = (managers: readonly string[]): unknown =>
     [
       failoverAction.plan(managedBy("primary-killed", managers), "pg-2"),
@@ -53,7 +53,7 @@ it("a tool that may promote a server by itself is named before the primary goes,
   ]);
 });
 
-it("a host that hides its processes is named where the primary goes, for one of them may be such a tool", () => {
+it("warns of a host that hides its processes before stopping the primary, because it may run such a tool", () => {
   const said = (managers: readonly string[] | null): unknown =>
     [
       failoverAction.plan(managedBy("primary-killed", managers), "pg-2"),
@@ -66,7 +66,7 @@ it("a host that hides its processes is named where the primary goes, for one of 
   expect(said([])).toEqual([undefined, undefined, undefined, undefined]);
 });
 
-it.runIf(process.platform === "linux")("it is found by its process", async () => {
+it.runIf(process.platform === "linux")("detects such a tool by its process", async () => {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-managers-"));
   const { ask, parse } = haManagersProbe;
   const found = (): unknown =>

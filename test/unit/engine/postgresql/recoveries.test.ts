@@ -22,13 +22,13 @@ import { replay } from "../../../../tools/record/case";
 type Members = readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[];
 
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
-/** Recordings of real servers; what is changed in them is what no lab shows on demand. */
+/** Loads a recording of real servers. The tests modify it to simulate states that the lab cannot produce on demand. */
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
 
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
 
-/** With one server not seen from here at all. */
+/** Makes one server unreachable from this computer. */
 function without(members: Members, name: string): Members {
   return members.map((one): Members[number] => {
     if (one.memberConfig.member !== name) return one;
@@ -46,7 +46,7 @@ function without(members: Members, name: string): Members {
   });
 }
 
-/** With what another recording has of a server, put in the place of one. */
+/** Replaces one server's readings with those of a server from another recording. */
 function withReadingsOf(members: Members, name: string, other: Members, otherName: string): Members {
   const from = other.find(({ memberConfig }) => memberConfig.member === otherName);
   if (from === undefined) throw new Error(`no ${otherName} in the recording`);
@@ -54,7 +54,7 @@ function withReadingsOf(members: Members, name: string, other: Members, otherNam
   return members.map((one) => (one.memberConfig.member === name ? { ...one, readings, ...(previous && { previous }) } : one));
 }
 
-/** As a second look finds a server whose processes were given no processor since the first. */
+/** Simulates a second poll in which the server's processes have used no CPU time since the first. */
 function standingStill(members: Members): Members {
   return members.map((one): Members[number] => {
     const { activity, liveness } = one.readings;
@@ -62,7 +62,7 @@ function standingStill(members: Members): Members {
     const value = { pid, ranMicroseconds: 4711, clientCount: 0 };
     const at = (takenAt: number): Members[number]["readings"] => ({
       ...one.readings,
-      // The recorded one hangs as a standby, and stands for a primary here.
+      // The recorded server is a hung standby. Removing its standby marker makes it a hung primary.
       liveness: liveness.kind === "value" ? { ...liveness, value: { ...liveness.value, standbyMark: null } } : liveness,
       activity: { kind: "value", value, evidence: { ...activity.evidence, takenAt } },
     });
@@ -82,13 +82,13 @@ function judged(snapshot: ServersSnapshot, claim: Condition): string | null {
   return postgresqlConditionChecks[claim.code]?.(snapshot, claim.facts)?.code ?? null;
 }
 
-/** What the promotion of a plan asks of fresh readings right before it. */
+/** Returns the preconditions that are checked on fresh readings just before the plan's promotion step. */
 function beforePromotion(recovery: typeof failoverAction, snapshot: ServersSnapshot, target: string): readonly Condition[] {
   const step = recovery.plan(snapshot, target).steps.find(({ title }) => title.code === "postgresql/step.promote");
   return step?.preconditions ?? [];
 }
 
-/** The plan makes the lock itself, which no recording from before it can show. */
+/** The plan creates the fence itself, so a recording made before the plan cannot show it. */
 const isNotLock = ({ code }: Condition): boolean => code !== "postgresql/holds.locked";
 
 describe("a failover after the primary was killed", () => {
@@ -96,14 +96,14 @@ describe("a failover after the primary was killed", () => {
   const seen = buildServersSnapshot(killed);
   const unseen = buildServersSnapshot(without(killed, "pg-3"));
 
-  it("is refused while another server is not seen, which may have been promoted already", () => {
+  it("is refused while another server is unreachable, because it may already have been promoted", () => {
     expect(codes(failoverAction.objections(seen))).toEqual([]);
     expect(failoverAction.objections(unseen)).toMatchObject([
       { code: "postgresql/may-be-primary", facts: { members: "pg-3" } },
     ]);
   });
 
-  it("is refused while a standby receives from the one whose host shows no process", () => {
+  it("is refused while a standby still receives WAL from the primary whose host shows no process", () => {
     const { host, port } = killed.find(({ memberConfig }) => memberConfig.member === "pg-1")!.memberConfig.settings;
     const receiver = { status: "streaming", senderHost: host, senderPort: port };
     expect(failoverAction.objections(buildServersSnapshot(saying(killed, "pg-3", { receiver })))).toEqual([
@@ -111,7 +111,7 @@ describe("a failover after the primary was killed", () => {
     ]);
   });
 
-  it("finds the primary also where its virtual address moved to a standby's host as soon as it was gone", () => {
+  it("identifies the lost primary even if its virtual IP address has already moved to a standby's host", () => {
     const { port } = killed.find(({ memberConfig }) => memberConfig.member === "pg-2")!.memberConfig.settings;
     const [virtual, elsewhere] = ["10.9.9.9", "10.9.9.8"].map((host) => `host=${host} port=${port} user=replicator`);
     const following = (primaryConnection = "", receiver: ServerState["receiver"] = null): ServersSnapshot =>
@@ -126,13 +126,13 @@ describe("a failover after the primary was killed", () => {
       );
     expect(codes(failoverAction.objections(following(virtual)))).toEqual([]);
     expect(failoverAction.plan(following(virtual), "pg-2").steps[0]).toMatchObject({ node: "pg-1" });
-    // Another server may have that address, or feed them by it.
+    // Another server may own that address, or may be streaming to the standbys through it.
     const fed = { status: "streaming", senderHost: "10.9.9.9", senderPort: port };
     for (const snapshot of [following(elsewhere), following(virtual, fed)])
       expect(codes(failoverAction.objections(snapshot))).toEqual(["postgresql/lost-primary-unknown"]);
   });
 
-  it("is stopped before the promotion when another server is no longer seen, or was promoted meanwhile", () => {
+  it("stops before the promotion if another server became unreachable or was promoted in the meantime", () => {
     const claims = beforePromotion(failoverAction, seen, "pg-2").filter(isNotLock);
     const shown = (snapshot: ServersSnapshot): readonly (string | null)[] =>
       claims.map((claim) => judged(snapshot, claim)).filter((one) => one !== null);
@@ -142,7 +142,7 @@ describe("a failover after the primary was killed", () => {
     expect(shown(promoted)).toContain("postgresql/a-primary-is-there");
   });
 
-  it("is stopped before the promotion when the old primary was started meanwhile, and only begins to", () => {
+  it("stops before the promotion if the old primary has begun to start in the meantime", () => {
     const claims = beforePromotion(failoverAction, seen, "pg-2").filter(isNotLock);
     const refusals = (members: Members): readonly (string | null)[] =>
       claims.map((claim) => judged(buildServersSnapshot(members), claim)).filter((one) => one !== null);
@@ -154,7 +154,7 @@ describe("a failover after the primary was killed", () => {
     ]);
   });
 
-  it("is stopped between its steps once two primaries are seen: each step after the promotion wants the new one alone", () => {
+  it("stops if two primaries appear, because every step after the promotion requires a single primary", () => {
     const { steps } = failoverAction.plan(seen, "pg-2");
     const after = steps.slice(steps.findIndex(({ title }) => title.code === "postgresql/step.promote") + 1);
     expect(after.length).toBeGreaterThan(1);
@@ -167,7 +167,7 @@ describe("a failover after the primary was killed", () => {
       ]);
   });
 
-  it("locks the old primary before it promotes another, and says it where that cannot be", () => {
+  it("fences the old primary before promoting a standby, and reports it if fencing is impossible", () => {
     const { steps, goal } = failoverAction.plan(seen, "pg-2");
     const titles = codes(steps.map(({ title }) => title));
     expect(titles.slice(0, 2)).toEqual(["postgresql/step.lock", "postgresql/step.promote"]);
@@ -177,7 +177,7 @@ describe("a failover after the primary was killed", () => {
     expect(blind[0]?.title.code).toBe("postgresql/step.promote");
   });
 
-  it("does nothing on the host of a stopped primary on a person's word, as where its disk takes no lock, and says that it may start again", () => {
+  it("with operator attestation, leaves the stopped primary's host untouched and warns that the primary may start again", () => {
     expect(codes(attestedFailoverAction.objections(seen))).toEqual([]);
     const { steps, warnings, goal } = attestedFailoverAction.plan(seen, "pg-2");
     expect(steps.filter(({ node }) => node === "pg-1")).toEqual([]);
@@ -190,7 +190,7 @@ describe("a failover after the primary was killed", () => {
     expect(codes(attestedFailoverAction.objections(buildServersSnapshot(hung)))).toEqual(["postgresql/host-answers"]);
   });
 
-  it("is for a person's word where a server is not seen, and says what may be lost", () => {
+  it("requires operator attestation if a server is unreachable, and warns of possible data loss", () => {
     expect(codes(attestedFailoverAction.objections(unseen))).toEqual([]);
     const { warnings } = attestedFailoverAction.plan(unseen, "pg-2");
     expect(codes(warnings)).toContain("postgresql/warning.attested-others");
@@ -200,7 +200,7 @@ describe("a failover after the primary was killed", () => {
     expect(claims.map((claim) => judged(promoted, claim))).toContain("postgresql/a-primary-is-there");
   });
 
-  it("is for no person's word where a server beside is seen to run and does not tell what it is", () => {
+  it("is refused even with attestation if another server is running and its role is unknown", () => {
     for (const [recording, kind] of [
       ["server-hung", "hung"],
       ["refused", "refusing"],
@@ -211,7 +211,7 @@ describe("a failover after the primary was killed", () => {
         { code: "postgresql/may-be-primary", facts: { members: "pg-3" } },
         { code: "postgresql/stop-it-first", facts: { members: "pg-3" } },
       ]);
-      // It was out of sight when the person gave their word, and is seen right before the promotion.
+      // The server was unreachable when the operator attested, and becomes reachable just before the promotion.
       const claims = beforePromotion(attestedFailoverAction, unseen, "pg-2").filter(isNotLock);
       expect(claims.map((claim) => judged(running, claim)).filter((one) => one !== null)).toEqual([
         "postgresql/may-be-primary",
@@ -219,7 +219,7 @@ describe("a failover after the primary was killed", () => {
     }
   });
 
-  it("ends a primary that hangs before a person's word stands for another server that is not seen", () => {
+  it("with attestation for another unreachable server, kills a hung primary before the promotion", () => {
     const hung = withReadingsOf(killed, "pg-1", standingStill(recorded("server-hung")), "pg-3");
     const seenAll = buildServersSnapshot(hung);
     expect(codes(failoverAction.objections(seenAll))).toEqual([]);
@@ -239,7 +239,7 @@ describe("a failover after the primary was killed", () => {
     expect(refusals(unseen)).toEqual([]);
   });
 
-  it("is a person's to decide where the primary is only silent: it is stopped first, and what speaks against it is told", () => {
+  it("requires attestation if the primary is only unresponsive, stops it first, and lists the risks", () => {
     const once = recorded("server-hung").map(({ memberConfig, reachability, readings }) => ({ memberConfig, reachability, readings }));
     const silent = buildServersSnapshot(withReadingsOf(killed, "pg-1", once, "pg-3"));
     expect(codes(failoverAction.objections(silent))).toEqual(["postgresql/primary-may-work", "postgresql/silent.once"]);
@@ -253,12 +253,12 @@ describe("a failover after the primary was killed", () => {
     expect(codes(warnings).slice(0, 2)).toEqual(["postgresql/silent.once", "postgresql/warning.ends-at-work"]);
   });
 
-  it("is for no person's word while it is hidden whether a standby still receives", () => {
+  it("is refused even with attestation while it is unknown whether a standby still receives WAL", () => {
     const hidden = buildServersSnapshot(saying(without(killed, "pg-1"), "pg-2", { activity: null }));
     expect(codes(attestedFailoverAction.objections(hidden))).toEqual(["postgresql/sessions-not-seen"]);
   });
 
-  it("goes by what a standby replayed where it is said to have received less, as since its start", () => {
+  it("uses a standby's replay position if its receive position is lower, as after a restart", () => {
     const state = killed.find(({ memberConfig }) => memberConfig.member === "pg-2")?.readings.state;
     const replayBytes = state?.kind === "value" ? (state.value.replayBytes ?? 0) : 0;
     const started = buildServersSnapshot(
@@ -279,10 +279,10 @@ describe("a planned switchover", () => {
   const { steps } = switchoverAction.plan(buildServersSnapshot(healthy), "pg-2");
   const refusals = (claims: readonly Condition[], members: Members): readonly string[] =>
     claims.map((claim) => judged(buildServersSnapshot(members), claim)).filter((one) => one !== null);
-  /** The old primary is stopped; what is seen of the others differs. */
+  /** The old primary is stopped. The variants differ in the state of the other servers. */
   const killed = recorded("primary-killed");
   const promoted = saying(killed, "pg-3", { isInRecovery: false });
-  /** Out of reach for so long when it was asked. */
+  /** Makes pg-3 unreachable for `ms` at the time of the poll. */
   const lostFor = (ms: number): Members =>
     without(killed, "pg-3").map((one): Members[number] => {
       const { reachability, readings } = one;
@@ -290,7 +290,7 @@ describe("a planned switchover", () => {
       return reachability.state === "unreachable" ? { ...one, reachability: { ...reachability, since } } : one;
     });
 
-  it("writes a checkpoint first, and stops nothing that would wait for a standby far behind, which a delayed replay is not", () => {
+  it("writes a checkpoint first, and is blocked by a standby with high receive lag but not by replay lag", () => {
     expect(codes(steps.map(({ title }) => title)).slice(0, 2)).toEqual([
       "postgresql/step.checkpoint",
       "postgresql/step.stop",
@@ -302,7 +302,7 @@ describe("a planned switchover", () => {
     expect(against(far)).toEqual(["postgresql/stop-would-wait", "postgresql/too-far-behind"]);
     const stop = steps[1]?.preconditions ?? [];
     expect([refusals(stop, healthy), refusals(stop, far)]).toEqual([[], ["postgresql/too-far-behind"]]);
-    // Paused, or perhaps so, since the plan was made: nobody would take over.
+    // Replay was paused, or may have been, after the plan was made, so no standby could take over.
     const replaying = (isPaused: boolean | null): Members =>
       healthy.map((one): Members[number] => {
         const { replay: seen } = one.readings;
@@ -321,7 +321,7 @@ describe("a planned switchover", () => {
     ]);
   });
 
-  it("promotes nobody while another standby is not read, which somebody may have promoted as soon as the primary was gone", () => {
+  it("does not promote while another standby is unreadable, because it may have been promoted after the primary stopped", () => {
     const isOfOthers = ({ code }: Condition): boolean => code === "postgresql/holds.no-other-primary";
     const claims = (steps[3]?.preconditions ?? []).filter(isOfOthers);
     expect([killed, promoted, without(killed, "pg-3")].map((members) => refusals(claims, members))).toEqual([
@@ -331,14 +331,17 @@ describe("a planned switchover", () => {
     ]);
   });
 
-  /** Another was promoted on pg-2, whose host is lost from here alone: pg-3 receives from it, or has nothing from it yet. */
+  /**
+   * pg-2 was promoted, and its host is unreachable only from this computer. pg-3 streams from it or has received
+   * nothing from it yet.
+   */
   const elsewhere = (timeline: number): Members => {
     const to = killed.find(({ memberConfig }) => memberConfig.member === "pg-2")?.memberConfig.settings;
     const receiver = { status: "streaming", senderHost: to?.host ?? "", senderPort: to?.port ?? 0 };
     return saying(without(killed, "pg-2"), "pg-3", { timeline, receiver });
   };
 
-  it("starts the old primary again only where every other server is read or its host is lost, and never once another was seen", () => {
+  it("restarts the old primary only if all other servers are readable or lost, and never after another primary appeared", () => {
     const undos = steps.slice(1, 3).map(({ undo }) => undo);
     expect(undos).toHaveLength(2);
     for (const undo of undos) {
@@ -355,7 +358,7 @@ describe("a planned switchover", () => {
         ["postgresql/on-later-timeline"],
       ];
       expect(seen.map((members) => refusals(undo.atOnce ?? [], members))).toEqual(atOnce);
-      // A person may ask for it at any later time: then a host that is lost may be anything.
+      // An operator can request the undo at any later time, when the server on an unreachable host could have any role.
       expect(seen.map((members) => refusals(undo.preconditions, members))).toEqual([
         ...atOnce.slice(0, 4),
         ["postgresql/may-be-primary"],
@@ -375,7 +378,7 @@ describe("a planned switchover", () => {
     }
   });
 
-  it("is the same for a primary that is restarted", () => {
+  it("applies the same checks before starting a restarted primary", () => {
     const start = restartServerAction.plan(buildServersSnapshot(healthy), "pg-1").steps.at(-1)?.preconditions ?? [];
     const hung = withReadingsOf(killed, "pg-3", standingStill(recorded("server-hung")), "pg-3");
     expect([killed, promoted, hung, elsewhere(2)].map((members) => refusals(start, members))).toEqual([
@@ -386,7 +389,7 @@ describe("a planned switchover", () => {
     ]);
   });
 
-  it("is not stopped for a restart while another server does not tell what it is: it could not be started again", () => {
+  it("does not stop the primary for a restart while another server's role is unknown, because the start would be blocked", () => {
     const against = (members: Members): readonly string[] =>
       codes(restartServerAction.targets(buildServersSnapshot(members)).find(({ target }) => target === "pg-1")?.objections ?? []);
     const hung = withReadingsOf(healthy, "pg-3", standingStill(recorded("server-hung")), "pg-3");
@@ -409,14 +412,14 @@ describe("a standby whose replay is paused", () => {
   const against = (snapshot: ServersSnapshot): readonly string[] =>
     codes(failoverAction.targets(snapshot).find(({ target }) => target === "pg-2")?.objections ?? []);
 
-  it("is promoted with a warning, and before version 13 not at all: it would stay a standby", () => {
+  it("is promoted with a warning, but not before version 13, where it would remain a standby", () => {
     expect(against(paused(130_000))).toEqual([]);
     expect(codes(failoverAction.plan(paused(130_000), "pg-2").warnings)).toContain("postgresql/warning.replay-paused");
     expect(against(paused(120_022))).toEqual(["postgresql/replay-paused-holds"]);
   });
 });
 
-describe("a prepared transaction that is settled by hand", () => {
+describe("manually resolving a prepared transaction", () => {
   const old = recorded("prepared-transaction-old");
   const changed = (change: object): ServersSnapshot =>
     buildServersSnapshot(
@@ -428,7 +431,7 @@ describe("a prepared transaction that is settled by hand", () => {
       }),
     );
 
-  it("is the one that was seen: another under the same name since then is not settled, and not taken for it", () => {
+  it("acts only on the observed transaction, not on a later one with the same name", () => {
     const plan = commitPrepared.plan(buildServersSnapshot(old), "order-4711");
     const claims = [...plan.assumptions, ...(plan.steps[0]?.preconditions ?? [])];
     const refused = (snapshot: ServersSnapshot): readonly (string | null)[] => [
@@ -444,7 +447,7 @@ describe("a prepared transaction that is settled by hand", () => {
     }
   });
 
-  it("is the one of its name where an earlier version wrote down the name alone", () => {
+  it("matches by name if an earlier version recorded only the name", () => {
     const claims = (["postgresql/holds.prepared", "postgresql/holds.not-prepared"] as const).map((code) =>
       createMessage(code, { member: "pg-1", gid: "order-4711", database: "postgres" }),
     );
@@ -452,12 +455,12 @@ describe("a prepared transaction that is settled by hand", () => {
       claims.map((claim) => judged(snapshot, claim));
     expect(told(buildServersSnapshot(old))).toEqual([null, "postgresql/still-prepared"]);
     expect(told(changed({ gid: "order-4712" }))).toEqual(["postgresql/not-prepared", null]);
-    // What is not known of it is not said of it.
+    // The message must not mention details that were not recorded.
     for (const language of ["en", "zh-CN"] as const)
       expect(claims.map((claim) => formatMessage(catalogues[language], language, claim)).join()).not.toContain("{{");
   });
 
-  it("is said with its number and time where the claim has them", () => {
+  it("shows the transaction's ID and time if the condition includes them", () => {
     const { assumptions, goal } = commitPrepared.plan(buildServersSnapshot(old), "order-4711");
     const said = [...assumptions, ...goal].map((claim) => formatMessage(catalogues.en, "en", claim)).join("\n");
     expect(said).toMatch(
@@ -466,7 +469,7 @@ describe("a prepared transaction that is settled by hand", () => {
     expect(said).not.toContain("{{");
   });
 
-  it("is left to its manager while it is young", () => {
+  it("is not offered for a recent transaction, which its transaction manager may still resolve", () => {
     const offered = (snapshot: ServersSnapshot): readonly unknown[] =>
       commitPrepared.targets(snapshot).map(({ objections }) => codes(objections));
     expect(offered(buildServersSnapshot(old))).toEqual([[]]);
@@ -474,7 +477,7 @@ describe("a prepared transaction that is settled by hand", () => {
   });
 });
 
-describe("a slot nobody reads that grows", () => {
+describe("an inactive replication slot that keeps growing", () => {
   const filling = recorded("slot-fills-disk");
   const withSlot = (change: object, members: Members = filling): ServersSnapshot =>
     buildServersSnapshot(
@@ -501,35 +504,35 @@ describe("a slot nobody reads that grows", () => {
       ?.rows.find(({ subject }) => subject === "pg-1 / abandoned")
       ?.cells.at(-1);
 
-  it("lasts until its disk is full where that comes before its limit", () => {
+  it("has its remaining time limited by the disk if that fills before the slot's limit", () => {
     const unlimited = timeLeft(withSlot({}));
     expect(unlimited).toMatchObject({ state: "known", unit: "duration" });
     expect(timeLeft(withSlot({ bytesUntilLost: 2 ** 50 }))).toEqual(unlimited);
     expect(timeLeft(withSlot({ bytesUntilLost: 0 }))).toMatchObject({ state: "known", value: 0 });
   });
 
-  it("fills no disk once it is lost, for then it keeps nothing", () => {
+  it("is not reported as filling the disk once it is lost, because it retains no WAL", () => {
     expect(sightings(withSlot({}))).toHaveLength(1);
     expect(sightings(withSlot({ walStatus: "lost" }))).toEqual([]);
     expect(sightings(withSlot({ walStatus: "lost" }, closed))).toEqual([]);
     expect(timeLeft(withSlot({ walStatus: "lost" }))).toMatchObject({ reason: { code: "postgresql/slot-is-lost" } });
   });
 
-  it("is named where it could not be read how much room its disk has, unless it is lost before", () => {
+  it("is reported as unconfirmed if the free disk space is unknown, unless it will reach its limit first", () => {
     expect(sightings(withSlot({}, closed))).toMatchObject([{ subject: { object: "abandoned" }, cannotTell: reason }]);
     expect(timeLeft(withSlot({}, closed))).toMatchObject({ state: "missing", reason });
     expect(sightings(withSlot({ bytesUntilLost: 1 << 20 }, closed))).toEqual([]);
   });
 });
 
-describe("a lost slot of the name that a standby uses", () => {
+describe("a lost slot with the name that a standby uses", () => {
   const gone = recorded("cascade-upstream-gone");
   const stepsFor = (recovery: typeof repointStandby, members: Members): readonly string[] =>
     codes(recovery.plan(buildServersSnapshot(members), "p2").steps.map(({ title }) => title));
   const against = (recovery: typeof repointStandby, members: Members, name: string): readonly string[] =>
     codes(recovery.targets(buildServersSnapshot(members)).find(({ target }) => target === name)?.objections ?? []);
 
-  it("is left over where the standby receives from another server, and is made anew with a warning", () => {
+  it("is recreated with a warning if the standby streams from another server", () => {
     for (const recovery of [repointStandby, rewindAction]) {
       expect(against(recovery, gone, "p2")).toEqual([]);
       expect(codes(recovery.plan(buildServersSnapshot(gone), "p2").warnings)).toContain(
@@ -542,31 +545,31 @@ describe("a lost slot of the name that a standby uses", () => {
       "postgresql/step.createSlot",
       "postgresql/step.pointAt",
     ]);
-    // It kept nothing: that it is dropped keeps nobody from taking the rest back.
+    // The slot retained no WAL, so dropping it does not prevent rolling back the other steps.
     expect(steps.map(({ undo }) => undo.kind)).toEqual(["needless", "by", "by"]);
   });
 
-  it("is left over where the standby is set to use none, and none is made that nobody would read", () => {
+  it("does not block a standby that uses no slot, and no unused slot is created", () => {
     const slotless = saying(gone, "p2", { primarySlotName: "", primaryConnection: "host=198.18.1.31 user=replicator" });
     expect(against(rewindAction, slotless, "p2")).toEqual([]);
-    // Named for it, a slot would be made by a rewind, which writes its settings.
+    // A rewind rewrites the standby's settings, so it creates a slot named after the standby.
     expect(stepsFor(rewindAction, slotless).slice(1, 3)).toEqual(["postgresql/step.dropSlot", "postgresql/step.createSlot"]);
     expect(stepsFor(repointStandby, slotless)).toEqual(["postgresql/step.pointAt"]);
   });
 
-  it("is refused where the standby receives by it, or may: with it the WAL went", () => {
+  it("blocks the action if the standby streams or may stream from it, because the required WAL is lost", () => {
     const there = { primaryConnection: "host=198.18.1.31 port=5432 user=replicator" };
     const elsewhere = { primaryConnection: "host=of.another.name port=5432 user=replicator" };
     for (const change of [there, elsewhere])
       for (const recovery of [repointStandby, rewindAction])
         expect(against(recovery, saying(gone, "p2", change), "p2")).toEqual(["postgresql/slot-is-lost-for"]);
-    // Files of a stopped one name the slot and not whose it is.
+    // A stopped standby's files name the slot but not the server that it is on.
     for (const recovery of [rejoinAsStandby, rewindAction])
       expect(against(recovery, recorded("standby-slot-lost"), "pg-3")).toEqual(["postgresql/slot-is-lost-for"]);
     expect(against(rebuildAction, recorded("standby-slot-lost"), "pg-3")).toEqual([]);
   });
 
-  it("is told of a standby's own slots in other words than of a primary's", () => {
+  it("has a different remedy on a standby than on a primary", () => {
     const told = (name: string): string =>
       (postgresqlHealthRules.find(({ code }) => code === "postgresql/SlotLost")?.find(buildServersSnapshot(recorded(name))) ?? [])
         .map(({ facts }) => formatMessage(catalogues.en, "en", createMessage("postgresql/SlotLost.remedy", facts)))
@@ -578,7 +581,7 @@ describe("a lost slot of the name that a standby uses", () => {
   });
 });
 
-it("leaves a standby without a slot as it is when another is promoted: a slot for it nobody would read", () => {
+it("creates no slot during a failover for a standby that uses none", () => {
   const killed = recorded("primary-killed");
   const titles = (members: Members): readonly string[] =>
     failoverAction.plan(buildServersSnapshot(members), "pg-2").steps.map(({ title }) => title.code);
@@ -588,7 +591,7 @@ it("leaves a standby without a slot as it is when another is promoted: a slot fo
   expect(slotless).toContain("postgresql/step.pointAt");
 });
 
-it("reads how many standbys commits wait for as PostgreSQL does", () => {
+it("parses the required number of synchronous standbys as PostgreSQL does", () => {
   const needs = ["FIRST 2 (a, b, c)", "any 3 (*)", " 2(a,b)", "a, b", "*", '"FIRST 3 (x)"', "2, b"];
   expect(needs.map(parseSynchronousCount)).toEqual([2, 3, 2, 1, 1, 1, 1]);
 });

@@ -1,4 +1,4 @@
-// Recordings of real servers, changed to show what happens when a second fault meets the remains of a first.
+// Recordings of real servers, modified to simulate a second fault before the first has been cleaned up.
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
@@ -57,7 +57,7 @@ const detect = (code: string, members: Members) =>
     .find(buildServersSnapshot(members))
     .map(({ facts }) => facts);
 
-describe("a failover after pg-3 missed the one from pg-1 to pg-2", () => {
+describe("a second failover after pg-3 missed the failover from pg-1 to pg-2", () => {
   const bothDown = killed.map((one) =>
     one.memberConfig.member === "pg-2" ? { ...one, readings: find(killed, "pg-1").readings } : one,
   );
@@ -67,11 +67,11 @@ describe("a failover after pg-3 missed the one from pg-1 to pg-2", () => {
     bothDown,
   );
 
-  it("takes the server with the latest timeline for the last primary", () => {
+  it("treats the server with the latest timeline as the last primary", () => {
     expect(findFailedPrimary(buildServersSnapshot(members))?.member).toBe("pg-2");
   });
 
-  it("is R3, names the loss, locks both former primaries and uses a new timeline number", () => {
+  it("is rated R3, reports the data loss, fences both former primaries and uses a new timeline", () => {
     const planned = plan(failoverAction, members, "pg-3");
     expect(planned.risk).toBe("R3");
     expect(planned.warnings).toContainEqual(
@@ -81,18 +81,18 @@ describe("a failover after pg-3 missed the one from pg-1 to pg-2", () => {
     expect(JSON.stringify(planned.steps[2]?.effect)).toContain("00000002.history");
   });
 
-  it("does not take a server for the last primary if a standby holds a later timeline", () => {
+  it("does not treat a server as the last primary if a standby has a later timeline", () => {
     expect(findFailedPrimary(buildServersSnapshot(change(members, "pg-3", { walTimeline: 3 })))).toBeNull();
   });
 
-  it("prefers a standby on a later timeline to one with more bytes of an earlier one", () => {
+  it("prefers a standby on a later timeline to one with more WAL on an earlier timeline", () => {
     const diverged = change(killed, "pg-2", { walTimeline: 1, state: { receiveBytes: 1 << 30 } });
     const mixed = change(change(diverged, "pg-3", { walTimeline: 2 }), "pg-1", { walTimeline: 2 });
     expect(listTargets(failoverAction, mixed)).toEqual(["pg-3", "pg-2 another-on-later-timeline"]);
   });
 });
 
-it("takes an unreachable server that the standbys follow for the last primary, not a stopped one on their timeline", () => {
+it("treats the standbys' unreachable upstream as the last primary, not a stopped server on their timeline", () => {
   const cutOff = load("primary-host-gone");
   const stopped = cutOff.map((one) =>
     one.memberConfig.member === "p3" ? { ...one, readings: find(killed, "pg-1").readings } : one,
@@ -111,7 +111,7 @@ describe("standby names and synchronous commits", () => {
   const requiring = (members: Members, name: string, synchronousStandbyNames: string) =>
     change(members, name, { state: { synchronousStandbyNames } });
 
-  it("keeps a follower's name and gives the old primary the unused one", () => {
+  it("preserves a standby's name and gives the old primary the unused name", () => {
     const planned = plan(switchoverAction, requiring(renamed, "pg-2", "ANY 2 (site_a, site_b, site_c)"), "pg-2");
     const sentTo = (member: string) =>
       JSON.stringify(planned.steps.filter(({ title }) => title.facts["member"] === member));
@@ -129,7 +129,7 @@ describe("standby names and synchronous commits", () => {
     expect(listCodes(warnings)).toContain("warning.becomes-asynchronous");
   });
 
-  it("switches synchronous replication off, at R3, only if a failover leaves too few standbys", () => {
+  it("disables synchronous replication, at risk R3, only if a failover leaves too few standbys", () => {
     expect(listSteps(plan(failoverAction, requiring(killed, "pg-2", "ANY 1 (*)"), "pg-2"))).not.toContain(
       "disableSynchronous pg-2",
     );
@@ -137,7 +137,7 @@ describe("standby names and synchronous commits", () => {
     expect([planned.risk, listSteps(planned)[2]]).toEqual(["R3", "disableSynchronous pg-2"]);
   });
 
-  it("does not verify a primary whose commits wait", () => {
+  it("fails verification of a primary whose commits are waiting", () => {
     const check = (members: Members) =>
       postgresqlConditionChecks["postgresql/holds.commits-complete"]!(buildServersSnapshot(members), { member: "pg-1" })?.code;
     expect([check(healthy), check(load("synchronous-standby-missing"))]).toEqual([
@@ -147,10 +147,10 @@ describe("standby names and synchronous commits", () => {
   });
 });
 
-describe("the choice of a successor", () => {
+describe("choosing the failover candidate", () => {
   const paused = change(killed, "pg-2", { replay: { isPaused: true } });
 
-  it("ranks a paused or delayed standby last and makes its promotion R3", () => {
+  it("ranks a paused or delayed standby last and rates its promotion as R3", () => {
     for (const members of [paused, change(killed, "pg-2", { replay: { delayMs: 3_600_000 } })]) {
       expect(listTargets(failoverAction, members)).toEqual(["pg-3", "pg-2"]);
       expect(["pg-3", "pg-2"].map((target) => plan(failoverAction, members, target).risk)).toEqual([undefined, "R3"]);
@@ -163,7 +163,7 @@ describe("the choice of a successor", () => {
     expect(listCodes(warnings)).toContain("warning.paused-follower");
   });
 
-  it("refuses a standby that paused for a lower limit, and passes over it even if it has more WAL", () => {
+  it("rejects a standby that paused because of a lower parameter limit, even if it has more WAL", () => {
     const raised = change(paused, "pg-3", { state: { limits: { max_connections: 200 } } });
     expect(listTargets(failoverAction, raised)).toEqual(["pg-3", "pg-2 limit-too-low"]);
     const planned = plan(failoverAction, change(raised, "pg-2", { state: { receiveBytes: 1 << 30 } }), "pg-3");
@@ -177,7 +177,7 @@ describe("the choice of a successor", () => {
 describe("a delayed standby", () => {
   const delayed = change(healthy, "pg-2", { replay: { delayMs: 3_600_000 } });
 
-  it("is repointed without waiting for it to stream, and is no switchover target", () => {
+  it("is repointed without waiting for it to stream, and is not a switchover target", () => {
     const planned = plan(switchoverAction, delayed, "pg-3");
     expect(listSteps(planned)).toContain("pointAt pg-2");
     const awaited = [...planned.goal, ...planned.steps.flatMap(({ postconditions }) => postconditions)];
@@ -197,7 +197,7 @@ it("names the databases whose unlogged tables a switchover empties", () => {
   );
 });
 
-it("takes a receiver as proof of a running primary only while its last message is recent", () => {
+it("treats a WAL receiver as proof of a running primary only if its last message is recent", () => {
   const cutOff = load("primary-host-gone");
   const { host, port } = find(cutOff, "p1").memberConfig.settings;
   const { takenAt } = find(cutOff, "p2").readings.state.evidence;
@@ -217,20 +217,20 @@ it("takes a receiver as proof of a running primary only while its last message i
   expect(listObjections(12_000, 5_000)).toEqual([]);
 });
 
-describe("servers that answer while nothing moves", () => {
+describe("servers that respond but make no progress", () => {
   const twoPolls = (before: Members, now: Members): Members =>
     now.map((one) => ({ ...one, previous: find(before, one.memberConfig.member).readings }));
   const { writeBytes } = readState(healthy, "pg-1");
   const waiting = (flushBytes: number) => change(healthy, "pg-1", { state: { flushBytes, diskWaitCount: 2 } });
 
-  it("reports sessions that wait for the disk only if the WAL stands still", () => {
+  it("reports sessions that wait for the disk only if the WAL position is not advancing", () => {
     expect(detect("postgresql/WritesStalled", twoPolls(waiting(1), waiting(1)))).toEqual([
       { member: "pg-1", waiting: 2 },
     ]);
     expect(detect("postgresql/WritesStalled", twoPolls(waiting(1), waiting(2)))).toEqual([]);
   });
 
-  it("reports a silent standby only if the primary has written since", () => {
+  it("reports an unresponsive standby only if the primary has written WAL since its last reply", () => {
     const detectAt = (flushBytes: number) => {
       const silent = change(healthy, "pg-2", {
         state: { receiverSilentMs: 15_000, receiveBytes: writeBytes, replayBytes: 0 },
@@ -250,7 +250,7 @@ it("fences the primary on the older timeline at R2, and the newer one only at R3
   expect(["pg-1", "pg-2"].map((target) => plan(fencePrimary, split, target).risk)).toEqual([undefined, "R3"]);
 });
 
-it("reports a standby that is not monitored, but no subscriber and no backup", () => {
+it("reports an unmonitored standby, but not a logical subscriber or a backup", () => {
   const partial = healthy.filter(({ memberConfig }) => memberConfig.member !== "pg-3");
   expect(detect("discover/MemberNotMonitored", partial)).toMatchObject([{ name: expect.stringMatching(/^pg-3@/) }]);
   const other = { applicationName: "other", clientAddress: "192.0.2.1", state: "streaming", syncState: "async" };
@@ -261,7 +261,7 @@ it("reports a standby that is not monitored, but no subscriber and no backup", (
   expect(detect("discover/MemberNotMonitored", change(healthy.slice(0, 1), "pg-1", { replication }))).toEqual([]);
 });
 
-it("keeps a follower's password on its host, and fetches the old primary's only when the step is sent", () => {
+it("leaves a standby's password on its host, and fetches the old primary's only when the step is sent", () => {
   const members = ["pg-2", "pg-3"].reduce(
     (all, name) => change(all, name, { state: { primaryConnectionHasPassword: true } }),
     healthy,

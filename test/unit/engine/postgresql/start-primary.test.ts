@@ -23,7 +23,7 @@ const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPo
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
 
-/** With other readings of some servers. */
+/** Changes the readings of the named servers. */
 const having = (members: Members, names: readonly string[], change: (readings: Read) => Read): Members =>
   members.map((one): Member => (names.includes(one.memberConfig.member) ? { ...one, readings: change(one.readings) } : one));
 const onTimeline = (members: Members, name: string, timeline: number): Members =>
@@ -66,13 +66,13 @@ const closing = (members: Members, change: Partial<ReturnType<typeof parseContro
     const value = { systemIdentifier: identifier, isShutDown: false, checkpointBytes: receivedBytes - 160, ...change };
     return { ...readings, controlFile: { kind: "value", value, evidence: readings.controlFile.evidence } };
   });
-/** What the looks of a recovery read beside what a cycle does. */
+/** Adds the readings that only a recovery's polls collect to those of a regular poll. */
 const killed = closing(
   ["pg-1", "pg-2", "pg-3"].reduce((members, name) => onTimeline(members, name, 1), inCycle),
   {},
 );
 
-/** Whom it may act on, or the reasons not to. */
+/** Returns the targets that can be started, or the blocker codes. */
 function offered(members: Members): unknown {
   const snapshot = buildServersSnapshot(members);
   const targets = startPrimary
@@ -84,7 +84,7 @@ function offered(members: Members): unknown {
   return general.length > 0 ? general : targets;
 }
 
-/** Why its step would not be sent. */
+/** Returns the codes of the step's failed preconditions. */
 function refusals(members: Members): readonly string[] {
   const [step] = startPrimary.plan(buildServersSnapshot(killed), "pg-1").steps;
   const judged = (claim: Condition): readonly string[] => {
@@ -94,8 +94,8 @@ function refusals(members: Members): readonly string[] {
   return [...new Set((step?.preconditions ?? []).flatMap(judged))];
 }
 
-describe("starting a stopped primary again", () => {
-  it("is offered where every other server shows that nobody took its place, and brings its standbys back", () => {
+describe("starting a stopped primary", () => {
+  it("is offered if all other servers show that none was promoted, and reconnects the standbys", () => {
     expect([offered(inCycle), offered(killed), refusals(killed)]).toEqual([["pg-1"], ["pg-1"], []]);
     const { steps, goal, warnings } = startPrimary.plan(buildServersSnapshot(killed), "pg-1");
     expect(steps.map(({ node, title }) => [node, title.code])).toEqual([["pg-1", "postgresql/step.start"]]);
@@ -111,17 +111,17 @@ describe("starting a stopped primary again", () => {
     expect(shutDown.warnings[0]?.code).toBe("postgresql/warning.was-shut-down");
   });
 
-  it("is sent only where what a cycle does not read was read", () => {
+  it("is sent only after the recovery-only readings have been collected", () => {
     expect(refusals(inCycle)).toHaveLength(1);
   });
 
-  it("does not wait for a standby that did not follow it any more when it ended", () => {
+  it("does not wait for a standby that had already stopped following it", () => {
     const long = saying(killed, "pg-3", { receiveBytes: 1 << 24, replayBytes: 1 << 24 });
     const { goal } = startPrimary.plan(buildServersSnapshot(long), "pg-1");
     expect(goal.map(({ facts }) => facts["member"])).toEqual(["pg-1", "pg-2"]);
   });
 
-  it("is refused beside a primary, also one that was promoted since the plan", () => {
+  it("is refused if another primary exists, including one promoted after planning", () => {
     const promoted = saying(killed, "pg-2", { isInRecovery: false });
     expect([offered(promoted), refusals(promoted)]).toEqual([["is-the-primary-now"], ["a-primary-is-there"]]);
     expect(offered(recorded("standby-stopped"))).toEqual(["is-the-primary-now"]);
@@ -132,16 +132,16 @@ describe("starting a stopped primary again", () => {
     expect([offered(blind), refusals(blind)]).toEqual([["may-be-primary"], expect.arrayContaining(["may-be-primary"])]);
   });
 
-  it("is refused where the one that is gone was a standby itself", () => {
+  it("is refused if the stopped server was a standby", () => {
     expect(offered(onDisk(killed, ["pg-1"], { standbyMark: "" }))).toEqual(["was-standby"]);
   });
 
-  it("is refused where its files are not seen, or it is not proven stopped", () => {
+  it("is refused if its files are unreadable or it is not proven to be stopped", () => {
     expect(offered(onDisk(killed, ["pg-1"], { isDirectoryClosed: true }))).toEqual(["role-not-seen"]);
     expect(offered(unseen(killed, "pg-1"))).toEqual(["not-proven-stopped"]);
   });
 
-  it("is refused where it is kept down, by a failover or by whomever", () => {
+  it("is refused if it is fenced, by a failover or otherwise", () => {
     const locked = (lock: Liveness["locks"][number]): Members => onDisk(killed, ["pg-1"], { locks: [lock] });
     expect((["own", "recovery.conf", "masked"] as const).map((lock) => offered(locked(lock)))).toEqual([
       ["was-replaced"],
@@ -160,12 +160,12 @@ describe("starting a stopped primary again", () => {
     expect(offered(untilBoot)).toEqual(["kept-down"]);
   });
 
-  it("is refused where a standby knows of a later timeline: somebody was promoted, and may be gone again", () => {
+  it("is refused if a standby knows a later timeline, which shows that another server was promoted", () => {
     const later = onTimeline(killed, "pg-3", 2);
     expect([offered(later), refusals(later)]).toEqual([["knows-later-timeline"], ["knows-later-timeline"]]);
   });
 
-  it("is refused where a standby receives from another server, or is set to", () => {
+  it("is refused if a standby streams from another server or is configured to", () => {
     const elsewhere = { primaryConnection: "host=10.9.9.9 user=replicator" };
     const fed = { ...elsewhere, receiver: { status: "streaming", senderHost: "10.9.9.9", senderPort: 5432 } };
     for (const change of [elsewhere, fed]) {
@@ -177,19 +177,19 @@ describe("starting a stopped primary again", () => {
     expect(offered(saying(killed, "pg-3", still))).toEqual(["standby-still-receives"]);
   });
 
-  it("is refused where it is hidden whom a standby receives from", () => {
+  it("is refused if a standby's upstream server is unknown", () => {
     expect(offered(saying(killed, "pg-3", { activity: null }))).toEqual(["sessions-not-seen"]);
     expect(offered(saying(killed, "pg-3", { primaryConnection: null }))).toEqual(["connection-not-readable"]);
   });
 
-  it("is refused where a standby holds other data than it: of a clone, or of another cluster", () => {
+  it("is refused if a standby has data from a clone or from another cluster", () => {
     const before = receivedBytes - (8 << 20);
     expect(offered(closing(killed, { isShutDown: true, checkpointBytes: before }))).toEqual(["has-other-wal"]);
     expect(offered(closing(killed, { checkpointBytes: before }))).toEqual(["pg-1"]);
     expect(offered(closing(killed, { systemIdentifier: "1" }))).toEqual(["other-cluster"]);
   });
 
-  it("goes by the files where no standby runs: one server alone must be without a standby's mark", () => {
+  it("checks the data directories if no standby runs: exactly one server must lack a standby marker", () => {
     const stopped = recorded("standby-stopped").find(({ memberConfig }) => memberConfig.member === "pg-3")!;
     const allStopped = killed.map((one): Member => {
       if (one.memberConfig.member === "pg-1") return one;
@@ -203,12 +203,12 @@ describe("starting a stopped primary again", () => {
     expect(refusals(onTimeline(promoted, "pg-2", 2))).toEqual(["knows-later-timeline"]);
   });
 
-  it("starts a server that is alone", () => {
+  it("starts a standalone server", () => {
     const alone = inCycle.filter(({ memberConfig }) => memberConfig.member === "pg-1");
     expect([offered(alone), refusals(alone)]).toEqual([["pg-1"], []]);
   });
 
-  it("is a person's risk where a slot tells of a standby that is not kept here", () => {
+  it("has a higher risk if a slot indicates a standby that is not in the inventory", () => {
     const { readings } = inCycle.find(({ memberConfig }) => memberConfig.member === "pg-1")!;
     const own = readings.liveness.kind === "value" && "keptSlots" in readings.liveness.value;
     const plan = startPrimary.plan(buildServersSnapshot(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] })), "pg-1");
@@ -220,7 +220,7 @@ describe("starting a stopped primary again", () => {
     expect(startPrimary.plan(buildServersSnapshot(killed), "pg-1").risk).toBeUndefined();
   });
 
-  it("is a person's risk beside a tool that may promote another server meanwhile", () => {
+  it("has a higher risk if another tool may promote a server in the meantime", () => {
     const managed = having(killed, ["pg-3"], (readings) => ({
       ...readings,
       managers: { kind: "value", value: ["repmgrd"], evidence: readings.managers.evidence },
@@ -230,7 +230,7 @@ describe("starting a stopped primary again", () => {
   });
 });
 
-it("the latest timeline of a server is read from its history files, and is none where they are not seen", () => {
+it("reads a server's latest timeline from its history files, and returns none if they are unreadable", () => {
   const data = mkdtempSync(join(tmpdir(), "evenkeel history-"));
   const told = (): number => parseLatestTimeline(execFileSync("/bin/sh", ["-c", buildTimelineHistoryScript(data)], { encoding: "utf8" }));
   try {
@@ -245,13 +245,13 @@ it("the latest timeline of a server is read from its history files, and is none 
   }
 });
 
-describe("a failover in place of that start", () => {
+describe("failing over instead of starting the primary", () => {
   const planned = (members: Members): readonly unknown[] => {
     const { risk, warnings } = failoverAction.plan(buildServersSnapshot(members), "pg-2");
     return [risk, ...warnings.filter(({ code }) => /lacks|slots-of-others/.test(code)).map(({ facts }) => facts)];
   };
 
-  it("says how much is certainly lost where the standby lacks the last checkpoint, and is a person's risk", () => {
+  it("reports the minimum data loss and has a higher risk if the standby lacks the last checkpoint", () => {
     expect(planned(killed)).toEqual([undefined]);
     expect(planned(closing(killed, { checkpointBytes: receivedBytes + 2 ** 30 }))).toEqual([
       "R3",
@@ -259,7 +259,7 @@ describe("a failover in place of that start", () => {
     ]);
   });
 
-  it("is a person's risk too beside a slot that no known standby uses", () => {
+  it("also has a higher risk if a slot is not used by any known standby", () => {
     expect(planned(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] }))).toEqual([
       "R3",
       { primary: "pg-1", slots: "slot_far_away" },
@@ -267,8 +267,8 @@ describe("a failover in place of that start", () => {
   });
 });
 
-it("a control file tells whose data a server holds", () => {
-  // The lines above its parser.
+it("parses the system identifier, shutdown state and checkpoint from a control file", () => {
+  // This is the sample output from the parser's comment.
   expect(
     parseControlFile(" 6b2414b1d6ac1217 000000002bd9aa51 0000000000000001\n 000000006b2414c7 0000000005000028\n"),
   ).toEqual({

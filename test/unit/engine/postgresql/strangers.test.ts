@@ -3,7 +3,7 @@ import type { Assessment } from "../../../../contract/model/assessment";
 import { postgresql } from "../../../../main/engine/postgresql";
 import { assessCase } from "../../../../tools/record/judged";
 
-/** A recording in which one server holds the data of another database cluster. */
+/** Assesses a recording in which one server has the data of another database cluster. */
 function withStranger(recording: string, member: string): Assessment {
   return postgresql.open((engine) =>
     assessCase(engine, recording, (raw, probe, who) =>
@@ -23,7 +23,7 @@ const offered = ({ recoveries }: Assessment): readonly string[] =>
 const told = ({ findings }: Assessment): unknown =>
   findings.find(({ code }) => code === "postgresql/SystemIdentifierDiffers")?.facts.odd;
 
-it("names the one whose data are of another database cluster, and offers it nothing but a rebuild", () => {
+it("reports a server with data from another database cluster, and offers only a rebuild for it", () => {
   const seen = withStranger("healthy", "pg-3");
   expect(told(seen)).toBe("pg-3");
   expect(offered(seen).filter((one) => one.endsWith("pg-3"))).toEqual([
@@ -32,13 +32,13 @@ it("names the one whose data are of another database cluster, and offers it noth
   ]);
 });
 
-it("never lets standbys be renewed from a primary that was created anew: they hold the only copy of the old data", () => {
+it("never rebuilds standbys from a newly created primary, because they hold the only copy of the old data", () => {
   const seen = withStranger("healthy", "pg-1");
   expect(told(seen)).toBe("pg-1");
   expect(offered(seen).filter((one) => /rebuild|rewind|point|rejoin/.test(one))).toEqual([]);
 });
 
-it("promotes no stranger", () => {
+it("does not promote a server from another database cluster", () => {
   const promoted = (seen: Assessment): readonly string[] =>
     offered(seen).filter((one) => one.startsWith("postgresql/failover"));
   const [first = ""] = promoted(postgresql.open((engine) => assessCase(engine, "primary-killed")));

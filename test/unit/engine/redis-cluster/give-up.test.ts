@@ -14,11 +14,11 @@ const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: cre
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
 
-/** The master r1 and its only replica r5 are killed; r2 and r3 serve the rest. */
+/** Master r1 and its only replica r5 are killed. r2 and r3 serve the remaining slots. */
 const gone = recorded("shard-gone");
 const idOf = (member: string): string => gone.find(({ memberConfig }) => memberConfig.member === member)?.memberConfig.settings.nodeId ?? "";
 
-/** As recorded, with what a member tells of itself changed. */
+/** Returns the recorded snapshot with one member's description of itself changed. */
 function telling(member: string, change: Partial<KnownNode>): ClusterSnapshot {
   return buildRedisClusterSnapshot(
     gone.map((one): Members[number] => {
@@ -40,17 +40,17 @@ const sent = (snapshot: ClusterSnapshot): unknown =>
         : effect,
     ]);
 
-describe("giving up the slots of a shard that is gone", () => {
+describe("abandoning the slots of a lost shard", () => {
   const snapshot = buildRedisClusterSnapshot(gone);
 
-  it("gives the masters that are left these slots and no others, each above the epoch of the one that is gone", () => {
+  it("assigns exactly those slots to the remaining masters, each with an epoch above the lost master's", () => {
     expect(sent(snapshot)).toEqual([
       ["r2", ["CLUSTER BUMPEPOCH", "CLUSTER DELSLOTSRANGE 0 2730", "CLUSTER ADDSLOTSRANGE 0 2730"]],
       ["r3", ["CLUSTER BUMPEPOCH", "CLUSTER DELSLOTSRANGE 2731 5460", "CLUSTER ADDSLOTSRANGE 2731 5460"]],
     ]);
   });
 
-  it("is done only when the masters that are left own what they owned before as well", () => {
+  it("completes only if the remaining masters also still own their previous slots", () => {
     const { goal } = abandonLostSlotsAction.plan(snapshot, "r1");
     const owns = goal.filter(({ code }) => code === "redis-cluster/holds.owns").map(({ facts }) => facts);
     expect(owns).toEqual([
@@ -61,7 +61,7 @@ describe("giving up the slots of a shard that is gone", () => {
     ]);
   });
 
-  it("gives a slot that was on its way from the lost master to where its keys were going", () => {
+  it("assigns a slot that was migrating from the lost master to its migration target", () => {
     const importing = telling("r3", { openSlots: [{ slot: 7, direction: "importing", peerId: idOf("r1") }] });
     expect(sent(importing)).toEqual([
       ["r2", expect.arrayContaining(["CLUSTER ADDSLOTSRANGE 0 6 8 2730"]) as unknown],
@@ -69,7 +69,7 @@ describe("giving up the slots of a shard that is gone", () => {
     ]);
   });
 
-  it("goes on with what is left once a part is given, and not with what somebody serves", () => {
+  it("continues with the remaining slots after a partial run, but not with slots that a live node serves", () => {
     const judge = redisClusterEvaluators["redis-cluster/holds.unserved"]!;
     const half = telling("r2", {
       ranges: [

@@ -12,14 +12,14 @@ import { replay } from "../../../../tools/record/case";
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
-/** The recording of a killed master, whose host says that nothing runs; how the others know it is changed. */
+/** The recording of a killed master whose host shows no process. The tests change how the other nodes see it. */
 const killed: Members = replay(
   parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
   "master-killed",
 );
 const victim = "r1";
 
-/** The names of masters that are lost where the viewers know the victim so. */
+/** Returns the masters that count as lost after each viewer's entry for the killed master is changed. */
 function lost(change: (viewer: string) => Partial<KnownNode>, members: Members = killed): readonly string[] {
   const id = killed.find(({ memberConfig }) => memberConfig.member === victim)?.memberConfig.settings.nodeId;
   const snapshot = buildRedisClusterSnapshot(
@@ -33,18 +33,18 @@ function lost(change: (viewer: string) => Partial<KnownNode>, members: Members =
   return snapshot.shards.filter((shard) => isShardMasterDown(snapshot, shard)).map(({ master }) => master.id.slice(0, 4));
 }
 
-describe("a master that its host says is stopped", () => {
+describe("a master whose host shows no process", () => {
   const name = killed.find(({ memberConfig }) => memberConfig.member === victim)?.memberConfig.settings.nodeId.slice(0, 4);
 
-  it("is lost as soon as nobody is linked to it, before anybody suspects it", () => {
+  it("is lost as soon as no node is connected to it, even before any node suspects a failure", () => {
     expect(lost(() => ({ failure: "none", isLinked: false }))).toEqual([name]);
   });
 
-  it("is not lost while one of the others is linked to it: it is asked at a wrong port", () => {
+  it("is not lost while another node is connected to it, because the probe may be using the wrong port", () => {
     expect(lost((viewer) => ({ failure: "none", isLinked: viewer === "r6" }))).toEqual([]);
   });
 
-  it("is lost by the others' word alone only when they agreed", () => {
+  it("is lost on the other nodes' reports alone only if they have agreed on the failure", () => {
     const unseen = killed.map((one): Members[number] =>
       one.memberConfig.member !== victim || one.readings.info.kind !== "failed"
         ? one
@@ -61,7 +61,7 @@ describe("a master that its host says is stopped", () => {
   });
 });
 
-/** The look before showed whether the victim has an append-only file. */
+/** Adds a previous poll that shows whether the killed master uses an append-only file. */
 function lookedAt(members: Members, usesAppendOnlyFile: boolean): Members {
   return members.map((one): Members[number] => {
     const info = killed.find(({ readings }) => readings.info.kind === "value")?.readings.info;
@@ -71,7 +71,7 @@ function lookedAt(members: Members, usesAppendOnlyFile: boolean): Members {
   });
 }
 
-describe("restarting the only copy of a shard that is left", () => {
+describe("restarting the last remaining node of a shard", () => {
   const warned = (members: Members, target: string): unknown => {
     const { risk, warnings } = restartNodeAction.plan(buildRedisClusterSnapshot(members), target);
     return [risk, warnings.map(({ code }) => code)];
@@ -83,7 +83,7 @@ describe("restarting the only copy of a shard that is left", () => {
     return { ...one, readings: { ...one.readings, liveness: { ...liveness, value } } };
   });
 
-  it("may lose what is in the memory of a master that hangs alone, and what its replicas hold with it", () => {
+  it("warns that a hung master without persistence loses its data and empties its replicas", () => {
     const lossy = [
       "redis-cluster/warning.memory-only",
       "redis-cluster/warning.starts-empty",
@@ -94,7 +94,7 @@ describe("restarting the only copy of a shard that is left", () => {
     expect(warned(lookedAt(hung, true), victim)).toEqual([undefined, ["redis-cluster/warning.restart"]]);
   });
 
-  it("may lose what a replica holds in its memory alone once its master is gone", () => {
+  it("warns that a replica without persistence loses its data if its master is down", () => {
     const inMemory = killed.map((one): Members[number] => {
       const { info } = one.readings;
       if (one.memberConfig.member !== "r5" || info.kind !== "value" || info.value.persistence === null) return one;
@@ -107,17 +107,17 @@ describe("restarting the only copy of a shard that is left", () => {
   });
 });
 
-describe("starting a master whose shard nobody took over", () => {
+describe("starting a master whose shard has not failed over", () => {
   const warned = (members: Members): unknown => {
     const { risk, warnings } = startNodeAction.plan(buildRedisClusterSnapshot(members), victim);
     return [risk, warnings.map(({ code }) => code)];
   };
-  it("may lose the shard's data where nothing shows that it keeps them on disk", () => {
+  it("warns of data loss if nothing shows that the master persists its data", () => {
     expect(warned(killed)).toEqual(["R3", ["redis-cluster/warning.starts-empty"]]);
     expect(warned(lookedAt(killed, false))).toEqual(["R3", ["redis-cluster/warning.starts-empty"]]);
   });
 
-  it("may lose it as well where nobody tells who copies it", () => {
+  it("also warns if its replicas are unknown", () => {
     const members = killed.map((one): Members[number] => {
       const { liveness } = one.readings;
       if (one.memberConfig.member === victim) return one;
@@ -135,13 +135,13 @@ describe("starting a master whose shard nobody took over", () => {
     ]);
   });
 
-  it("is no such danger where the look before shows its append-only file", () => {
+  it("does not warn if the previous poll shows an append-only file", () => {
     expect(warned(lookedAt(killed, true))).toEqual([undefined, []]);
   });
 });
 
-describe("a former master that was started again", () => {
-  it("has not joined while it claims the slots of the one that took its place", () => {
+describe("a former master that was restarted", () => {
+  it("does not count as rejoined while it still claims its successor's slots", () => {
     const joined = (members: Members): string | undefined =>
       redisClusterEvaluators["redis-cluster/holds.joined"]?.(buildRedisClusterSnapshot(members), { member: victim })?.code;
     const healthy: Members = replay(

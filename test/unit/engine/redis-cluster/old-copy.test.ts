@@ -14,7 +14,7 @@ const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: cre
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
 
-/** As recorded, with the only replica of the killed master told to have been without a link for so long, and to hold so many keys. */
+/** Returns the recorded snapshot with the link downtime and key count of the killed master's only replica changed. */
 function copy(members: Members, linkDownSeconds: number | null, keyCount: number): ClusterSnapshot {
   return buildRedisClusterSnapshot(
     members.map((one): Members[number] => {
@@ -32,18 +32,18 @@ function copy(members: Members, linkDownSeconds: number | null, keyCount: number
 
 const planned = (snapshot: ClusterSnapshot): unknown => {
   const { risk, warnings } = forcedFailoverAction.plan(snapshot, "r5");
-  // What keeps the old master down is told beside it.
+  // Ignores the separate warning about fencing the old master.
   return [risk, warnings.map(({ code }) => code).filter((code) => code !== "redis-cluster/warning.may-be-started")];
 };
 const eligible = ({ shards, ...rest }: ClusterSnapshot): readonly boolean[] =>
   shards.flatMap(({ master, replicas }) =>
-    // The recording keeps replicas from taking over by themselves.
+    // The recording has automatic failover disabled on the replicas, so clear their flags.
     master.failure === "agreed" ? replicas.map((one) => canAutoFailOver({ shards, ...rest }, { ...one, flags: [] })) : [],
   );
 
 /**
- * INFO of the replica that was never linked as recorded of Redis 7.0, but with the one line as servers before redis#8785 print it: there
- * `server.unixtime - server.repl_down_since` is told also while the latter is still 0.
+ * Returns the Redis 7.0 INFO of a replica that never connected, with the link downtime as servers before redis#8785
+ * print it. They report `server.unixtime - server.repl_down_since` even while the latter is still 0.
  */
 function printedByOlder(linkDownSeconds: number): RedisInfo {
   const raw = readResponse("redis-cluster", "replica-never-linked", "r5", "info");
@@ -58,12 +58,12 @@ function printedByOlder(linkDownSeconds: number): RedisInfo {
 const linkDown = ({ replication }: RedisInfo): number | null | undefined =>
   replication?.role === "replica" ? replication.linkDownSeconds : undefined;
 
-describe("a link that was never up", () => {
-  it("is told by an older server as down since 1970, longer than it runs, and read as never up", () => {
+describe("a replication link that was never up", () => {
+  it("is recognized when an older server reports a downtime longer than its uptime", () => {
     expect(linkDown(printedByOlder(1_795_863_728))).toBeNull();
   });
 
-  it("is none that is down for no longer than the server runs", () => {
+  it("is not assumed if the downtime is within the server's uptime", () => {
     const { uptimeSeconds } = printedByOlder(0);
     expect(linkDown(printedByOlder(0))).toBe(0);
     expect(linkDown(printedByOlder(uptimeSeconds))).toBe(uptimeSeconds);
@@ -73,20 +73,20 @@ describe("a link that was never up", () => {
 describe("a forced failover to the only replica of a killed master", () => {
   const stale = recorded("replica-stale");
 
-  it("may lose data where its link was lost longer ago than Redis lets pass, and is not called eligible", () => {
+  it("warns of data loss and marks the replica ineligible if its link has been down longer than Redis allows", () => {
     const snapshot = buildRedisClusterSnapshot(stale);
     expect(planned(snapshot)).toEqual(["R3", ["redis-cluster/warning.old-copy"]]);
     expect(eligible(snapshot)).toEqual([false]);
   });
 
-  it("is the usual one while the link was lost within ten seconds, a node timeout and its validity factor of one", () => {
+  it("has the normal risk if the link downtime is within ten seconds plus node timeout times validity factor", () => {
     const usual = [undefined, ["redis-cluster/warning.unsent-lost"]];
     expect(planned(copy(stale, 16, 100))).toEqual(usual);
     expect(eligible(copy(stale, 16, 100))).toEqual([true]);
     expect(planned(copy(stale, 17, 100))).not.toEqual(usual);
   });
 
-  it("is not carried out as the usual one once the link has been down for too long", () => {
+  it("fails its precondition if the link downtime exceeds the limit after planning", () => {
     const { steps } = forcedFailoverAction.plan(copy(stale, 16, 100), "r5");
     const claim = steps.at(-1)?.preconditions.find(({ code }) => code === "redis-cluster/holds.holds-copy");
     const judge = redisClusterEvaluators["redis-cluster/holds.holds-copy"]!;
@@ -94,7 +94,7 @@ describe("a forced failover to the only replica of a killed master", () => {
     expect(judge(copy(stale, 17, 100), claim?.facts ?? {})?.code).toBe("redis-cluster/copy-is");
   });
 
-  it("is refused where the replica was never linked and holds nothing, and may lose data where its files gave it some", () => {
+  it("is refused for an empty replica that never connected, and warns of data loss if it loaded data from disk", () => {
     const empty = recorded("replica-never-linked");
     const objections = (snapshot: ClusterSnapshot): readonly string[] =>
       forcedFailoverAction.targets(snapshot).flatMap((one) => one.objections.map(({ code }) => code));

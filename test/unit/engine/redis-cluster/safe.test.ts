@@ -14,7 +14,7 @@ type Members = readonly MemberReadings<typeof redisClusterSettings, RedisCluster
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
-/** What the snapshot shows instead of these claims. */
+/** Evaluates the conditions on the snapshot and returns the failures. */
 const instead = (snapshot: ClusterSnapshot, claims: readonly Condition[]): readonly string[] =>
   claims.flatMap(({ code, facts }) => redisClusterEvaluators[code]?.(snapshot, facts)?.code ?? []);
 
@@ -24,7 +24,7 @@ describe("forgetting a dead node", () => {
   const target = snapshot.nodes.find(({ memberState }) => memberState.kind === "stopped");
   const { steps } = forgetNodeAction.plan(snapshot, target?.member ?? "");
 
-  it("is not gone on with once one member hears it again", () => {
+  it("stops if any member is in contact with the node again", () => {
     const heard = buildRedisClusterSnapshot(
       killed.map((one): Members[number] => {
         const { nodes } = one.readings;
@@ -42,7 +42,7 @@ describe("forgetting a dead node", () => {
     }
   });
 
-  it("is not gone on with once it runs again", () => {
+  it("stops if the node is running again", () => {
     const back = buildRedisClusterSnapshot(
       killed.map((one): Members[number] => {
         const { liveness } = one.readings;
@@ -59,7 +59,7 @@ describe("forgetting a dead node", () => {
 describe("moving slots to a master with a memory limit", () => {
   const unbalanced = recorded("healthy-unbalanced");
   const { steps } = rebalanceBySlotsAction.plan(buildRedisClusterSnapshot(unbalanced), "all masters");
-  /** Every server has a limit of this share over what it uses. */
+  /** Gives every server a memory limit that exceeds its usage by this fraction. */
   const limited = (share: number): ClusterSnapshot =>
     buildRedisClusterSnapshot(
       unbalanced.map((one): Members[number] => {
@@ -70,7 +70,7 @@ describe("moving slots to a master with a memory limit", () => {
       }),
     );
 
-  it("is not begun where all that is to come would fill it", () => {
+  it("is refused if the incoming data would reach the limit", () => {
     const objections = (snapshot: ClusterSnapshot): readonly string[] =>
       rebalanceBySlotsAction.objections(snapshot).map(({ code }) => code);
     expect(objections(buildRedisClusterSnapshot(unbalanced))).toEqual([]);
@@ -79,7 +79,7 @@ describe("moving slots to a master with a memory limit", () => {
     expect(objections(buildRedisClusterSnapshot(recorded("no-room")))).toEqual(["redis-cluster/no-room"]);
   });
 
-  it("looks for room before every chunk", () => {
+  it("checks free memory before every batch", () => {
     const [first] = steps;
     expect(instead(buildRedisClusterSnapshot(unbalanced), first?.preconditions ?? [])).toEqual([]);
     expect(instead(limited(10), first?.preconditions ?? [])).toEqual([]);

@@ -2,7 +2,10 @@ import { describe, expect, it } from "vitest";
 import { assessAltered, codesOf, offered } from "../../../support/altered";
 import type { Alter } from "../../../../tools/record/case";
 
-/** s3 copies s2, which copies the master: sentinels take replicas from the master's INFO alone and do not know it. */
+/**
+ * s3 replicates from s2, which replicates from the master. Sentinels discover replicas only from the master's INFO, so
+ * they do not know s3.
+ */
 const chained =
   (priority: string, isKnown = false): Alter =>
   (raw, probe, member) => {
@@ -18,19 +21,19 @@ const chained =
 describe("a replica of a replica", () => {
   const repoint = "redis-sentinel/repoint-replica s3:6379";
 
-  it("is left where it is while no sentinel knows it", () => {
+  it("is not repointed while no sentinel knows it", () => {
     const said = assessAltered("redis-sentinel", "healthy", chained("100"));
     expect(said.level).toBe("ok");
     expect(offered(said)).not.toContain(repoint);
   });
 
-  it("has gone astray where the sentinels know it, and would point it at the master themselves", () => {
+  it("is reported as following the wrong server if the sentinels know it", () => {
     const said = assessAltered("redis-sentinel", "healthy", chained("100", true));
     expect(codesOf(said)).toEqual(["redis-sentinel/ReplicaAstray"]);
     expect(offered(said)).toContain(repoint);
   });
 
-  it("is none that a sentinel could promote", () => {
+  it("does not count as a replica that a sentinel could promote", () => {
     expect(codesOf(assessAltered("redis-sentinel", "healthy", chained("0")))).toContain("redis-sentinel/NoGoodReplica");
   });
 });

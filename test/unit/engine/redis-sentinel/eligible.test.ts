@@ -12,7 +12,7 @@ import { replay } from "../../../../tools/record/case";
 type Member = MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>;
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
-/** The master was killed a moment ago: links are down, and the sentinels have not yet held it down. */
+/** The master was just killed. The replication links are down, and the sentinels have not yet marked it as down. */
 const killed: readonly Member[] = replay(
   parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
   "master-killed",
@@ -46,7 +46,7 @@ function over<T>(reading: Reading<T> | undefined, change: (value: T) => T): { re
   return reading?.kind === "value" ? { changed: { ...reading, value: change(reading.value) } } : {};
 }
 
-/** As recorded, but with the master's host not seen, and what sentinels and replicas tell changed. */
+/** Makes the master's host unreachable and changes what the sentinels and replicas report. */
 function masterUnseen(changes: {
   readonly master?: Partial<SentinelMasterEntry>;
   readonly replica?: Partial<SentinelReplicaEntry>;
@@ -82,13 +82,13 @@ function eligible(members: readonly Member[]): readonly string[] {
 const replicas = killed.filter((one) => !isSentinel(one) && !isGone(one)).map(({ memberConfig }) => memberConfig.member);
 
 describe("a replica whose link is down", () => {
-  it("may be promoted while its master is gone, and while it is not seen, as the sentinels do it", () => {
+  it("is eligible for promotion while its master is down or unreachable, as in Sentinel", () => {
     expect(replicas).toHaveLength(2);
     expect(eligible(killed)).toEqual(replicas);
     expect(eligible(masterUnseen({}))).toEqual(replicas);
   });
 
-  it("may not once it is down for longer than the master and ten times down-after-milliseconds", () => {
+  it("is ineligible if the link downtime exceeds the master's downtime plus ten times down-after-milliseconds", () => {
     expect(eligible(masterUnseen({ linkDownSeconds: 30 }))).toEqual(replicas);
     expect(eligible(masterUnseen({ linkDownSeconds: 31 }))).toEqual([]);
     const master = { flags: ["s_down", "master"], downForMs: 60_000 };
@@ -96,11 +96,11 @@ describe("a replica whose link is down", () => {
     expect(eligible(masterUnseen({ master, linkDownSeconds: 91 }))).toEqual([]);
   });
 
-  it("may not when it has never been up", () => {
+  it("is ineligible if the link has never been up", () => {
     expect(eligible(masterUnseen({ linkDownSeconds: null }))).toEqual([]);
   });
 
-  it("may not when the sentinels do not hear it, or have not lately", () => {
+  it("is ineligible if the sentinels have no recent contact with it", () => {
     for (const flag of ["s_down", "o_down", "disconnected"])
       expect(eligible(masterUnseen({ replica: { flags: ["slave", flag] } }))).toEqual([]);
     expect(eligible(masterUnseen({ replica: { heardAgoMs: 5_001 } }))).toEqual([]);
@@ -110,7 +110,7 @@ describe("a replica whose link is down", () => {
     expect(eligible(masterUnseen({ master, replica: { toldAgoMs: 5_001 } }))).toEqual([]);
   });
 
-  it("is not told to be good or bad while no sentinel is seen", () => {
+  it("has unknown eligibility while no sentinel is reachable", () => {
     const members = killed.map((one) => (isGone(one) || isSentinel(one) ? unseen(one) : one));
     expect(eligible(members)).toEqual([]);
     const rule = sentinelHealthRules.find(({ code }) => code === "redis-sentinel/NoGoodReplica");

@@ -16,11 +16,13 @@ import { replay } from "../../../../tools/record/case";
 type Members = readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[];
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
-/** Recordings of real sentinels; what is changed in them is what no lab shows on demand. */
+/**
+ * Loads a recording of real sentinels. The tests modify it to simulate states that the lab cannot produce on demand.
+ */
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 
-/** As the sentinels tell it, with some of it told otherwise. */
+/** Changes what the sentinels report about the master. */
 function told(members: Members, change: (master: SentinelMasterEntry, node: string) => Partial<SentinelMasterEntry>): Members {
   return members.map((one): Members[number] => {
     const { master } = one.readings;
@@ -34,15 +36,15 @@ const codes = (sentences: readonly { readonly code: string }[]): readonly string
 const targetCodes = (snapshot: SentinelSnapshot): readonly (readonly string[])[] =>
   emergencyFailoverAction.targets(snapshot).map(({ objections }) => codes(objections));
 
-describe("a failover that is asked for", () => {
-  it("is refused while a sentinel does not know of the last one: what it did would be outvoted", () => {
+describe("a manual failover", () => {
+  it("is refused while a sentinel has not seen the last failover, because its result would be overruled", () => {
     const healthy = recorded("healthy");
     const behind = told(healthy, ({ configEpoch }, node) => ({ configEpoch: configEpoch + (node === "s3" ? 0 : 1) }));
     expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(healthy)))).toEqual([]);
     expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(behind)))).toEqual(["redis-sentinel/knows-earlier"]);
   });
 
-  it("is refused while a server may be promoted that is not seen from here", () => {
+  it("is refused while a server that could be promoted is unreachable", () => {
     expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(recorded("refused"))))).toEqual([
       "redis-sentinel/promotable-unseen",
     ]);
@@ -52,7 +54,7 @@ describe("a failover that is asked for", () => {
     ]);
   });
 
-  it("is refused while the replica that its priority puts first is far behind, though another is not", () => {
+  it("is refused while the highest-priority replica is far behind, even if another replica is not", () => {
     const healthy = recorded("healthy");
     const first = listReplicas(buildSentinelSnapshot(healthy))[0]?.member ?? "";
     const preferring = (priority: number): SentinelSnapshot =>
@@ -71,7 +73,7 @@ describe("a failover that is asked for", () => {
     expect(codes(sentinelFailoverAction.objections(preferring(200)))).toEqual([]);
   });
 
-  it("holds writes back for no longer than it says, and lets them go on wherever it ends before the failover", () => {
+  it("pauses writes no longer than announced, and resumes them if it stops before the failover", () => {
     const snapshot = buildSentinelSnapshot(told(recorded("healthy"), () => ({ downAfterMs: 30_000 })));
     const target = sentinelFailoverAction.targets(snapshot)[0]?.target ?? "";
     const { steps, warnings } = sentinelFailoverAction.plan(snapshot, target);
@@ -98,7 +100,7 @@ describe("a failover that is asked for", () => {
     expect(listValues(steps.at(-1)?.effect)).toEqual([3_000, 4_000, 90_000]);
   });
 
-  it("does not resume writes on the old master beside another master", () => {
+  it("does not resume writes on the old master if another master exists", () => {
     const healthy = buildSentinelSnapshot(recorded("healthy"));
     const { steps } = sentinelFailoverAction.plan(healthy, sentinelFailoverAction.targets(healthy)[0]!.target);
     const undo = steps.find(({ title }) => title.code === "redis-sentinel/step.hold")?.undo;
@@ -111,7 +113,7 @@ describe("a failover that is asked for", () => {
     );
   });
 
-  it("is done only when every sentinel knows of a later one", () => {
+  it("completes only when every sentinel reports the new failover", () => {
     const after = recorded("after-master-killed");
     const snapshot = buildSentinelSnapshot(after);
     const lost = snapshot.data.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
@@ -125,21 +127,21 @@ describe("a failover that is asked for", () => {
 });
 
 describe("a failover without a vote", () => {
-  it("is refused while a sentinel still hears the master that its host calls stopped", () => {
+  it("is refused while a sentinel still reaches the master whose host shows no process", () => {
     const killed = recorded("no-quorum-master-killed");
     expect(targetCodes(buildSentinelSnapshot(killed))).toEqual([[]]);
     const heard = told(killed, () => ({ flags: ["master"] }));
     expect(targetCodes(buildSentinelSnapshot(heard))).toEqual([["redis-sentinel/hears-it"]]);
   });
 
-  it("is asked of a sentinel that knows of the latest failover", () => {
+  it("is sent to a sentinel that has seen the latest failover", () => {
     const killed = recorded("master-killed");
     const behind = told(killed, ({ configEpoch }, node) => ({ configEpoch: configEpoch + (node === "s3" ? 1 : 0) }));
     const [target = ""] = emergencyFailoverAction.targets(buildSentinelSnapshot(behind)).map((one) => one.target);
     expect(emergencyFailoverAction.plan(buildSentinelSnapshot(behind), target).steps.at(-1)?.node).toBe("s3");
   });
 
-  it("waits with the failover until the sentinel would promote somebody, and judges the master's end by the master alone", () => {
+  it("waits for a promotable replica only before the failover step, not when verifying earlier steps", () => {
     const killed = buildSentinelSnapshot(recorded("no-quorum-master-killed"));
     const [target = ""] = emergencyFailoverAction.targets(killed).map((one) => one.target);
     const { steps } = emergencyFailoverAction.plan(killed, target);

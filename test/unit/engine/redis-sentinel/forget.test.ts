@@ -13,21 +13,21 @@ const recorded = (name: string): readonly MemberReadings<typeof redisSentinelSet
 const codes = (snapshot: SentinelSnapshot): readonly string[] =>
   forgetStaleEntriesAction.objections(snapshot).map(({ code }) => code);
 
-describe("letting the sentinels forget the dead", () => {
+describe("making the sentinels forget dead members", () => {
   const members = recorded("after-master-killed");
   const snapshot = buildSentinelSnapshot(members);
   const master = findSoleMaster(snapshot)?.member;
 
-  it("is allowed where the dead one is gone and a replica serves", () => {
+  it("is allowed if the dead member is down and a replica is serving", () => {
     expect(codes(snapshot)).toEqual([]);
   });
 
-  it("is refused where no replica serves", () => {
+  it("is refused if no replica is serving", () => {
     const alone = members.filter(({ memberConfig }) => memberConfig.settings.kind !== "data" || memberConfig.member === master);
     expect(codes(buildSentinelSnapshot(alone))).toContain("redis-sentinel/nobody-copies");
   });
 
-  it("is refused where the one held for dead serves here", () => {
+  it("is refused if the member marked as dead responds to this computer", () => {
     const gone = snapshot.data.find(({ memberState }) => memberState.kind === "stopped");
     const serving = snapshot.data.find(({ member }) => member === master)?.memberState;
     if (gone === undefined || serving === undefined) throw new Error("the recording has no dead member");
@@ -40,7 +40,7 @@ describe("letting the sentinels forget the dead", () => {
 });
 
 describe("a former master that the sentinels forget", () => {
-  it("is kept down first, for nobody would make it a replica again", () => {
+  it("is fenced first, because no sentinel would make it a replica afterwards", () => {
     const snapshot = buildSentinelSnapshot(recorded("after-master-killed"));
     const gone = snapshot.data.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
     const { steps, goal } = forgetStaleEntriesAction.plan(snapshot, "all that are dead");
@@ -49,7 +49,7 @@ describe("a former master that the sentinels forget", () => {
     expect(goal).toContainEqual(conditions.stopped(gone));
   });
 
-  it("is not forgotten while it hangs, for it may wake", () => {
+  it("is not forgotten while it is hung, because it may resume", () => {
     const hung = buildSentinelSnapshot(recorded("master-hung"));
     const member = hung.data.find(({ memberState }) => memberState.kind === "hung")?.member;
     expect(forgetStaleEntriesAction.objections(hung)).toContainEqual({

@@ -12,7 +12,7 @@ const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: c
 const recorded = (name: string): Members =>
   replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 
-/** As recorded, but every sentinel tells this address. */
+/** Returns the recording with every sentinel reporting this master address. */
 function toldAt(members: Members, address: string, flags: readonly string[] = ["master"]): Members {
   return members.map((one): Members[number] => {
     const { master } = one.readings;
@@ -27,19 +27,19 @@ function undetermined(members: Members): readonly TentativeDetection[] {
   return rule?.find(buildSentinelSnapshot(members)) ?? [];
 }
 
-describe("a server that says it is the master while the sentinels tell another", () => {
+describe("a server that claims to be the master while the sentinels report another", () => {
   const healthy = recorded("healthy");
   const { data, told } = buildSentinelSnapshot(healthy);
   const master = data.find(({ memberConfig }) => memberConfig.settings.announced === told?.address)?.member;
   const other = data.find(({ member }) => member !== master);
   const elsewhere = other?.memberConfig.settings.announced ?? "";
 
-  it("is not found where they tell it, nor where the other is seen to serve", () => {
+  it("is not reported if the sentinels name it, or if the other server is confirmed to be serving", () => {
     expect(undetermined(healthy)).toEqual([]);
     expect(undetermined(toldAt(healthy, elsewhere))).toEqual([]);
   });
 
-  it("is critical where the other is no member", () => {
+  it("is critical if the other server is not a member", () => {
     const found = undetermined(toldAt(healthy, "192.0.2.9:6379"));
     expect(found).toMatchObject([
       { facts: { member: master, told: "192.0.2.9:6379", standing: "redis-sentinel/told.no-member" } },
@@ -49,7 +49,7 @@ describe("a server that says it is the master while the sentinels tell another",
     expect(acting).toMatchObject([{ level: "watch" }]);
   });
 
-  it("is critical where the other is not seen from here", () => {
+  it("is critical if the other server is unreachable", () => {
     const unseen = toldAt(healthy, elsewhere).map((one): Members[number] => {
       if (one.memberConfig.member !== other?.member) return one;
       const { info, liveness } = one.readings;
@@ -75,7 +75,7 @@ describe("sentinels that do not know each other", () => {
       .find(({ code }) => code === "redis-sentinel/SentinelsUnknown")
       ?.find(buildSentinelSnapshot(members)) ?? [];
 
-  /** As recorded, but so long after their start, and each sentinel knows so many others. */
+  /** Returns the recording with each sentinel's uptime and number of known sentinels changed. */
   const knowing = (otherSentinelCount: number, uptimeSeconds: number): Members =>
     recorded("healthy").map((one): Members[number] => {
       const { master, info } = one.readings;
@@ -90,7 +90,7 @@ describe("sentinels that do not know each other", () => {
       };
     });
 
-  it("are named with how many they know, once they had time to hear of each other", () => {
+  it("are reported with their peer counts once they have had time to discover each other", () => {
     expect(unknown(knowing(2, 600))).toEqual([]);
     expect(unknown(knowing(1, 5))).toEqual([]);
     expect(unknown(knowing(1, 600))).toMatchObject(
@@ -99,11 +99,11 @@ describe("sentinels that do not know each other", () => {
   });
 });
 
-describe("no master among the servers of the inventory", () => {
+describe("no master among the servers in the inventory", () => {
   const noMaster = (members: Members): readonly TentativeDetection[] =>
     sentinelHealthRules.find(({ code }) => code === "redis-sentinel/NoMaster")?.find(buildSentinelSnapshot(members)) ?? [];
 
-  it("is a doubt where the sentinels tell of one that nobody asks", () => {
+  it("is unconfirmed if the sentinels report a master that is not monitored", () => {
     const sentinels = recorded("healthy").filter(({ readings }) => readings.master?.kind === "value");
     expect(sentinels.length).toBeGreaterThan(0);
     expect(noMaster(sentinels)).toMatchObject([{ cannotTell: { code: "redis-sentinel/not-all-seen" } }]);
@@ -117,7 +117,7 @@ describe("a member that the sentinels report and that is not monitored", () => {
     ["s1:6379", /\.21:6379$/],
     ["s3:6379", /\.23:6379$/],
     ["s3", /\.23:26379$/],
-  ])("is a finding when %s is left out", (member, address) => {
+  ])("is reported when %s is missing from the inventory", (member, address) => {
     const members = recorded("healthy").filter(({ memberConfig }) => memberConfig.member !== member);
     expect(rule.find(buildSentinelSnapshot(members))).toMatchObject([
       { facts: { address: expect.stringMatching(address) } },

@@ -21,10 +21,10 @@ const stoppedIn = (snapshot: SentinelSnapshot): string =>
 const warned = (snapshot: SentinelSnapshot): readonly string[] =>
   startMemberAction.plan(snapshot, stoppedIn(snapshot)).warnings.map(({ code }) => code);
 
-describe("starting a data server of the sentinels", () => {
+describe("starting a data server managed by sentinels", () => {
   const killed = buildSentinelSnapshot(recorded("no-quorum-master-killed"));
 
-  it("warns that the master the sentinels tell may start empty and empty its replicas", () => {
+  it("warns that the current master may start empty and erase its replicas", () => {
     const { warnings, risk } = startMemberAction.plan(killed, stoppedIn(killed));
     expect(risk).toBe("R3");
     expect(warnings[0]).toMatchObject({
@@ -39,7 +39,7 @@ describe("starting a data server of the sentinels", () => {
     expect(listReplicas(killed).length).toBeGreaterThan(0);
   });
 
-  it("does not warn of it where the look before shows its append-only file", () => {
+  it("does not warn if the previous poll shows an append-only file", () => {
     const seen = listReplicas(killed)[0]?.info;
     if (seen?.kind !== "value" || seen.value.persistence === null) throw new Error("the recording has no replica");
     const looked = (usesAppendOnlyFile: boolean): SentinelSnapshot => {
@@ -54,7 +54,7 @@ describe("starting a data server of the sentinels", () => {
     expect(warned(looked(false))).toContain("redis-sentinel/warning.starts-empty");
   });
 
-  it("warns of it as well where nobody tells who copies whom", () => {
+  it("also warns if the replication topology is unknown", () => {
     const silent = buildSentinelSnapshot(
       recorded("no-quorum-master-killed").map((one) => {
         if (one.memberConfig.member === stoppedIn(killed)) return one;
@@ -69,14 +69,14 @@ describe("starting a data server of the sentinels", () => {
     expect(warned(silent)).toEqual(["redis-sentinel/warning.may-be-copied", "redis-sentinel/warning.writes-dropped"]);
   });
 
-  it("does not warn of it where another became the master", () => {
+  it("does not warn if another server has become the master", () => {
     expect(warned(buildSentinelSnapshot(recorded("after-master-killed")))).toEqual([
       "redis-sentinel/warning.writes-dropped",
     ]);
   });
 });
 
-describe("a former master that comes back, stopped or hung", () => {
+describe("restarting a stopped or hung former master", () => {
   const after = buildSentinelSnapshot(recorded("after-master-killed"));
   const former = stoppedIn(after);
   const reason = { code: "wire/silent", facts: {} } as const;
@@ -85,14 +85,14 @@ describe("a former master that comes back, stopped or hung", () => {
   );
   const master = listMasters(after).map(({ member }) => member)[0] ?? "";
 
-  /** As the sentinels see it when it has just come back: two say that they are the master. */
+  /** Simulates the moment after it has started, when two servers claim to be the master. */
   const back = after.data.map((one) =>
     one.member === former ? { ...one, memberState: listMasters(after)[0]?.memberState ?? one.memberState } : one,
   );
   const judged = ({ code, facts }: Condition): string | null =>
     redisSentinelEvaluators[code]?.({ ...after, data: back, members: [...back, ...after.sentinels] }, facts)?.code ?? null;
 
-  it("takes writes beside the new one no longer than it must, and that is said; it is back when it copies that one", () => {
+  it("makes it a replica of the new master immediately, and warns that writes in between are lost", () => {
     for (const { steps, warnings, goal } of [
       startMemberAction.plan(after, former),
       restartMemberAction.plan({ ...after, data: hung, members: [...hung, ...after.sentinels] }, former),

@@ -14,7 +14,7 @@ const healthy: Members = replay(
   "healthy",
 );
 
-/** What may fail by its name, where every sentinel reaches so many. */
+/** Returns the failure tolerances by name if every sentinel reports this many usable sentinels. */
 function tolerated(usableCount: number): unknown {
   const members = healthy.map((one): Members[number] => {
     const { quorum } = one.readings;
@@ -29,7 +29,7 @@ function tolerated(usableCount: number): unknown {
   );
 }
 
-it("a host counts the votes as the votes themselves are counted: sentinels that watch and do not reach each other have none", () => {
+it("host tolerance uses the same vote count, in which sentinels that cannot reach each other have no quorum", () => {
   expect(tolerated(3)).toEqual({ votes: 1, replicas: 2, hosts: 1 });
   expect(tolerated(1)).toEqual({ votes: -1, replicas: 2, hosts: 0 });
 });

@@ -33,7 +33,7 @@ interface Told {
   readonly zooKeepers: readonly string[];
 }
 
-/** The healthy recording, with one answer of some members changed; what a member does not tell stays so. */
+/** Returns the healthy recording with one reading of some members changed. Readings that a member lacks stay absent. */
 function told<N extends keyof Told>(
   name: N,
   change: (value: Told[N]) => Told[N],
@@ -48,7 +48,7 @@ function told<N extends keyof Told>(
   });
 }
 
-/** Its host shows no such process, and nothing answers. */
+/** Simulates a stopped member: its host shows no process, and the member does not respond. */
 function stopped(gone: string, members: Members = recorded()): Members {
   return members.map((one): Members[number] => {
     if (one.memberConfig.member !== gone) return one;
@@ -85,17 +85,17 @@ const withoutY3 = (view: ResourceManagerView): ResourceManagerView => ({
 });
 
 describe("a NodeManager", () => {
-  it("that is lost is told once, by its host where that shows that it is stopped", () => {
+  it("that is lost is reported once, as stopped if its host shows no process", () => {
     const lost = told("gone", () => [y3], undefined, told("resourceManager", withoutY3));
     expect(found(buildYarnSnapshot(lost))).toEqual(["yarn/NodeManagerLost y3:nodemanager"]);
     expect(found(buildYarnSnapshot(stopped("y3:nodemanager", lost)))).toEqual(["yarn/NodeManagerStopped y3:nodemanager"]);
   });
 
-  it("that came back with another port is not lost", () => {
+  it("that came back on another port is not reported as lost", () => {
     expect(found(buildYarnSnapshot(told("gone", () => [y3])))).toEqual([]);
   });
 
-  it("that was emptied before a failover is known by the exclude file alone, and can be taken back", () => {
+  it("that was decommissioned before a failover is recognized from the exclude file and can be recommissioned", () => {
     const emptied = told("excluded", () => ["y3"], undefined, told("resourceManager", withoutY3));
     const snapshot = buildYarnSnapshot(stopped("y3:nodemanager", emptied));
     expect(found(snapshot)).toEqual([]);
@@ -104,7 +104,7 @@ describe("a NodeManager", () => {
     expect(steps).toEqual(["yarn/step.include", "yarn/step.include", "yarn/step.refreshNodes", "yarn/step.start"]);
   });
 
-  it("that is unhealthy or being emptied says so", () => {
+  it("that is unhealthy or decommissioning is reported as such", () => {
     const as = (state: string): Members =>
       told("resourceManager", (view) => ({
         ...view,
@@ -119,14 +119,14 @@ describe("a ResourceManager", () => {
   const standby = (): string =>
     buildYarnSnapshot(recorded()).resourceManagers.find(({ memberState }) => memberState.kind === "standby")?.member ?? "";
 
-  it("that is stopped leaves nobody to take over, and can be started", () => {
+  it("that is stopped leaves no standby, and can be started", () => {
     const snapshot = buildYarnSnapshot(stopped(standby()));
     expect(found(snapshot)).toEqual([`yarn/ResourceManagerStopped ${standby()}`]);
     expect(assessYarnTolerance(snapshot)[0]).toMatchObject({ has: 1, tolerates: 0 });
     expect(restartDaemon.targets(snapshot).find(({ target }) => target === standby())?.objections).toEqual([]);
   });
 
-  it("that says its session has ended is believed only where its host is connected to no ZooKeeper", () => {
+  it("that reports a terminated session is believed only if its host has no ZooKeeper connection", () => {
     const terminated = told(
       "info",
       (info) => ({ ...info, zooKeeper: "TERMINATED" }),
@@ -138,7 +138,7 @@ describe("a ResourceManager", () => {
     expect(assessYarnTolerance(buildYarnSnapshot(cutOff))[0]).toMatchObject({ tolerates: 0 });
   });
 
-  it("is not called cut off, nor a NodeManager astray, by a table of connections that was not read to its end", () => {
+  it("is not reported as disconnected, nor is a NodeManager, based on a truncated connection table", () => {
     const y3 = recorded().find(({ memberConfig }) => memberConfig.member === "y3:nodemanager")!.memberConfig;
     const { follows } = createYarnProbes(y3);
     const here = "to 0100007F\n";
@@ -147,7 +147,7 @@ describe("a ResourceManager", () => {
     for (const text of ["read 8000\n", "read 0\n"]) expect(() => follows?.parse(text)).toThrow(ValueUnavailableError);
   });
 
-  it("is given no plain lines in an exclude file that it takes for XML by its name", () => {
+  it("does not get plain-text lines in an exclude file that it parses as XML", () => {
     const objections = (excludeFile: string): readonly string[] => {
       const members = recorded().map((one): Members[number] => {
         const settings = { ...one.memberConfig.settings, excludeFile };
@@ -174,14 +174,14 @@ describe("a queue", () => {
       })),
     );
 
-  it("that has all it may have is full, and takes from those that wait below their share", () => {
+  it("at its maximum capacity is reported as full, and waiting queues below their share as starved", () => {
     expect(found(queues(1_536, 128))).toEqual(["yarn/QueueFull", "yarn/QueueStarved"]);
     expect(found(queues(1_024, 0))).toEqual(["yarn/QueueStarved"]);
     expect(found(queues(512, 0))).toEqual([]);
   });
 });
 
-it("names an application that waits for half a minute, and for what", () => {
+it("reports an application that has waited for 30 seconds, and what it is waiting for", () => {
   const waiting = (waitMs: number): readonly string[] => {
     const one = { id: "application_1_0002", name: "monthly", user: "ops", queue: "reports", waitMs, said: "no room" };
     return found(buildYarnSnapshot(told("waiting", () => [one])));
@@ -190,7 +190,7 @@ it("names an application that waits for half a minute, and for what", () => {
   expect(waiting(40_000)).toEqual(["yarn/ApplicationsWait"]);
 });
 
-it("counts how many NodeManagers may go, the largest first, and leave room for what runs", () => {
+it("counts how many NodeManagers can fail, largest first, while leaving capacity for running containers", () => {
   expect(countSpareNodes([512, 512, 512], 0)).toBe(2);
   expect(countSpareNodes([512, 512, 512], 600)).toBe(1);
   expect(countSpareNodes([256, 512, 1_024], 700)).toBe(1);
@@ -198,21 +198,22 @@ it("counts how many NodeManagers may go, the largest first, and leave room for w
   expect(countSpareNodes([], 0)).toBe(-1);
 });
 
-it("takes a standby that was active before for none that starts, though it no longer counts its calls", () => {
+it("recognizes a formerly active ResourceManager as a standby although it has no RPC metrics", () => {
   const response = readResponse("yarn", "healthy", "y2:resourcemanager", "resourceManager");
-  // As a ResourceManager answered that had hung for a minute and gone on; its other beans are as before.
+  // Reproduces the response of a ResourceManager that resumed after hanging for a minute. Its other beans were
+  // unchanged.
   const text = response.replaceAll("name=RpcActivityForPort", "name=Gone");
   expect(parseResourceManager(text)).toMatchObject({ state: "standby", calls: null });
 });
 
-it("empties no NodeManager while the list would empty another with it", () => {
+it("does not decommission a NodeManager if the exclude file would also decommission another", () => {
   const objections = (names: readonly string[]) =>
     decommissionNodeManager.plan(buildYarnSnapshot(told("excluded", () => names)), "y3:nodemanager").objections;
   expect(objections([])).toEqual([]);
   expect(objections(["y2"])).toEqual([{ code: "yarn/others-would-change", facts: { names: "y2" } }]);
 });
 
-it("warns that a failover ends the containers of a NodeManager that is being emptied", () => {
+it("warns that a failover kills the containers of a decommissioning NodeManager", () => {
   const warnings = (members: Members): readonly string[] => {
     const snapshot = buildYarnSnapshot(members);
     return failover.plan(snapshot, failover.targets(snapshot)[0]?.target ?? "").warnings.map(({ code }) => code);

@@ -15,7 +15,10 @@ const recorded = replay(
   "slow-answers",
 ).slice(0, 1);
 
-/** The recorded server with other counts of what it answered; null is a count that its version does not tell. */
+/**
+ * Returns the recorded reading with different request counters. Null means that the server's version does not report
+ * the counter.
+ */
 function measuring(reading: Reading<ServerMetrics>, counts: Readonly<Record<string, number | null>>): Reading<ServerMetrics> {
   if (reading.kind !== "value") return reading;
   const { value } = reading;
@@ -56,23 +59,23 @@ describe("the latency of a server", () => {
     sum_updatelatency: null,
   };
 
-  it("is judged by what was answered since the reading before, from some twenty answers on", () => {
+  it("is computed from the requests since the previous reading, if there are at least about twenty", () => {
     expect(grown(20, 220)).toEqual([["zookeeper/LatencyHigh", "watch", 11]]);
     expect(grown(20, 2_020)).toEqual([["zookeeper/LatencyHigh", "degraded", 101]]);
     expect(grown(20, 200)).toEqual([]);
   });
 
-  it("is not high for a few answers of a quiet ensemble, of which one was slow", () => {
+  it("is not high if one of a few requests on an idle ensemble was slow", () => {
     expect(grown(0, 0)).toEqual([]);
     expect(grown(1, 30)).toEqual([]);
     expect(grown(19, 900)).toEqual([]);
   });
 
-  it("is high also for a few, where these alone kept clients waiting for a second", () => {
+  it("is high for a few requests if together they made clients wait for a second", () => {
     expect(grown(3, 1_500)).toEqual([["zookeeper/LatencyHigh", "degraded", 500]]);
   });
 
-  it("is judged by the mean since its start where its version does not tell what was answered since", () => {
+  it("uses the mean since startup if the version reports no request counters", () => {
     expect(seen({ ...undetermined, avg_latency: 0 }, { ...undetermined, avg_latency: 12.5 })).toEqual([
       ["zookeeper/LatencyHighSinceStart", "watch", 12.5],
     ]);
@@ -82,7 +85,7 @@ describe("the latency of a server", () => {
     expect(seen({ ...undetermined, avg_latency: 0 }, { ...undetermined, avg_latency: 10 })).toEqual([]);
   });
 
-  it("is not judged by the mean since its start where more is told", () => {
+  it("ignores the mean since startup if request counters are available", () => {
     expect(seen({}, { avg_latency: 500 })).toEqual([["zookeeper/LatencyHigh", "degraded", expect.any(Number)]]);
     expect(seen({ avg_latency: 500 }, { avg_latency: 500, cnt_updatelatency: 4, sum_updatelatency: 4_626 })).toEqual(
       [],

@@ -16,7 +16,10 @@ type Members = readonly MemberReadings<typeof zookeeperSettings, ZookeeperProbes
 const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
 
-/** The recording of a dead server; what is changed in it is the list in its file, which leaves out one that runs now, and its version. */
+/**
+ * Returns the recording of a dead server, with a currently running server removed from its configured list and the
+ * list's version changed.
+ */
 function behind(listVersion: number | null): EnsembleSnapshot {
   const members: Members = replay(
     parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
@@ -42,19 +45,19 @@ function restartOf(snapshot: EnsembleSnapshot): { readonly objections: unknown; 
   };
 }
 
-describe("the start of a server that was down while the list of servers was changed", () => {
+describe("starting a server that was down while the server list changed", () => {
   const running = 0x100000000;
 
-  it("is refused where its list is no dynamic one, or is as new as what runs", () => {
+  it("is refused if its list is static, or is not older than the running configuration", () => {
     for (const version of [null, running, running + 1])
       expect(restartOf(behind(version)).objections).toEqual(["zookeeper/files-differ"]);
   });
 
-  it("is planned with a warning where its dynamic list is older: it takes the newer one when it joins", () => {
+  it("is planned with a warning if its dynamic list is older, because it gets the newer list on joining", () => {
     expect(restartOf(behind(0))).toEqual({ objections: [], warnings: ["zookeeper/warning.configuration-outdated"] });
   });
 
-  it("is warned of too where its data are given anew", () => {
+  it("also warns if the server is resynced", () => {
     const snapshot = behind(0);
     const dead = snapshot.servers.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
     expect(codes(resyncServer.targets(snapshot).find(({ target }) => target === dead)?.objections ?? [])).toEqual([]);
@@ -62,11 +65,11 @@ describe("the start of a server that was down while the list of servers was chan
   });
 });
 
-describe("the version of the list in a configuration, as a host with such files tells", () => {
+describe("the server list's version, read from real configuration files", () => {
   const folder = mkdtempSync(join(tmpdir(), "evenkeel-list-"));
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  /** The files as a server of the lab keeps them (3.8). */
+  /** Writes the files in the layout of the lab's ZooKeeper 3.8 and probes them. */
   function asked(dynamicName: string | null): OnDiskState {
     const configFile = join(folder, "zoo.cfg");
     const dataDirectory = join(folder, "data");
@@ -84,13 +87,13 @@ describe("the version of the list in a configuration, as a host with such files 
     return parse(execFileSync("/bin/sh", ["-c", ask.script], { encoding: "utf8" }));
   }
 
-  it("ends the name of a dynamic file, and is nought where it does not", () => {
+  it("is the suffix of the dynamic file's name, or zero if there is no suffix", () => {
     expect(asked("zoo.cfg.dynamic.100000000").listVersion).toBe(0x100000000);
     expect(asked("zoo.cfg.dynamic").listVersion).toBe(0);
     expect(asked("zoo.cfg.dynamic").servers.map(({ id }) => id)).toEqual([1]);
   });
 
-  it("is none where the servers stand in the configuration itself", () => {
+  it("is null if the servers are listed in the static configuration", () => {
     expect(asked(null)).toMatchObject({ listVersion: null, servers: [{ id: 1 }] });
   });
 });

@@ -24,7 +24,7 @@ function withValue<T>(reading: Reading<T>, change: (value: T) => T): Reading<T> 
 const offered = (snapshot: EnsembleSnapshot): readonly string[] =>
   restartServer.targets(snapshot).flatMap(({ target, objections }) => (objections.length === 0 ? [target] : []));
 
-it("names the one server that runs with another list than most, and offers to restart that one alone", () => {
+it("reports the server whose running server list differs from the majority's, and offers to restart only that one", () => {
   const withoutThird = (list: ServerList): ServerList => ({
     ...list,
     servers: list.servers.filter(({ id }) => id !== 3),
@@ -44,7 +44,7 @@ it("names the one server that runs with another list than most, and offers to re
   expect(offered(snapshot)).toEqual(["z1"]);
 });
 
-it("restarts a server that stands alone without asking others for a majority", () => {
+it("restarts a standalone server without requiring a quorum", () => {
   const alone = <T extends ServerList | { readonly servers: readonly unknown[] }>(list: T): T => ({
     ...list,
     servers: [],
@@ -69,7 +69,7 @@ it("restarts a server that stands alone without asking others for a majority", (
   expect(warnings.map(({ code }) => code)).toEqual(["zookeeper/warning.nobody-serves"]);
 });
 
-it("judges servers that name no others, as those of version 3.4, by their files", () => {
+it("checks servers that do not report their peers, as in version 3.4, by their files", () => {
   const said = assessAltered("zookeeper", "healthy", (raw, probe) => {
     if (probe === "conf") return raw.replace(/^membership:[\s\S]*/m, "");
     return ["monitor", "leader", "votingView", "lastSnapshot"].includes(probe) ? "HTTP/1.1 404 Not Found\r\n\r\n" : raw;
@@ -79,7 +79,7 @@ it("judges servers that name no others, as those of version 3.4, by their files"
   expect(offeredBy(said)).toContain("zookeeper/rolling-restart all");
 });
 
-it("calls a snapshot old only where many transactions followed it", () => {
+it("reports a snapshot as old only if many transactions followed it", () => {
   const said = (zxid: string): readonly string[] =>
     codesOf(
       assessAltered("zookeeper", "healthy", (raw, probe) => {
@@ -91,7 +91,7 @@ it("calls a snapshot old only where many transactions followed it", () => {
   expect(said("0x200000")).toContain("zookeeper/SnapshotOld");
 });
 
-it("starts no server that has the number of another in its myid", () => {
+it("does not start a server whose myid belongs to another server", () => {
   const said = assessAltered("zookeeper", "healthy", (raw, probe, member) =>
     probe === "disk" && member === "z2" ? raw.replace("myid 2", "myid 1") : raw,
   );

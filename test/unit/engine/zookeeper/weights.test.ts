@@ -2,19 +2,19 @@ import { describe, expect, it } from "vitest";
 import { formatListsForComparison, parseServerLines } from "../../../../main/engine/zookeeper/server-lines";
 import { readResponse } from "../../../../tools/record/case";
 
-describe("the weights of an ensemble whose votes are counted by groups", () => {
+describe("server weights in an ensemble with hierarchical quorums", () => {
   const recorded = (probe: string): string => readResponse("zookeeper", "weights", "z1", probe);
   const compared = (configuration: string): readonly string[] =>
     formatListsForComparison(
       [recorded("conf"), configuration].map((text) => ({ servers: parseServerLines(text), isWhole: true, version: null })),
     );
 
-  it("are one where a configuration leaves a weight out, as the running server then tells", () => {
+  it("default to one if the configuration omits them, as on the running server", () => {
     const [running, file] = compared(recorded("disk").replace(/^weight\.\d+=1\n/gm, ""));
     expect(file).toBe(running);
   });
 
-  it("are none for an observer", () => {
+  it("are absent for an observer", () => {
     const observed = recorded("disk")
       .replace(/^(server\.3=.*):participant/m, "$1:observer")
       .replace(/^weight\.3=1\n/m, "")
@@ -26,7 +26,7 @@ describe("the weights of an ensemble whose votes are counted by groups", () => {
     ]);
   });
 
-  it("are told apart where they differ", () => {
+  it("are detected when they differ", () => {
     const [running, file] = compared(recorded("disk").replace("weight.1=3\n", ""));
     expect(file).not.toBe(running);
   });

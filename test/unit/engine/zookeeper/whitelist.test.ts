@@ -5,7 +5,7 @@ import { assessCase } from "../../../../tools/record/judged";
 
 const notFound = "HTTP/1.1 404 Not Found\r\n\r\n";
 
-/** The default whitelist, and an AdminServer that lacks these commands. */
+/** Simulates the default whitelist and an AdminServer that lacks these commands. */
 function withDefaultWhitelist(...missing: string[]): Alter {
   return (raw, probe) => {
     if (["mntr", "conf", "ruok"].includes(probe))
