@@ -5,8 +5,8 @@ import type { Page } from "@playwright/test";
  * Returns the accessibility violations that axe finds on the page. Waits for colour and dialog transitions first, so
  * that contrast is measured correctly.
  */
-export async function accessibilityProblems(page: Page, without: readonly string[] = []): Promise<readonly string[]> {
-  await faded(page);
+export async function findAccessibilityProblems(page: Page, without: readonly string[] = []): Promise<readonly string[]> {
+  await waitForTransitions(page);
   const { violations } = await new AxeBuilder({ page })
     .setLegacyMode()
     .disableRules([...without])
@@ -14,7 +14,7 @@ export async function accessibilityProblems(page: Page, without: readonly string
   return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ""}`);
 }
 
-export async function faded(page: Page): Promise<void> {
+export async function waitForTransitions(page: Page): Promise<void> {
   await page.evaluate(async () => {
     const moving = document.getAnimations().filter(({ effect }) => effect?.getTiming().iterations !== Infinity);
     await Promise.allSettled(moving.map(({ finished }) => finished));

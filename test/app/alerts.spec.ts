@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { launchApp } from "./launch";
-import { looked } from "./look";
+import { checkAllAppearances } from "./look";
 
 test("an alert channel can be added, tested and removed, and its secret is never stored in plain text", async () => {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-alerts-app-"));
@@ -26,14 +26,14 @@ test("an alert channel can be added, tested and removed, and its secret is never
     await form.getByRole("button", { name: "Save channel" }).click();
     // The test machine has no key storage.
     await expect(form).toContainText("no key storage is available");
-    await looked(page, "alerts-form");
+    await checkAllAppearances(page, "alerts-form");
     await form.getByLabel("URL").fill(`file:${join(directory, "url")}`);
     await form.getByRole("button", { name: "Save channel" }).click();
 
     const channel = page.getByRole("group", { name: "ops" });
     await channel.getByRole("button", { name: "Send test" }).click();
     await expect(channel).toContainText("HTTP status 403");
-    await looked(page, "alerts-channel");
+    await checkAllAppearances(page, "alerts-channel");
     status = 200;
     await channel.getByRole("button", { name: "Send test" }).click();
     await expect(channel).toContainText("ops accepted the test message.");

@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, type Locator } from "@playwright/test";
-import { picture } from "./launch";
+import { saveScreenshot } from "./launch";
 import { tabTo } from "./keyboard";
-import { addDemo, oneWorld } from "./world";
+import { addDemoCluster, setUpAppFixture } from "./world";
 
 const patient = { timeout: 90_000 };
-const world = oneWorld();
+const world = setUpAppFixture();
 
 /** The maximum number of words that an operator has to read before a failover. */
-const mostWords = 169;
+const maxWords = 169;
 
 test("an on-call operator sees the problem, its start time and the suggested action without a click", async () => {
   const { app, page, lab } = world();
@@ -22,7 +22,7 @@ test("an on-call operator sees the problem, its start time and the suggested act
     };
     return shown;
   });
-  await addDemo(page);
+  await addDemoCluster(page);
   await page.getByRole("button", { name: "Fleet", exact: true }).click();
   await lab.killPrimary();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("1 cluster is critical", patient);
@@ -30,7 +30,7 @@ test("an on-call operator sees the problem, its start time and the suggested act
   await expect(card).toContainText(/No server accepts writes\. Gone: keel-1\. for \d+ (?:sec|min), since \d\d:\d\d/);
   await expect(card.getByRole("button", { name: /keel-\d.*…$/ })).toBeInViewport({ ratio: 1 });
   await expect.poll(() => calls.jsonValue()).toEqual(["No server accepts writes. Gone: keel-1."]);
-  await picture(page, "30-woken");
+  await saveScreenshot(page, "30-woken");
 });
 
 test("a failover from the cluster page takes two button presses by keyboard, no scrolling and little reading", async () => {
@@ -43,8 +43,8 @@ test("a failover from the cluster page takes two button presses by keyboard, no 
   const run = page.getByRole("button", { name: "Fail over to keel-2", exact: true });
   for (const needed of [page.getByLabel("Confirmation"), run, page.getByText("What it means")])
     await expect(needed).toBeInViewport({ ratio: 1 });
-  expect(await wordsIn(page.getByRole("tabpanel"))).toBeLessThanOrEqual(mostWords);
-  await picture(page, "31-plan");
+  expect(await wordsIn(page.getByRole("tabpanel"))).toBeLessThanOrEqual(maxWords);
+  await saveScreenshot(page, "31-plan");
   await tabTo(page, page.getByLabel("Confirmation"));
   await page.keyboard.type("demo");
   await tabTo(page, run);
@@ -59,7 +59,7 @@ test("the page shows that the outage is over and how long it lasted, and exports
   const receipt = page.getByRole("region", { name: "done and verified" });
   await expect(receipt).toContainText("keel-2 is the only primary");
   await expect(receipt).toContainText(/The cluster was critical for about \d+/);
-  await picture(page, "32-over");
+  await saveScreenshot(page, "32-over");
   const path = join(directory, "night.html");
   await app.evaluate(({ dialog }, chosen) => {
     dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath: chosen });
@@ -86,7 +86,7 @@ test("the page explains the failover and quotes the new primary's log line", asy
   ])
     await expect(why).toContainText(told, patient);
   await why.scrollIntoViewIfNeeded();
-  await picture(page, "33-why");
+  await saveScreenshot(page, "33-why");
 });
 
 test("the operator can view the cluster during the outage, including a response that showed the problem", async () => {
@@ -100,7 +100,7 @@ test("the operator can view the cluster during the outage, including a response 
   await page.locator(".incident").getByText("What it means").click();
   await page.locator(".incident details").getByRole("button").first().click();
   await expect(page.getByRole("dialog")).toContainText(/Of the past.*Taken /);
-  await picture(page, "34-evidence-then");
+  await saveScreenshot(page, "34-evidence-then");
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "Back to now" }).click();
 });

@@ -2,26 +2,26 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Locator, type Page } from "@playwright/test";
-import { makeTrouble, victim, type Trouble } from "../integration/core/trouble";
+import { createFaultInjector, faultyNodeName, type FaultInjector } from "../integration/core/trouble";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../../tools/lab/embedded/embedded-cluster";
-import { accessibilityProblems } from "./accessibility";
-import { launchApp, picture } from "./launch";
-import { prefer } from "./look";
-import { addDemo, openDemo } from "./world";
+import { findAccessibilityProblems } from "./accessibility";
+import { launchApp, saveScreenshot } from "./launch";
+import { setAppearance } from "./look";
+import { addDemoCluster, openDemoCluster } from "./world";
 
 // Each test breaks one node of a real cluster. The window must name the problem, keep showing the other nodes, and
 // never show missing data as green or zero.
 let lab: EmbeddedCluster;
 let directory: string;
-let trouble: Trouble;
+let trouble: FaultInjector;
 
 test.beforeAll(async () => {
   // Allows time to start a cluster and then the app.
   test.setTimeout(300_000);
   lab = await startEmbeddedCluster();
   directory = mkdtempSync(join(tmpdir(), "evenkeel-bad-app-"));
-  trouble = makeTrouble(lab, directory);
-  await opened(addDemo);
+  trouble = createFaultInjector(lab, directory);
+  await opened(addDemoCluster);
 });
 test.afterEach(() => trouble.takeBack());
 test.afterAll(async () => {
@@ -49,22 +49,22 @@ interface Told {
 }
 
 async function expectTold(page: Page, told: Told): Promise<void> {
-  await openDemo(page);
+  await openDemoCluster(page);
   await expect(page.getByText(told.en).first()).toBeVisible();
-  await picture(page, `14-${told.name}-en`);
+  await saveScreenshot(page, `14-${told.name}-en`);
   await expectOnPages(page, told);
-  await prefer(page, { language: "zh-CN", colours: "light" });
+  await setAppearance(page, { language: "zh-CN", colours: "light" });
   await expect(page.getByText(told.zh).first()).toBeVisible();
-  await picture(page, `14-${told.name}-zh`);
-  await prefer(page, { language: "en", colours: "light" });
+  await saveScreenshot(page, `14-${told.name}-zh`);
+  await setAppearance(page, { language: "en", colours: "light" });
 }
 
 async function expectOnPages(page: Page, { level, isHostRead }: Told): Promise<void> {
   const members = page.getByRole("table", { name: "Servers" });
   for (const node of ["keel-1", "keel-2"]) await expectRead(rowOf(members, node), 5);
-  await expectNothingMadeUp(rowOf(members, victim), level);
+  await expectNothingMadeUp(rowOf(members, faultyNodeName), level);
   await page.getByRole("tab", { name: "Servers" }).click();
-  const host = rowOf(page.getByRole("table", { name: "Hosts" }), victim);
+  const host = rowOf(page.getByRole("table", { name: "Hosts" }), faultyNodeName);
   if (isHostRead) await expect(host).toContainText("answers");
   else await expect(host.getByRole("img", { name: "Unknown", exact: true })).toBeVisible();
   await page.getByRole("tab", { name: "Health" }).click();
@@ -96,12 +96,12 @@ test("reports a host that refuses the connection", async () => {
       level: "Unknown",
       isHostRead: false,
     });
-    expect(await accessibilityProblems(page)).toEqual([]);
+    expect(await findAccessibilityProblems(page)).toEqual([]);
     await page.getByRole("button", { name: "Fleet" }).click();
     await expect(
       page.getByRole("row", { name: /demo.*keel-3 cannot be reached from this desktop.*2\/3/ }),
     ).toBeVisible();
-    await picture(page, "14-unreachable-fleet");
+    await saveScreenshot(page, "14-unreachable-fleet");
   });
 });
 
@@ -142,8 +142,8 @@ test("reports a wrong passphrase for an SSH key", async () => {
       await expect(answer).toHaveValue("");
       await expect(question.getByText("The last answer was wrong.")).toHaveCount(attempt - 1);
       if (attempt === 2) {
-        await picture(page, "14-passphrase-asked-again");
-        expect(await accessibilityProblems(page)).toEqual([]);
+        await saveScreenshot(page, "14-passphrase-asked-again");
+        expect(await findAccessibilityProblems(page)).toEqual([]);
       }
       await answer.fill("wrong");
       await question.getByRole("button", { name: "Answer" }).click();
@@ -164,7 +164,7 @@ test("reads a host normally when its login shell prints extra output", async () 
   trouble.useShell("/bin/bash");
   trouble.write(".bashrc", "echo noise of a start file\n");
   await opened(async (page) => {
-    await openDemo(page);
+    await openDemoCluster(page);
     await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2);
     // The event list still shows the fault from the previous test.
     await expect(page.getByRole("region").getByText(/could not be read|cannot be reached/)).toHaveCount(0);
@@ -174,7 +174,7 @@ test("reads a host normally when its login shell prints extra output", async () 
 test("reports a login shell that exits in its startup file", async () => {
   test.skip(process.getuid?.() !== 0, "the login shell of one's own account is left alone");
   trouble.useShell("/bin/bash");
-  trouble.write(".bashrc", `[ "$(hostname)" = ${victim} ] && exit 0\n`);
+  trouble.write(".bashrc", `[ "$(hostname)" = ${faultyNodeName} ] && exit 0\n`);
   await opened((page) =>
     expectTold(page, {
       name: "shell-ended",
@@ -201,7 +201,7 @@ test("reports a PostgreSQL server that rejects the login", async () => {
 
 test("reports a server that is frozen by SIGSTOP", async () => {
   await opened(async (page) => {
-    await openDemo(page);
+    await openDemoCluster(page);
     await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2);
     trouble.hang();
     await page.getByRole("button", { name: "Fleet" }).click();

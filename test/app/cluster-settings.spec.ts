@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import type { Cluster } from "../../contract/model/inventory";
-import { accessibilityProblems } from "./accessibility";
-import { launchApp, picture, type Launched } from "./launch";
+import { findAccessibilityProblems } from "./accessibility";
+import { launchApp, saveScreenshot, type LaunchedApp } from "./launch";
 
 test.describe.configure({ mode: "serial" });
 
 let directory: string;
-let launched: Launched;
+let launched: LaunchedApp;
 
 // These settings are stored only on this computer, so no server is needed. Nothing listens at the addresses of these
 // hosts.
@@ -35,8 +35,8 @@ test.afterAll(async () => {
 
 /** Takes a screenshot of the dialog and expects no accessibility violations. */
 async function seen(name: string): Promise<void> {
-  await picture(launched.page, name);
-  expect(await accessibilityProblems(launched.page)).toEqual([]);
+  await saveScreenshot(launched.page, name);
+  expect(await findAccessibilityProblems(launched.page)).toEqual([]);
 }
 
 const kept = (): readonly Cluster[] =>

@@ -3,14 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { installOnSecondAddresses, writeAliases } from "../live/installations/discovery-setups";
-import { startSite, whyNoSite } from "../live/installations/site";
-import { accessibilityProblems } from "./accessibility";
-import { launchApp, picture } from "./launch";
+import { startSite, siteSkipReason } from "../live/installations/site";
+import { findAccessibilityProblems } from "./accessibility";
+import { launchApp, saveScreenshot } from "./launch";
 
 const patient = { timeout: 120_000 };
 
 test("an incomplete cluster is not green, and is completed by naming the host of an address", async () => {
-  test.skip(whyNoSite !== null, whyNoSite ?? "");
+  test.skip(siteSkipReason !== null, siteSkipReason ?? "");
   test.setTimeout(480_000);
   const site = await startSite();
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-discover-again-"));
@@ -21,31 +21,31 @@ test("an incomplete cluster is not green, and is completed by naming the host of
     await page.getByLabel("One host of the cluster").fill("prod-1");
     await page.keyboard.press("Enter");
     await expect(page.getByText(/looked for running servers of .*PostgreSQL/)).toBeVisible(patient);
-    await picture(page, "discovery-1-nothing");
+    await saveScreenshot(page, "discovery-1-nothing");
 
     await installOnSecondAddresses(site);
     await page.getByRole("button", { name: "Find the cluster" }).click();
     const question = page.getByRole("combobox", { name: `Which host has the address ${third.spareAddress}?` });
     await expect(question).toBeVisible(patient);
     await page.getByLabel("Name", { exact: true }).fill("demo");
-    await picture(page, "discovery-2-incomplete");
+    await saveScreenshot(page, "discovery-2-incomplete");
     await page.getByRole("button", { name: /^(?:Keep|Add)$/ }).click();
     await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
     await expect(page.getByText(/which Evenkeel does not monitor/).first()).toBeVisible(patient);
-    await picture(page, "discovery-3-finding");
+    await saveScreenshot(page, "discovery-3-finding");
 
     await page.getByRole("button", { name: "Settings of demo" }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Discover again" }).click();
     await question.fill(third.address, patient);
     await page.getByRole("button", { name: "Retry with these hosts" }).click();
     await expect(page.getByText(`${third.address}: new`)).toBeVisible(patient);
-    await picture(page, "discovery-4-changes");
-    expect(await accessibilityProblems(page)).toEqual([]);
+    await saveScreenshot(page, "discovery-4-changes");
+    expect(await findAccessibilityProblems(page)).toEqual([]);
     await page.getByRole("button", { name: "Save changes" }).click();
     await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, patient);
     expect(readFileSync(join(directory, "changes.log"), "utf8")).toContain(third.address);
   } finally {
-    await picture(page, "discovery-last");
+    await saveScreenshot(page, "discovery-last");
     await app.close();
     await site.close();
     rmSync(directory, { recursive: true, force: true });

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { accessibilityProblems } from "./accessibility";
-import { launchApp, picture, type Launched } from "./launch";
+import { findAccessibilityProblems } from "./accessibility";
+import { launchApp, saveScreenshot, type LaunchedApp } from "./launch";
 
 const why = checkLabRequirements();
 const named = (title: string): string => (why === null ? title : `${title} (skipped: ${why})`);
@@ -20,7 +20,7 @@ test.describe.configure({ mode: "serial" });
 test.skip(why !== null, why ?? "");
 
 let lab: Lab;
-let launched: Launched;
+let launched: LaunchedApp;
 let directory: string;
 
 test.beforeAll(async () => {
@@ -66,12 +66,12 @@ for (const { title, seed, members } of clusters)
     const rows = page.getByRole("table", { name: "Servers" }).getByRole("rowheader").locator("..");
     await expect(rows).toHaveCount(members);
     await expect(rows.locator(":scope > :nth-child(2)").getByText("not known")).toHaveCount(0);
-    await picture(page, `engine-${seed}-overview`);
-    expect(await accessibilityProblems(page)).toEqual([]);
+    await saveScreenshot(page, `engine-${seed}-overview`);
+    expect(await findAccessibilityProblems(page)).toEqual([]);
     for (const tab of ["Balance", "Consistency", "Metrics", "Servers", "Logs", "Recoveries"]) {
       await page.getByRole("tab", { name: tab }).click();
       await expect(page.getByRole("tabpanel").locator("h2, figure, [role=log]").first()).toBeVisible();
-      await picture(page, `engine-${seed}-${tab.toLowerCase()}`);
-      expect(await accessibilityProblems(page)).toEqual([]);
+      await saveScreenshot(page, `engine-${seed}-${tab.toLowerCase()}`);
+      expect(await findAccessibilityProblems(page)).toEqual([]);
     }
   });

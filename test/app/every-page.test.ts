@@ -5,7 +5,7 @@ import { clusterTabs, type Route } from "../../renderer/state/place";
 import { getGalleryTimeMs } from "../../tools/gallery/moment";
 import { buildFrameUrl, withGallery } from "../../tools/gallery/open-gallery";
 import { listFleetClusterIds, type GalleryOptions } from "../../tools/gallery/recorded-core";
-import { accessibilityProblems } from "./accessibility";
+import { findAccessibilityProblems } from "./accessibility";
 
 const down = "postgresql/primary-killed";
 const looks = [
@@ -58,7 +58,7 @@ it("every page is accessible in both colour schemes, and no Chinese text is clip
       for (const shown of states) {
         await open(shown, look);
         const of = `${shown.name}, ${look.language}, ${look.colours}`;
-        expect.soft([of, ...(await accessibilityProblems(page)), ...(await cutWords(page))]).toEqual([of]);
+        expect.soft([of, ...(await findAccessibilityProblems(page)), ...(await cutWords(page))]).toEqual([of]);
       }
     for (const place of [{ kind: "fleet" }, { kind: "cluster", clusterId: down, page: "overview" }]) {
       await page.goto(

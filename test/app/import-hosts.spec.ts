@@ -6,13 +6,13 @@ import iconv from "iconv-lite";
 import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
 import { openJournal } from "../../main/recovery/journal/journal";
-import { world } from "../unit/recovery/world";
-import { launchApp, type Launched } from "./launch";
-import { looked } from "./look";
+import { createRunnerHarness } from "../unit/recovery/world";
+import { launchApp, type LaunchedApp } from "./launch";
+import { checkAllAppearances } from "./look";
 
 test.describe.configure({ mode: "serial" });
 
-let launched: Launched;
+let launched: LaunchedApp;
 let directory: string;
 
 test.beforeAll(async () => {
@@ -45,7 +45,7 @@ test("an import is previewed and changes nothing until it is accepted, using onl
   await page.getByRole("button", { name: "Import hosts" }).press("Enter");
   const choose = page.getByRole("button", { name: "Choose a file…" });
   await expect(choose).toBeFocused();
-  await looked(page, "12-import-empty");
+  await checkAllAppearances(page, "12-import-empty");
   await page.keyboard.press("Enter");
   await expect(page.getByRole("region", { name: "New", exact: true })).toContainText("ops@db03");
   expect(() => kept()).toThrow("ENOENT");
@@ -59,7 +59,7 @@ test("an import is previewed and changes nothing until it is accepted, using onl
   await expect(page.getByText("Applied: 4 new, 0 changed, 0 removed.")).toBeVisible();
   expect(kept()).toContain("db02");
   await expect(choose).toBeFocused();
-  await looked(page, "12-import-done");
+  await checkAllAppearances(page, "12-import-done");
 });
 
 test("a second import lists new, changed, removed, unreadable and skipped entries with file and line", async () => {
@@ -80,7 +80,7 @@ local ansible_connection=local
   await expect(page.getByRole("region", { name: "Not read" })).toContainText(`${path}:4`);
   await expect(page.getByRole("region", { name: "Not taken over" })).toContainText("StrictHostKeyChecking");
   await expect(page.getByText("1 new, 2 changed, 2 to be removed, 0 as before")).toBeVisible();
-  await looked(page, "12-import-changes");
+  await checkAllAppearances(page, "12-import-changes");
 });
 
 test("cancelling the file dialog preserves the preview, and the import dialog shows when it is waiting for a file", async () => {
@@ -94,7 +94,7 @@ test("cancelling the file dialog preserves the preview, and the import dialog sh
   await page.getByRole("button", { name: "Choose a file…" }).press("Enter");
   await expect(page.getByText("Waiting for a file, and reading it…")).toBeVisible();
   await expect(page.getByRole("button", { name: "Apply these changes" })).toBeDisabled();
-  await looked(page, "12-import-reading");
+  await checkAllAppearances(page, "12-import-reading");
   // After the user cancels the wait, the dialog is empty again and the focus returns to its previous position.
   await page.keyboard.press("Escape");
   await expect(page.getByRole("dialog")).toHaveCount(0);
@@ -111,7 +111,7 @@ test("explains why a file yields no hosts, and reports an import that would chan
   await chosen(table);
   await page.keyboard.press("Enter");
   await expect(page.getByText("No host could be read from this file.")).toBeVisible();
-  await looked(page, "12-import-unread");
+  await checkAllAppearances(page, "12-import-unread");
   const path = join(directory, "same.csv");
   writeFileSync(path, "name,user,groups\nweb1,ops,web\n");
   await chosen(path);
@@ -119,7 +119,7 @@ test("explains why a file yields no hosts, and reports an import that would chan
     await page.getByRole("button", { name: button }).press("Enter");
   await expect(page.getByText("Nothing would change. 1 as before.")).toBeVisible();
   await expect(page.getByRole("button", { name: "Apply these changes" })).toHaveCount(0);
-  await looked(page, "12-import-same");
+  await checkAllAppearances(page, "12-import-same");
   await page.keyboard.press("Escape");
 });
 
@@ -141,7 +141,7 @@ test("the detected column mapping of a table is shown and can be changed", async
   await expect(page.getByRole("region", { name: "New", exact: true })).toContainText("dba@203.0.113.7");
   await expect(page.getByRole("dialog")).toContainText("GBK");
   await expect(page.getByRole("dialog")).not.toContainText("s3cret");
-  await looked(page, "12-import-columns");
+  await checkAllAppearances(page, "12-import-columns");
   await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
 });
 
@@ -167,12 +167,12 @@ test("an import is refused while a recovery is in doubt, and the dialog names th
   await expect(page.getByRole("alert")).toContainText("A recovery is under way on orders. Nothing was changed");
   await expect(page.getByRole("region", { name: "New", exact: true })).toContainText("ops@web1");
   expect(() => readFileSync(join(directory, "recovering", "hosts.json"))).toThrow("ENOENT");
-  await looked(page, "12-import-refused");
+  await checkAllAppearances(page, "12-import-refused");
 });
 
 /** Writes the journal that a crash during a recovery leaves behind: the step was sent and its result is unknown. */
 async function leaveRecovery(at: string): Promise<void> {
-  const here = world([{ name: "a", undo: "by" }]);
+  const here = createRunnerHarness([{ name: "a", undo: "by" }]);
   await here.run();
   const journal = openJournal(join(at, "journal.log"), systemClock);
   const sent = here.journal.lines.filter(({ steps }) => steps.some(({ state }) => state === "sent"));

@@ -4,13 +4,13 @@ import { resolve } from "node:path";
 import { _electron, chromium, type ElectronApplication, type Page } from "@playwright/test";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 
-export interface Launched {
+export interface LaunchedApp {
   readonly app: ElectronApplication;
   readonly page: Page;
 }
 
 /** Starts the built app with the test's own user data directory and ssh_config. */
-export async function launchApp(userDataDirectory: string, sshConfigPath: string): Promise<Launched> {
+export async function launchApp(userDataDirectory: string, sshConfigPath: string): Promise<LaunchedApp> {
   const app = await _electron.launch({
     executablePath: electronProgram(),
     args: ["."],
@@ -25,7 +25,7 @@ export async function launchApp(userDataDirectory: string, sshConfigPath: string
 }
 
 /** An app that was started as a normal process and is controlled through its debugging port. */
-export interface Attached {
+export interface AttachedApp {
   readonly page: Page;
   /** Returns the app's output so far. */
   said(): string;
@@ -33,7 +33,7 @@ export interface Attached {
 }
 
 /** Waits for the window of an app that was started with `--remote-debugging-port=0` and both outputs piped. */
-export async function attachTo(child: ChildProcess): Promise<Attached> {
+export async function attachToApp(child: ChildProcess): Promise<AttachedApp> {
   let text = "";
   const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   const address = await new Promise<string>((resolve, reject) => {
@@ -61,7 +61,7 @@ export async function attachTo(child: ChildProcess): Promise<Attached> {
 }
 
 /** Saves a screenshot of the window with the other test artifacts. */
-export async function picture(page: Page, name: string): Promise<void> {
+export async function saveScreenshot(page: Page, name: string): Promise<void> {
   const directory = resolve("artifacts/screens");
   mkdirSync(directory, { recursive: true });
   // Moves the pointer away from the centre of the window, where it could open a tooltip.

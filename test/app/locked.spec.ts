@@ -6,8 +6,8 @@ import { expect, test } from "@playwright/test";
 import type { Assessment } from "../../contract/model/assessment";
 import { eventChannel, requestNames, type EventName } from "../../contract/ipc/channel-names";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
-import { accessibilityProblems } from "./accessibility";
-import { launchApp, picture, type Launched } from "./launch";
+import { findAccessibilityProblems } from "./accessibility";
+import { launchApp, saveScreenshot, type LaunchedApp } from "./launch";
 
 test.describe.configure({ mode: "serial" });
 
@@ -20,7 +20,7 @@ const hostile = `<img src=x onerror="document.title='ran'">\u001b[31m\u202Egnp\u
 /** The characters of that name that must never be displayed or written to a file unescaped. */
 const raw = ["\u001b", "\u202e", "\u200b"];
 
-let launched: Launched;
+let launched: LaunchedApp;
 let directory: string;
 
 test.beforeAll(async () => {
@@ -242,8 +242,8 @@ test("a rendering error affects only its own page, and the page recovers", async
     steps: null,
   });
   await expect(failed).toBeVisible();
-  await picture(page, "15-view-failed");
-  expect(await accessibilityProblems(page)).toEqual([]);
+  await saveScreenshot(page, "15-view-failed");
+  expect(await findAccessibilityProblems(page)).toEqual([]);
   await page.getByRole("button", { name: "Copy details" }).click();
   await expect(page.getByText("Copied, without passwords.")).toBeVisible();
   expect(await app.evaluate(({ clipboard }) => clipboard.readText())).toMatch(/Electron\/.*\n.*one.*\n\w*Error/);

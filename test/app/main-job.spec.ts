@@ -5,11 +5,11 @@ import { promisify } from "node:util";
 import { expect, test, type Page } from "@playwright/test";
 import { runRecoveryInUi } from "../../tools/demo/walk";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
-import { accessibilityProblems } from "./accessibility";
-import { picture } from "./launch";
-import { oneWorld } from "./world";
+import { findAccessibilityProblems } from "./accessibility";
+import { saveScreenshot } from "./launch";
+import { setUpAppFixture } from "./world";
 
-const world = oneWorld();
+const world = setUpAppFixture();
 
 test("the window is locked down: no Node.js access, other origins, new windows or permissions", async () => {
   const { app, page } = world();
@@ -28,19 +28,19 @@ test("the window is locked down: no Node.js access, other origins, new windows o
 
 test("a cluster is added from one host", async () => {
   const { page } = world();
-  await picture(page, "1-empty-fleet");
+  await saveScreenshot(page, "1-empty-fleet");
   await page.getByRole("button", { name: "Add a cluster" }).click();
   await page.getByLabel("One host of the cluster").fill("keel-1");
   await page.getByRole("button", { name: "Find the cluster" }).click();
   await expect(page.getByText("Found: PostgreSQL with keel-1, keel-2, keel-3")).toBeVisible();
   await page.getByLabel("Name", { exact: true }).fill("demo");
-  await picture(page, "2-found");
+  await saveScreenshot(page, "2-found");
   await page.getByRole("button", { name: "Keep", exact: true }).click();
   await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
   // Does not wait for an empty list of findings, because a busy test machine can cause a finding.
   await expect(page.getByRole("button", { name: "primary", exact: true })).toBeVisible();
   await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2);
-  await picture(page, "3-healthy");
+  await saveScreenshot(page, "3-healthy");
 });
 
 test("the balance and consistency tabs show the values that each member reports", async () => {
@@ -48,12 +48,12 @@ test("the balance and consistency tabs show the values that each member reports"
   await page.getByRole("tab", { name: "Balance" }).click();
   await expect(page.getByRole("button", { name: "Connections", pressed: true })).toBeVisible();
   await expect(page.locator("rect.share")).toHaveCount(3);
-  expect(await accessibilityProblems(page)).toEqual([]);
+  expect(await findAccessibilityProblems(page)).toEqual([]);
   await page.getByRole("tab", { name: "Consistency" }).click();
   await expect(page.getByRole("heading", { name: "Consistent", exact: true })).toBeVisible();
   await expect(page.getByText("3 of 3 match")).toHaveCount(3);
-  await picture(page, "4-consistency");
-  expect(await accessibilityProblems(page)).toEqual([]);
+  await saveScreenshot(page, "4-consistency");
+  expect(await findAccessibilityProblems(page)).toEqual([]);
 });
 
 test("the logs are read, merged, explained, followed and filtered", async () => {
@@ -64,7 +64,7 @@ test("the logs are read, merged, explained, followed and filtered", async () => 
     await lab.psql(name, `DO $$ BEGIN RAISE WARNING 'written on ${name} while it is followed'; END $$`);
     await expect(page.getByText(`WARNING:  written on ${name} while it is followed`)).toBeVisible();
   }
-  await picture(page, "5-logs");
+  await saveScreenshot(page, "5-logs");
   await page.getByLabel("Lines that contain").fill("no line says this");
   await expect(page.getByText("No line matches.")).toBeVisible();
 });
@@ -74,23 +74,23 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
   await page.getByRole("tab", { name: "Health" }).click();
   await lab.killPrimary();
   await expect(page.getByRole("heading", { name: "No server accepts writes. Gone: keel-1." })).toBeVisible();
-  await picture(page, "6-critical");
-  expect(await accessibilityProblems(page)).toEqual([]);
-  await runRecoveryInUi(page, "Fail over to keel-2", () => picture(page, "7-plan"));
+  await saveScreenshot(page, "6-critical");
+  expect(await findAccessibilityProblems(page)).toEqual([]);
+  await runRecoveryInUi(page, "Fail over to keel-2", () => saveScreenshot(page, "7-plan"));
   await expect.poll(async () => (await lab.primary())?.name).toBe("keel-2");
   // The next step offered in the run summary acknowledges the failover, so the step is not blocked.
   await page.getByRole("button", { name: "Bring keel-1 back as a standby…" }).click();
   await expect(page.getByText("Checked before it starts")).toBeVisible();
   await page.getByLabel("Confirmation").pressSequentially("demo");
-  await picture(page, "8-rejoin-plan");
+  await saveScreenshot(page, "8-rejoin-plan");
   await page.getByRole("button", { name: "Bring keel-1 back as a standby", exact: true }).click();
   await expect(page.getByText(/approved: Bring keel-1 back as a standby/)).toBeVisible({ timeout: 90_000 });
   await expect(page.getByRole("region", { name: "done and verified" })).toBeVisible({ timeout: 90_000 });
-  await picture(page, "9-runs");
+  await saveScreenshot(page, "9-runs");
   await page.getByRole("tab", { name: "Health" }).click();
   await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2);
   await expect(page.getByRole("tabpanel").getByRole("img", { name: /Critical \d/ })).toBeVisible();
-  await picture(page, "10-after");
+  await saveScreenshot(page, "10-after");
   await page.getByRole("tab", { name: "Metrics" }).click();
   await page.getByRole("checkbox", { name: /^CPU busy/ }).check();
   await expect(page.getByRole("img", { name: /^CPU busy, keel-1: lowest / })).toBeVisible();
@@ -110,8 +110,8 @@ test("shows the impact of stopping a host and the action that hands over its rol
   await page.getByRole("button", { name: "What would follow if keel-2 stops" }).click();
   await expect(page.getByRole("heading", { name: "If keel-2 stops now" })).toBeVisible();
   await expect(page.getByText("Hand its roles over first, then it can be stopped.")).toBeVisible();
-  await picture(page, "11-before-a-stop");
-  expect(await accessibilityProblems(page)).toEqual([]);
+  await saveScreenshot(page, "11-before-a-stop");
+  expect(await findAccessibilityProblems(page)).toEqual([]);
   await expect(page.getByRole("button", { name: /^Switch over to keel-/ })).toBeVisible();
   await page.goBack();
   await expect(page.getByRole("tab", { name: "Health" })).toBeVisible();
@@ -127,8 +127,8 @@ test("a historical view shows the state at that time and offers no actions", asy
   await expect(page.getByRole("heading", { name: /^No server accepts writes. Gone: keel-1./ })).toBeVisible();
   await expect(page.getByRole("row", { name: /keel-2 standby/ })).toBeVisible();
   await expect(page.getByRole("button", { name: /^(Plan|Fail over|Restart|Bring)/ })).toHaveCount(0);
-  expect(await accessibilityProblems(page)).toEqual([]);
-  await picture(page, "10-look-back");
+  expect(await findAccessibilityProblems(page)).toEqual([]);
+  await saveScreenshot(page, "10-look-back");
   await page.getByRole("tab", { name: "Recoveries" }).click();
   await expect(page.getByText("No recovery was run from this desktop.")).toBeVisible();
   await page.getByRole("button", { name: "All clusters then" }).click();
@@ -143,7 +143,7 @@ test("a timeline event links to its log lines", async () => {
   await allEvents(page);
   await page.getByRole("button", { name: "Log at this time: No server accepts writes. Gone: keel-1." }).click();
   await expect(page.locator(".log-line.wanted")).toBeInViewport();
-  await picture(page, "10-log-lines");
+  await saveScreenshot(page, "10-log-lines");
   await page.getByRole("button", { name: "Back to now" }).click();
 });
 
@@ -207,8 +207,8 @@ test("language and colour scheme settings apply immediately", async () => {
   await expect(page.getByRole("heading", { name: "设置" })).toBeVisible();
   await page.getByRole("button", { name: /demo/ }).click();
   await expect(page.getByRole("tab", { name: "健康" })).toBeVisible();
-  await picture(page, "11-dark-chinese");
-  expect(await accessibilityProblems(page)).toEqual([]);
+  await saveScreenshot(page, "11-dark-chinese");
+  expect(await findAccessibilityProblems(page)).toEqual([]);
 });
 
 test("a killed core process restarts without affecting the window", async () => {

@@ -1,11 +1,11 @@
 import { expect, test } from "@playwright/test";
-import { addDemo, oneWorld } from "./world";
+import { addDemoCluster, setUpAppFixture } from "./world";
 
-const world = oneWorld();
+const world = setUpAppFixture();
 
 test("if the core dies during a switchover, the restarted core starts the old primary again", async () => {
   const { app, page, lab } = world();
-  await addDemo(page);
+  await addDemoCluster(page);
   await page.getByRole("tab", { name: "Recoveries" }).click();
   const act = page.getByRole("button", { name: "Switch over to keel-2", exact: true });
   await act.click();

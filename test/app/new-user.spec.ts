@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
 import { runRecoveryInUi } from "../../tools/demo/walk";
-import { installDebian, installInDocker, killServer, type Installed } from "../live/installations/postgresql-site";
-import { startSite, whyNoSite, type Site } from "../live/installations/site";
-import { accessibilityProblems } from "./accessibility";
-import { launchApp, picture } from "./launch";
+import { installDebian, installInDocker, killServer, type PostgresqlInstallation } from "../live/installations/postgresql-site";
+import { startSite, siteSkipReason, type Site } from "../live/installations/site";
+import { findAccessibilityProblems } from "./accessibility";
+import { launchApp, saveScreenshot } from "./launch";
 
 const patient = { timeout: 120_000 };
 const sudoPassword = "correct horse";
@@ -17,19 +17,19 @@ const setups = [
     name: "debian",
     title: "stock Debian PostgreSQL with an account whose sudo asks for a password",
     install: installDebian,
-    kill: (cluster: Installed) => killServer(cluster, cluster.site.hosts[0]),
+    kill: (cluster: PostgresqlInstallation) => killServer(cluster, cluster.site.hosts[0]),
   },
   {
     name: "docker",
     title: "PostgreSQL in Docker containers",
     install: (site: Site) => installInDocker(site),
-    kill: ({ site }: Installed) => site.run(site.hosts[0], "docker kill pg"),
+    kill: ({ site }: PostgresqlInstallation) => site.run(site.hosts[0], "docker kill pg"),
   },
 ];
 
 for (const { name, title, install, kill } of setups)
   test(`${title}: add, kill the primary, fail over, rejoin, export`, async () => {
-    test.skip(whyNoSite !== null, whyNoSite ?? "");
+    test.skip(siteSkipReason !== null, siteSkipReason ?? "");
     test.setTimeout(600_000);
     const site = await startSite();
     const directory = mkdtempSync(join(tmpdir(), "evenkeel-new-user-"));
@@ -39,7 +39,7 @@ for (const { name, title, install, kill } of setups)
       await site.addLogin("ops", "ALL=(ALL) ALL");
       await site.runOnAll(`echo 'ops:${sudoPassword}' | chpasswd`);
       const { app, page } = await launchApp(directory, site.writeSshConfig("nobody"));
-      const capture = (step: string): Promise<void> => picture(page, `new-user-${name}-${step}`);
+      const capture = (step: string): Promise<void> => saveScreenshot(page, `new-user-${name}-${step}`);
       try {
         await answerSudoPrompts(page);
         await addCluster(page, second.name, capture);
@@ -118,6 +118,6 @@ async function checkPreflight(page: Page, capture: (step: string) => Promise<voi
   await capture("3-preflight");
   for (const name of ["Fail over", "Rejoin as standby"])
     await expect(dialog.getByRole("listitem", { name, exact: true })).toContainText("Would work");
-  expect(await accessibilityProblems(page)).toEqual([]);
+  expect(await findAccessibilityProblems(page)).toEqual([]);
   await dialog.getByRole("button", { name: "Close" }).click();
 }

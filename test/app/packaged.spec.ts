@@ -16,7 +16,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { listPackage } from "@electron/asar";
-import { attachTo, type Attached } from "./launch";
+import { attachToApp, type AttachedApp } from "./launch";
 import { readBuilderConfig, readElectronFuses, packageForTest } from "../../tools/setup/package-for-test";
 
 test.describe.configure({ mode: "serial" });
@@ -221,7 +221,7 @@ function startInstalled(
   args: readonly string[],
   environment: NodeJS.ProcessEnv = {},
   prepare: (home: string) => void = () => undefined,
-): Promise<Attached> {
+): Promise<AttachedApp> {
   const home = mkdtempSync(join(directory, "home-"));
   chownSync(home, nobody.uid, nobody.gid);
   prepare(home);
@@ -237,7 +237,7 @@ function startInstalled(
     },
     stdio: ["ignore", "pipe", "pipe"],
   });
-  return attachTo(child);
+  return attachToApp(child);
 }
 
 /** Returns whether the kernel reports a seccomp filter for every renderer process. */

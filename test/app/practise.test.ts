@@ -3,8 +3,8 @@ import { beforeAll, it } from "vitest";
 import { withPractice } from "../../tools/demo/open-practice";
 import { checkLabRequirements } from "../../tools/lab/start-lab";
 import { ensureDisplay } from "../../tools/setup/display";
-import { accessibilityProblems } from "./accessibility";
-import { picture } from "./launch";
+import { findAccessibilityProblems } from "./accessibility";
+import { saveScreenshot } from "./launch";
 
 const test = it.skipIf(checkLabRequirements() !== null);
 const patient = { timeout: 120_000 };
@@ -18,18 +18,18 @@ test("a failover can be practised on a cluster whose primary was killed for the 
     await expect(page.getByRole("region", { name: "done and verified" })).toBeVisible(patient);
     await page.getByText("Practise a recovery").click();
     await page.getByText("npm run practise postgresql/switchover 4").scrollIntoViewIfNeeded();
-    await picture(page, "practise");
+    await saveScreenshot(page, "practise");
     await page.getByRole("tab", { name: "Health" }).click();
     const lastTime = page.locator(".outcomes").getByText(/^It took .* the last time, on practice$/);
     await lastTime.scrollIntoViewIfNeeded();
-    await picture(page, "readiness-after");
+    await saveScreenshot(page, "readiness-after");
   }));
 
 test("a host is prepared for maintenance by one plan, and brought back by another", () =>
   withPractice({ action: "postgresql/switchover" }, async (page) => {
     await page.getByRole("tab", { name: "Health" }).click();
     await expect(page.getByText(/^The successor is/)).toBeVisible(patient);
-    await picture(page, "readiness");
+    await saveScreenshot(page, "readiness");
     await page.getByRole("tab", { name: "Servers" }).click();
     await page.getByRole("button", { name: "What would follow if p1 stops" }).click();
     for (const [way, button, then] of [
@@ -37,12 +37,12 @@ test("a host is prepared for maintenance by one plan, and brought back by anothe
       ["back", "Bring p1 back as it was…", "All servers here are what they were before."],
     ] as const) {
       await expect(page.getByRole("button", { name: button })).toBeVisible(patient);
-      await picture(page, `host-${way}`);
+      await saveScreenshot(page, `host-${way}`);
       await page.getByRole("button", { name: button }).click();
       await page.getByLabel("Confirmation").pressSequentially("p1");
       await page.getByLabel("What for").fill("new kernel");
-      await picture(page, `host-${way}-plan`);
-      expect(await accessibilityProblems(page)).toEqual([]);
+      await saveScreenshot(page, `host-${way}-plan`);
+      expect(await findAccessibilityProblems(page)).toEqual([]);
       await page.getByRole("button", { name: "Run all" }).click();
       await expect(page.getByText(then)).toBeVisible(patient);
     }

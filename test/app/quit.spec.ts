@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
-import { accessibilityProblems } from "./accessibility";
+import { findAccessibilityProblems } from "./accessibility";
 import { launchApp } from "./launch";
 
 let directory: string;
@@ -27,7 +27,7 @@ test("corrupt settings are reported until acknowledged, and the app stays read-o
   writeFileSync(join(directory, "preferences.json"), "{");
   const first = await launchApp(directory, join(directory, "ssh_config"));
   await expect(first.page.getByText("Evenkeel only reads until you say otherwise")).toBeVisible();
-  expect(await accessibilityProblems(first.page)).toEqual([]);
+  expect(await findAccessibilityProblems(first.page)).toEqual([]);
   await first.app.close();
 
   const second = await launchApp(directory, join(directory, "ssh_config"));

@@ -1,18 +1,18 @@
 import { expect, test } from "@playwright/test";
-import { accessibilityProblems } from "./accessibility";
+import { findAccessibilityProblems } from "./accessibility";
 import { tabTo } from "./keyboard";
-import { picture } from "./launch";
+import { saveScreenshot } from "./launch";
 import type { EmbeddedCluster } from "../../tools/lab/embedded/embedded-cluster";
 import { findServerProcesses } from "../../tools/lab/embedded/postmaster";
 import { readNamespacePids } from "../../tools/lab/embedded/room";
-import { addDemo, oneWorld } from "./world";
+import { addDemoCluster, setUpAppFixture } from "./world";
 
 const patient = { timeout: 90_000 };
-const world = oneWorld();
+const world = setUpAppFixture();
 
 test("a plan shows each command and its host, and neither Enter nor pasting confirms it", async () => {
   const { page } = world();
-  await addDemo(page);
+  await addDemoCluster(page);
   await page.getByRole("tab", { name: "Recoveries" }).click();
   const run = page.getByRole("button", { name: "Switch over to keel-2" });
   await run.click(patient);
@@ -39,8 +39,8 @@ test("a plan shows each command and its host, and neither Enter nor pasting conf
   await run.focus();
   await page.keyboard.press("Enter");
   await expect(run).toBeVisible();
-  await picture(page, "20-switchover-plan");
-  expect(await accessibilityProblems(page)).toEqual([]);
+  await saveScreenshot(page, "20-switchover-plan");
+  expect(await findAccessibilityProblems(page)).toEqual([]);
 });
 
 test("a run stops after the current step and reports its state", async () => {
@@ -54,8 +54,8 @@ test("a run stops after the current step and reports its state", async () => {
   letGo();
   await expect(page.getByText("stopped between steps").first()).toBeVisible(patient);
   await expect(page.getByText(/You are here/)).toBeVisible();
-  await picture(page, "21-stopped");
-  expect(await accessibilityProblems(page)).toEqual([]);
+  await saveScreenshot(page, "21-stopped");
+  expect(await findAccessibilityProblems(page)).toEqual([]);
 });
 
 test("an undo can be planned, reviewed and run using only the keyboard", async () => {
@@ -64,7 +64,7 @@ test("an undo can be planned, reviewed and run using only the keyboard", async (
   await page.keyboard.press("Enter");
   await tabTo(page, page.getByLabel("Confirmation"));
   await page.keyboard.type("demo");
-  await picture(page, "22-undo-plan");
+  await saveScreenshot(page, "22-undo-plan");
   await tabTo(page, page.getByRole("button", { name: "Undo it" }));
   // Enter never runs a plan, because users press it out of habit.
   await page.keyboard.press("Space");
@@ -78,8 +78,8 @@ test("the list of runs is readable in the dark colour scheme", async () => {
   await page.getByText("Dark", { exact: true }).click();
   await page.getByRole("button", { name: /demo/ }).click();
   await page.getByRole("tab", { name: "Recoveries" }).click();
-  await picture(page, "23-runs-dark");
-  expect(await accessibilityProblems(page)).toEqual([]);
+  await saveScreenshot(page, "23-runs-dark");
+  expect(await findAccessibilityProblems(page)).toEqual([]);
 });
 
 /** Freezes a backend process so that stopping its server blocks. Returns a function that resumes the backend. */

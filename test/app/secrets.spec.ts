@@ -7,8 +7,8 @@ import { findFreePort } from "../../tools/lab/free-port";
 import { startKeyring, checkKeyringRequirements, type Keyring } from "../../tools/lab/keyring";
 import { startSshd, type SshdProcess } from "../../tools/lab/sshd";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
-import { accessibilityProblems } from "./accessibility";
-import { attachTo, launchApp, picture, type Attached } from "./launch";
+import { findAccessibilityProblems } from "./accessibility";
+import { attachToApp, launchApp, saveScreenshot, type AttachedApp } from "./launch";
 
 test.describe.configure({ mode: "serial" });
 
@@ -78,8 +78,8 @@ const stacked = ["landmark-no-duplicate-banner", "landmark-unique"];
 
 async function inTheDark(page: Page, name: string): Promise<void> {
   await page.emulateMedia({ colorScheme: "dark" });
-  expect(await accessibilityProblems(page, stacked)).toEqual([]);
-  await picture(page, name);
+  expect(await findAccessibilityProblems(page, stacked)).toEqual([]);
+  await saveScreenshot(page, name);
   await page.emulateMedia({ colorScheme: null });
 }
 
@@ -106,8 +106,8 @@ test("no secret is saved if the system's key storage is insecure, and the reason
     await askFor(page);
     await expect(question(page).getByText("Nothing can be kept here")).toBeVisible(patient);
     await expect(question(page).getByRole("checkbox")).toHaveCount(0);
-    expect(await accessibilityProblems(page, stacked)).toEqual([]);
-    await picture(page, "secrets-not-kept");
+    expect(await findAccessibilityProblems(page, stacked)).toEqual([]);
+    await saveScreenshot(page, "secrets-not-kept");
     const before = logins();
     await expect(question(page).getByLabel(/^Passphrase of /)).toBeFocused();
     await page.keyboard.type(passphrase);
@@ -132,13 +132,13 @@ test("no secret is saved if the system's key storage is insecure, and the reason
 });
 
 /** Starts the app directly with a keyring, because Playwright disables the keyring in apps that it launches. */
-async function startOn(keyring: Keyring, userData: string): Promise<Attached> {
+async function startOn(keyring: Keyring, userData: string): Promise<AttachedApp> {
   const asRoot = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
   const child = spawn(electronProgram(), ["--remote-debugging-port=0", ...asRoot, "."], {
     env: { ...process.env, ...keyring.environment, EVENKEEL_USER_DATA: userData, EVENKEEL_SSH_CONFIG: sshConfig },
     stdio: ["ignore", "pipe", "pipe"],
   });
-  const attached = await attachTo(child);
+  const attached = await attachToApp(child);
   await expect(attached.page.getByRole("button", { name: "Add a cluster" })).toBeVisible(patient);
   return attached;
 }
@@ -148,7 +148,7 @@ test.describe("on a computer with a keyring", () => {
   test.skip(why !== null && process.env["CI"] !== "true", why ?? "");
   let keyring: Keyring;
   let userData: string;
-  let started: Attached | null = null;
+  let started: AttachedApp | null = null;
   test.beforeAll(async () => {
     keyring = await startKeyring(join(directory, "desktop"));
     userData = join(directory, "with");
@@ -185,8 +185,8 @@ test.describe("on a computer with a keyring", () => {
     await question(page)
       .getByRole("checkbox", { name: /^Keep it in this desktop's key storage/ })
       .check(patient);
-    expect(await accessibilityProblems(page, stacked)).toEqual([]);
-    await picture(page, "secrets-question");
+    expect(await findAccessibilityProblems(page, stacked)).toEqual([]);
+    await saveScreenshot(page, "secrets-question");
     await inTheDark(page, "secrets-question-dark");
     const before = logins();
     await reply(page, passphrase);
@@ -194,9 +194,9 @@ test.describe("on a computer with a keyring", () => {
     await page.keyboard.press("Escape");
     await openSettings(page);
     await expect(page.getByText(`Passphrase of ${key}`)).toBeVisible();
-    expect(await accessibilityProblems(page, stacked)).toEqual([]);
+    expect(await findAccessibilityProblems(page, stacked)).toEqual([]);
     await page.getByRole("heading", { name: "Kept passwords" }).scrollIntoViewIfNeeded();
-    await picture(page, "secrets-settings");
+    await saveScreenshot(page, "secrets-settings");
     await inTheDark(page, "secrets-settings-dark");
   });
 
@@ -217,7 +217,7 @@ test.describe("on a computer with a keyring", () => {
       await openSettings(page);
       await expect(page.getByText("was sealed by another key storage")).toBeVisible();
       await page.getByRole("heading", { name: "Kept passwords" }).scrollIntoViewIfNeeded();
-      await picture(page, "secrets-foreign");
+      await saveScreenshot(page, "secrets-foreign");
       await page.getByRole("button", { name: "Fleet" }).first().click();
       await askFor(page);
       await expect(question(page)).toBeVisible(patient);

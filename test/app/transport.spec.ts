@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import type { Cluster } from "../../contract/model/inventory";
-import { picture } from "./launch";
-import { looked } from "./look";
-import { oneWorld, openDemo } from "./world";
+import { saveScreenshot } from "./launch";
+import { checkAllAppearances } from "./look";
+import { setUpAppFixture, openDemoCluster } from "./world";
 
-const world = oneWorld();
+const world = setUpAppFixture();
 
 const kept = (): Cluster | undefined =>
   (JSON.parse(readFileSync(join(world().directory, "inventory.json"), "utf8")) as Cluster[])[0];
@@ -17,13 +17,13 @@ test("a cluster is added over a manually chosen transport, which is saved for ea
   await page.getByRole("button", { name: "Add a cluster" }).click();
   await expect(page.getByLabel("Reached by")).toHaveValue("auto");
   await page.getByLabel("One host of the cluster").fill("keel-1");
-  await looked(page, "13-transport-automatic");
+  await checkAllAppearances(page, "13-transport-automatic");
   await page.getByLabel("Reached by").selectOption({ label: "The system's ssh" });
   await expect(page.getByText("The OpenSSH client of this desktop")).toBeVisible();
   await page.getByRole("button", { name: "Find the cluster" }).click();
   await expect(page.getByText("Found: PostgreSQL with keel-1, keel-2, keel-3")).toBeVisible();
   await page.getByLabel("Name", { exact: true }).fill("demo");
-  await picture(page, "13-transport-chosen");
+  await saveScreenshot(page, "13-transport-chosen");
   await page.getByRole("button", { name: "Keep", exact: true }).click();
   await expect(page.getByRole("dialog")).toHaveCount(0);
   expect(transportsKept()).toEqual(["system", "system", "system"]);
@@ -31,11 +31,11 @@ test("a cluster is added over a manually chosen transport, which is saved for ea
 
 test("each host shows which SSH client connects to it and why", async () => {
   const { page } = world();
-  await openDemo(page);
+  await openDemoCluster(page);
   await page.getByRole("tab", { name: "Servers" }).click();
   await expect(page.getByText("Reached by the system's ssh, chosen by hand")).toHaveCount(3);
   await page.getByText("Reached by the system's ssh, chosen by hand").last().scrollIntoViewIfNeeded();
-  await looked(page, "13-transport-hosts");
+  await checkAllAppearances(page, "13-transport-hosts");
 });
 
 test("a saved host's login settings can be changed in place using only the keyboard", async () => {
@@ -46,7 +46,7 @@ test("a saved host's login settings can be changed in place using only the keybo
   const client = page.getByLabel("Reached by");
   await expect(client).toHaveValue("system");
   await expect(page.getByRole("button", { name: "Save and reconnect" })).toBeDisabled();
-  await looked(page, "13-transport-change");
+  await checkAllAppearances(page, "13-transport-change");
   await expect(client).toBeFocused();
   await page.keyboard.press("ArrowUp");
   await expect(client).toHaveValue("built-in");

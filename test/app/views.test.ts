@@ -7,7 +7,7 @@ import type { ClusterTab as Tab } from "../../renderer/state/place";
 import { getGalleryTimeMs } from "../../tools/gallery/moment";
 import { buildFrameUrl, withGallery } from "../../tools/gallery/open-gallery";
 import { buildCaseAssessment, buildCaseCluster } from "../../tools/gallery/recorded-fleet";
-import { accessibilityProblems } from "./accessibility";
+import { findAccessibilityProblems } from "./accessibility";
 
 const see = expectPage.configure({ timeout: 60_000 });
 
@@ -90,7 +90,7 @@ async function useLargeKafka(page: Page): Promise<void> {
   await see(page.getByText("Distribution of 200 values")).toBeVisible();
   await see(page.getByRole("rowheader").first()).toHaveText("k7");
   await page.screenshot({ path: "artifacts/gallery/balance-200.png" });
-  expect(await accessibilityProblems(page)).toEqual([]);
+  expect(await findAccessibilityProblems(page)).toEqual([]);
 }
 
 async function useRecoveries(page: Page): Promise<void> {
@@ -107,7 +107,7 @@ async function useRecoveries(page: Page): Promise<void> {
   const offer = page.locator('[data-action="postgresql/switchover"]');
   await offer.locator("input:visible").fill("3");
   await page.getByRole("option", { name: "pg-3" }).click();
-  expect(await accessibilityProblems(page)).toEqual([]);
+  expect(await findAccessibilityProblems(page)).toEqual([]);
   await offer.getByRole("button", { name: "Switch over to pg-3" }).click();
   await see(page.getByRole("heading", { name: "Switch over to pg-3" })).toBeVisible();
 }

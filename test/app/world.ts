@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../../tools/lab/embedded/embedded-cluster";
-import { launchApp, type Launched } from "./launch";
+import { launchApp, type LaunchedApp } from "./launch";
 
 /** A real cluster, and an app instance that was started with its own empty data directory. */
-export interface World extends Launched {
+export interface AppFixture extends LaunchedApp {
   readonly lab: EmbeddedCluster;
   /** The app's data directory. */
   readonly directory: string;
@@ -16,9 +16,9 @@ export interface World extends Launched {
  * Sets up one fixture that all tests of a file share, and runs those tests in order. Call the returned getter inside a
  * test.
  */
-export function oneWorld(): () => World {
+export function setUpAppFixture(): () => AppFixture {
   test.describe.configure({ mode: "serial" });
-  let world: World | null = null;
+  let world: AppFixture | null = null;
   test.beforeAll(async () => {
     const lab = await startEmbeddedCluster();
     const directory = mkdtempSync(join(tmpdir(), "evenkeel-app-"));
@@ -37,16 +37,16 @@ export function oneWorld(): () => World {
 }
 
 /** Starting from an empty fleet, discovers the cluster from keel-1, saves it as "demo" and opens its page. */
-export async function addDemo(page: Page): Promise<void> {
+export async function addDemoCluster(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Add a cluster" }).click();
   await page.getByLabel("One host of the cluster").fill("keel-1");
   await page.getByRole("button", { name: "Find the cluster" }).click();
   await page.getByLabel("Name", { exact: true }).fill("demo", { timeout: 80_000 });
   await page.getByRole("button", { name: "Keep", exact: true }).click();
-  await openDemo(page);
+  await openDemoCluster(page);
 }
 
-export async function openDemo(page: Page): Promise<void> {
+export async function openDemoCluster(page: Page): Promise<void> {
   await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
   await expect(page.getByRole("heading", { name: "demo" })).toBeVisible();
 }

@@ -1,17 +1,17 @@
 import { afterAll, afterEach, beforeAll, beforeEach } from "vitest";
 import type { Lab } from "../../tools/lab/start-lab";
-import type { Console } from "../../tools/lab/console";
+import type { LabConsole } from "../../tools/lab/console";
 
 interface SharedCluster {
   /** Starts the lab and opens the console on it. */
-  readonly start: () => Promise<{ readonly lab: Lab; readonly console: Console }>;
+  readonly start: () => Promise<{ readonly lab: Lab; readonly console: LabConsole }>;
   /** Reverts a scenario's changes and waits until the cluster is healthy. Rejects if it does not recover. */
   readonly heal: () => Promise<unknown>;
 }
 
 /** The first start has to download and unpack an image layer. */
 const startWithinMs = 900_000;
-const mostNewClusters = 2;
+const maxClusterRebuilds = 2;
 
 /**
  * Makes the scenarios of a suite share one cluster. A scenario that leaves the cluster unhealthy fails, and the next
@@ -28,10 +28,10 @@ export function shareCluster({ start, heal }: SharedCluster): void {
     await old?.lab.stop();
   }
 
-  async function startAnew(old: Console): Promise<void> {
+  async function startAnew(old: LabConsole): Promise<void> {
     const { engine, members } = old.cluster();
     await stop();
-    if ((newClusters += 1) > mostNewClusters) return;
+    if ((newClusters += 1) > maxClusterRebuilds) return;
     now = await start();
     await now.console.findAndKeep(members[0]?.node ?? "", engine, old.name());
     await heal();

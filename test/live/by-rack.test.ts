@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../contract/model/recovery";
 import { queryCassandra } from "../../tools/lab/cassandra-client";
 import { checkLabRequirements } from "../../tools/lab/start-lab";
-import { outcome } from "../../tools/lab/console";
-import { kafkaAdmin } from "./kafka-admin";
-import { ownCluster } from "./own-cluster";
+import { summarizeRun } from "../../tools/lab/console";
+import { createKafkaAdmin } from "./kafka-admin";
+import { startDedicatedCluster } from "./own-cluster";
 
 const why = checkLabRequirements("kafka", "cassandra");
 
@@ -16,22 +16,22 @@ const notWaitedFor = ({ steps }: RunRecord): readonly string[] =>
 
 describe.skipIf(why !== null)(`Rack-by-rack restarts on the lab ${why ?? ""}`, { timeout: 600_000 }, () => {
   it("live: kafka / rolling-restart-by-rack: is refused while a partition needs one of a rack's two brokers; otherwise both start in parallel", async () => {
-    const { lab, console, untilOffered } = await ownCluster("kafka");
+    const { lab, console, untilOffered } = await startDedicatedCluster("kafka");
     const action = "kafka/rolling-restart-by-rack";
     await lab.run("k3", "sed -i s/rack-3/rack-2/ /opt/kafka/config/server.properties; systemctl restart kafka");
     await untilOffered("rolling-restart-by-rack");
     expect(await console.plan(action, "all")).toMatchObject({
       objections: [{ code: "kafka/partitions-depend", facts: { member: "k2, k3" } }],
     });
-    const { said } = kafkaAdmin(() => lab, "k1");
+    const { said } = createKafkaAdmin(() => lab, "k1");
     for (const topic of ["orders", "payments"])
       await said("configs", `--alter --topic ${topic} --add-config min.insync.replicas=1`);
     const run = await console.recover(action, "all");
-    expect([outcome(run), notWaitedFor(run)]).toEqual(["done", ["k2"]]);
+    expect([summarizeRun(run), notWaitedFor(run)]).toEqual(["done", ["k2"]]);
   });
 
   it("live: cassandra / rolling-restart-by-rack: two of three nodes in one rack start in parallel for ONE, but not for QUORUM", async () => {
-    const { lab, console, untilOffered } = await ownCluster("cassandra", { password: "cassandra" });
+    const { lab, console, untilOffered } = await startDedicatedCluster("cassandra", { password: "cassandra" });
     const action = "cassandra/rolling-restart-by-rack";
     await queryCassandra(
       lab.host("cs1").address,
@@ -47,6 +47,6 @@ systemctl set-environment JAVA_TOOL_OPTIONS=-Dcassandra.ignore_rack=true; system
       objections: [{ code: "cassandra/rows-at-risk", facts: { member: "cs2, cs3" } }],
     });
     const run = await console.recover(action, "ONE");
-    expect([outcome(run), notWaitedFor(run)]).toEqual(["done", ["cs2"]]);
+    expect([summarizeRun(run), notWaitedFor(run)]).toEqual(["done", ["cs2"]]);
   });
 });

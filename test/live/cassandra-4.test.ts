@@ -2,21 +2,21 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cassandra } from "../../main/engine/cassandra";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { figureIn, LiveRing, own } from "./cassandra-ring";
-import { openConsole, outcome, type Console } from "../../tools/lab/console";
-import { recordCaseOf } from "./record-case";
+import { getMemberMetric, LiveRing, listCassandraFindings } from "./cassandra-ring";
+import { openLabConsole, summarizeRun, type LabConsole } from "../../tools/lab/console";
+import { createCaseRecorder } from "./record-case";
 
 const why = checkLabRequirements("cassandra-4");
 
 // A short subset of the scenarios. cassandra.test.ts explains how to run all of them against this version.
 describe.skipIf(why !== null)(`Cassandra 4.1 on the lab ${why ?? ""}`, () => {
   let lab: Lab;
-  let console: Console;
+  let console: LabConsole;
   let ring: LiveRing;
 
   beforeAll(async () => {
     lab = await startLab("cassandra-4");
-    console = openConsole(lab.sshConfigPath, "cassandra");
+    console = openLabConsole(lab.sshConfigPath, "cassandra");
     ring = new LiveRing(lab, console, "cf1");
   }, 900_000);
   afterAll(async () => {
@@ -24,7 +24,7 @@ describe.skipIf(why !== null)(`Cassandra 4.1 on the lab ${why ?? ""}`, () => {
     await lab.stop();
   });
 
-  const recordCase = recordCaseOf(cassandra, "4.1.10", () => ({ lab, console }));
+  const recordCase = createCaseRecorder(cassandra, "4.1.10", () => ({ lab, console }));
 
   it("live: cassandra / A: discovers all 4.1 nodes from one host", async () => {
     await ring.change(
@@ -41,15 +41,15 @@ describe.skipIf(why !== null)(`Cassandra 4.1 on the lab ${why ?? ""}`, () => {
 
   it("live: cassandra / B: a healthy 4.1 ring has no findings", async () => {
     const seen = await ring.untilWell();
-    expect([own(seen), seen.unknowns]).toEqual([[], 0]);
-    await console.until((now) => figureIn(now, "cf1", "heap") !== null);
+    expect([listCassandraFindings(seen), seen.unknowns]).toEqual([[], 0]);
+    await console.until((now) => getMemberMetric(now, "cf1", "heap") !== null);
     await recordCase("healthy-4", "Nothing; looked at twice.");
   });
 
   it("live: cassandra / clean-up: after the replication factor is reduced, each node deletes the data that it no longer owns", async () => {
     await ring.setCopies(2, "shop");
     await ring.untilWell();
-    expect(outcome(await console.recover("cassandra/clean-up", "all"))).toBe("done");
+    expect(summarizeRun(await console.recover("cassandra/clean-up", "all"))).toBe("done");
     const log = await lab.run("cf2", "cat /var/log/cassandra/system.log");
     expect(log).toMatch(/(?:Finished Cleanup|No sstables to CLEANUP) for shop\.orders/);
   }, 600_000);

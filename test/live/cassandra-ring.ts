@@ -5,27 +5,27 @@ import { getMetricNumber } from "../../main/engine/shared/figure-of";
 import { queryCassandra } from "../../tools/lab/cassandra-client";
 import { createCertificateAuthority, type CertificateFiles } from "../../tools/lab/certificates";
 import type { Lab } from "../../tools/lab/start-lab";
-import { mendAll, verdict, type Console } from "../../tools/lab/console";
+import { runAllCleanups, summarizeFindings, type LabConsole } from "../../tools/lab/console";
 
-export const configuration = "/opt/cassandra/conf/cassandra.yaml";
+export const cassandraYamlPath = "/opt/cassandra/conf/cassandra.yaml";
 /**
  * A node replays its commit log and joins the ring before it serves clients, and a JVM starts slowly on a busy machine.
  */
-export const backWithinMs = 300_000;
+export const nodeStartTimeoutMs = 300_000;
 
 /**
  * Lists the Cassandra findings. Ignores host findings, dropped messages and long pauses, which a busy test machine can
  * cause.
  */
-export const own = (seen: Assessment): readonly string[] =>
-  verdict(seen).filter((one) => one.includes(" cassandra/") && !/\/(?:MessagesDropped|PausesLong)$/.test(one));
-export const isWell = (seen: Assessment): boolean => own(seen).length === 0;
-export const has =
+export const listCassandraFindings = (seen: Assessment): readonly string[] =>
+  summarizeFindings(seen).filter((one) => one.includes(" cassandra/") && !/\/(?:MessagesDropped|PausesLong)$/.test(one));
+export const isRingHealthy = (seen: Assessment): boolean => listCassandraFindings(seen).length === 0;
+export const createFindingMatcher =
   (code: string) =>
   (seen: Assessment): boolean =>
-    verdict(seen).some((one) => one.endsWith(` ${code}`));
+    summarizeFindings(seen).some((one) => one.endsWith(` ${code}`));
 
-export function figureIn({ members }: Assessment, member: string, name: string): number | null {
+export function getMemberMetric({ members }: Assessment, member: string, name: string): number | null {
   const found = members
     .find((one) => one.member === member)
     ?.figures.find((one) => one.name === `cassandra/figure.${name}`);
@@ -33,7 +33,7 @@ export function figureIn({ members }: Assessment, member: string, name: string):
 }
 
 /** Returns the rows of a consistency table, each starting with its subject. Unknown cells are null. */
-export function rowsIn({ consistency }: Assessment, table: string): readonly (readonly unknown[])[] {
+export function getTableRows({ consistency }: Assessment, table: string): readonly (readonly unknown[])[] {
   const rows = consistency.tables.find(({ name }) => name === `cassandra/table.${table}`)?.rows ?? [];
   return rows.map(({ subject, cells }) => [subject, ...cells.map((one) => (one.state === "known" ? one.value : null))]);
 }
@@ -51,7 +51,7 @@ export class LiveRing {
 
   constructor(
     private readonly lab: Lab,
-    private readonly console: Console,
+    private readonly console: LabConsole,
     private readonly first: string,
   ) {}
 
@@ -63,7 +63,7 @@ export class LiveRing {
     const left = this.faults?.every((fault, at) => fault === wanted[at]) === true ? this.faults : null;
     this.faults = null;
     if (left === null) {
-      await mendAll(this.mend);
+      await runAllCleanups(this.mend);
       await this.untilWell();
     }
     for (const fault of wanted.slice(left?.length ?? 0)) await fault();
@@ -78,12 +78,12 @@ export class LiveRing {
   untilWell(): Promise<Assessment> {
     const agree = ({ consistency }: Assessment): boolean =>
       consistency.witnesses.every((one) => one.verdict === "holds");
-    return this.console.until((seen) => isWell(seen) && agree(seen), backWithinMs);
+    return this.console.until((seen) => isRingHealthy(seen) && agree(seen), nodeStartTimeoutMs);
   }
 
   /** Polls until exactly these findings are reported, because a node's first response can be late on a busy machine. */
   untilSaid(...said: readonly string[]): Promise<Assessment> {
-    return this.console.until((seen) => own(seen).join() === said.join(), 120_000);
+    return this.console.until((seen) => listCassandraFindings(seen).join() === said.join(), 120_000);
   }
 
   /** Discards all previous readings. */
@@ -98,7 +98,7 @@ export class LiveRing {
   /** Runs the statements and waits until all nodes agree on the schema. */
   async changeSchema(...statements: readonly string[]): Promise<void> {
     await this.change(...statements);
-    await this.console.until(({ consistency }) => consistency.witnesses[0]?.verdict === "holds", backWithinMs);
+    await this.console.until(({ consistency }) => consistency.witnesses[0]?.verdict === "holds", nodeStartTimeoutMs);
     await this.readAnew();
   }
 
@@ -123,7 +123,7 @@ export class LiveRing {
       const told = await Promise.all(
         others.map(({ address }) => queryCassandra(address, `${statement} AND port = 7000`)),
       );
-      const missedBy = rowsIn(seen, "nodes")
+      const missedBy = getTableRows(seen, "nodes")
         .find(([name]) => name === dead)
         ?.at(-1);
       return new Set(told.flat()).size === 1 && missedBy === others.map(({ name }) => name).join(", ");
@@ -138,18 +138,18 @@ export class LiveRing {
    * previous state.
    */
   async prepareReplacement(host: string): Promise<void> {
-    const before = `${configuration}.before`;
+    const before = `${cassandraYamlPath}.before`;
     this.mend.push(() =>
       this.lab.run(
         host,
         `systemctl -q is-active cassandra && exit
-cp -p ${before} ${configuration}
+cp -p ${before} ${cassandraYamlPath}
 for kept in /var/lib/cassandra/*.kept-*; do [ ! -e "$kept" ] || { rm -rf "\${kept%.kept-*}"; mv "$kept" "\${kept%.kept-*}"; }; done`,
       ),
     );
     await this.lab.run(
       host,
-      `cp -p ${configuration} ${before}
+      `cp -p ${cassandraYamlPath} ${before}
 sed -i 's/ring_delay_ms=[0-9]*/ring_delay_ms=10000/' /etc/systemd/system/cassandra.service; systemctl daemon-reload`,
     );
   }
@@ -158,7 +158,7 @@ sed -i 's/ring_delay_ms=[0-9]*/ring_delay_ms=10000/' /etc/systemd/system/cassand
   async joinAnew(host: string): Promise<void> {
     await this.lab.run(
       host,
-      `systemctl stop cassandra; rm -rf /var/lib/cassandra/*/*; sed -i '/^removed_from_the_ring/d' ${configuration}`,
+      `systemctl stop cassandra; rm -rf /var/lib/cassandra/*/*; sed -i '/^removed_from_the_ring/d' ${cassandraYamlPath}`,
     );
     await this.lab.faults.revive(host, "cassandra");
     // A schema change made while the node is joining may never reach it.
@@ -187,18 +187,18 @@ sed -i 's/ring_delay_ms=[0-9]*/ring_delay_ms=10000/' /etc/systemd/system/cassand
   async secure(host: string): Promise<CertificateFiles> {
     const issue = createCertificateAuthority(join(this.console.directory, "authority"));
     const server = issue(host);
-    const kept = `${configuration}.kept`;
+    const kept = `${cassandraYamlPath}.kept`;
     this.mend.push(() => this.console.change(host, { tls: false, caFile: "", certFile: "", keyFile: "" }));
     this.mend.push(() =>
-      this.lab.run(host, `if [ -e ${kept} ]; then mv ${kept} ${configuration}; systemctl restart cassandra; fi`),
+      this.lab.run(host, `if [ -e ${kept} ]; then mv ${kept} ${cassandraYamlPath}; systemctl restart cassandra; fi`),
     );
     await this.lab.run(
       host,
-      `cp -p ${configuration} ${kept}
+      `cp -p ${cassandraYamlPath} ${kept}
 echo '${readFileSync(server.key, "utf8")}${readFileSync(server.cert, "utf8")}' >/var/lib/cassandra/own.pem
 echo '${readFileSync(server.ca, "utf8")}' >/var/lib/cassandra/ca.pem
 chown cassandra /var/lib/cassandra/*.pem
-cat >>${configuration} <<END
+cat >>${cassandraYamlPath} <<END
 authenticator: PasswordAuthenticator
 client_encryption_options:
   enabled: true

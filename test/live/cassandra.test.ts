@@ -3,12 +3,12 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { listSuggestedActions } from "../../contract/logic/acts";
 import type { Assessment } from "../../contract/model/assessment";
 import { cassandra } from "../../main/engine/cassandra";
-import { offered } from "../support/altered";
+import { listOfferedActions } from "../support/altered";
 import type { CertificateFiles } from "../../tools/lab/certificates";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { backWithinMs, configuration, figureIn, has, isWell, LiveRing, own, rowsIn } from "./cassandra-ring";
-import { openConsole, outcome, type Console } from "../../tools/lab/console";
-import { recordCaseOf } from "./record-case";
+import { nodeStartTimeoutMs, cassandraYamlPath, getMemberMetric, createFindingMatcher, isRingHealthy, LiveRing, listCassandraFindings, getTableRows } from "./cassandra-ring";
+import { openLabConsole, summarizeRun, type LabConsole } from "../../tools/lab/console";
+import { createCaseRecorder } from "./record-case";
 
 /** `EVENKEEL_CASSANDRA=4.1` runs all scenarios against that version. */
 const [recipe, version, prefix] =
@@ -19,13 +19,13 @@ const [first, second, third] = all;
 
 describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { timeout: 900_000 }, () => {
   let lab: Lab;
-  let console: Console;
+  let console: LabConsole;
   let ring: LiveRing;
   let client: CertificateFiles;
 
   beforeAll(async () => {
     lab = await startLab(recipe);
-    console = openConsole(lab.sshConfigPath, "cassandra");
+    console = openLabConsole(lab.sshConfigPath, "cassandra");
     ring = new LiveRing(lab, console, first);
   }, 900_000);
   afterAll(async () => {
@@ -33,7 +33,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await lab.stop();
   });
 
-  const recordCase = recordCaseOf(cassandra, version, () => ({ lab, console }));
+  const recordCase = createCaseRecorder(cassandra, version, () => ({ lab, console }));
   const secondDead = (): Promise<void> => ring.kill(second);
   const thirdDead = (): Promise<void> => ring.kill(third);
   const firstSecured = async (): Promise<unknown> => (client = await ring.secure(first));
@@ -50,7 +50,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     // Each node detects the partition at a different time, so wait until all of them have.
     await console.until(
       (seen) => toldOf(seen, "down").join(" | ") === `${third} | ${third} | ${first}, ${second}`,
-      backWithinMs,
+      nodeStartTimeoutMs,
     );
   }
   async function repairOverdue(): Promise<void> {
@@ -90,7 +90,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
 
   it("live: cassandra / B: a healthy ring has no findings", async () => {
     const seen = await ring.untilWell();
-    expect([own(seen), seen.unknowns]).toEqual([[], 0]);
+    expect([listCassandraFindings(seen), seen.unknowns]).toEqual([[], 0]);
     await recordCase("healthy", "Nothing; looked at twice.");
   });
 
@@ -125,9 +125,9 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
 
   it("live: cassandra / H: shows requests, compactions, hints, load and the heap", async () => {
     const names = ["requests", "compactionsWaiting", "compactionsPending", "hintFiles", "load", "heap"];
-    const seen = await console.until((now) => names.every((name) => figureIn(now, first, name) !== null));
-    expect(figureIn(seen, first, "heap")).toBeGreaterThan(0.05);
-    expect(figureIn(seen, first, "heap")).toBeLessThan(1);
+    const seen = await console.until((now) => names.every((name) => getMemberMetric(now, first, name) !== null));
+    expect(getMemberMetric(seen, first, "heap")).toBeGreaterThan(0.05);
+    expect(getMemberMetric(seen, first, "heap")).toBeLessThan(1);
   });
 
   it("live: cassandra / compactions: running and pending compactions match nodetool compactionstats", async () => {
@@ -143,15 +143,15 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     );
     await lab.run(first, "nodetool flush shop && systemd-run --quiet --collect nodetool compact shop scans");
     const running = (seen: Assessment): readonly unknown[] | undefined =>
-      rowsIn(seen, "compactions").find(([node, table]) => node === first && table === "shop.scans");
+      getTableRows(seen, "compactions").find(([node, table]) => node === first && table === "shop.scans");
     const before = running(await console.until((now) => running(now) !== undefined));
     const told = await lab.run(first, "nodetool compactionstats");
     await ring.readAnew();
-    const seen = await console.until((now) => running(now) !== undefined && figureIn(now, first, "heap") !== null);
+    const seen = await console.until((now) => running(now) !== undefined && getMemberMetric(now, first, "heap") !== null);
     const [, done, total] = /shop\s+scans\s+(\d+)\s+(\d+)/.exec(told) ?? [];
     expect(before?.[3], told).toBeLessThanOrEqual(Number(done) / Number(total));
     expect(running(seen)?.[3]).toBeGreaterThanOrEqual(Number(done) / Number(total));
-    expect(figureIn(seen, first, "compactionsPending")).toBe(Number(/pending tasks:?\s+(\d+)/.exec(told)?.[1]));
+    expect(getMemberMetric(seen, first, "compactionsPending")).toBe(Number(/pending tasks:?\s+(\d+)/.exec(told)?.[1]));
   });
 
   it("live: cassandra / copies: reports a keyspace with one replica, and a keyspace with more replicas than nodes", async () => {
@@ -172,7 +172,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     // The current step runs to completion.
     await console.ask("recovery:stop", { runId });
     const stopped = await console.ended(runId);
-    expect(outcome(stopped)).toMatchObject({
+    expect(summarizeRun(stopped)).toMatchObject({
       state: "stopped",
       steps: [{ state: "kept" }, { state: "skipped" }, { state: "skipped" }],
     });
@@ -194,10 +194,10 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     );
     const overdue = seen.findings.find(({ code }) => code === "cassandra/RepairOverdue");
     expect(listSuggestedActions(overdue!, seen.findings, seen.recoveries)).toMatchObject([{ target: "stock", objections: [] }]);
-    expect(outcome(await console.recover("cassandra/repair-keyspace", "stock"))).toBe("done");
+    expect(summarizeRun(await console.recover("cassandra/repair-keyspace", "stock"))).toBe("done");
     await ring.readAnew();
     await console.until((now) =>
-      rowsIn(now, "repairs").some(([table, since]) => table === "stock.parts" && since !== null),
+      getTableRows(now, "repairs").some(([table, since]) => table === "stock.parts" && since !== null),
     );
   });
 
@@ -207,7 +207,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await lab.run(third, "nodetool disablegossip");
     const seen = await ring.untilSaid("degraded cassandra/GossipStopped");
     expect(seen.tolerances[1]).toMatchObject({ has: 2, tolerates: 0 });
-    expect(offered(seen)).toEqual([`cassandra/restart-node ${third}`]);
+    expect(listOfferedActions(seen)).toEqual([`cassandra/restart-node ${third}`]);
     await expect.poll(() => ring.statusToldBy(first), patiently).toEqual(thirdDown);
     await recordCase("gossip-stopped", "nodetool disablegossip was run on one node.", () => pause(2_000));
   });
@@ -216,7 +216,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await ring.under(thirdDead);
     await lab.faults.revive(third, "cassandra");
     await console.until(async (seen) => {
-      if (has("cassandra/KeepsRestarting")(seen)) return true;
+      if (createFindingMatcher("cassandra/KeepsRestarting")(seen)) return true;
       await lab.faults.crash(third, "cassandra", 0.1);
       await lab.run(third, "sleep 0.3; until systemctl -q is-active cassandra; do sleep 0.1; done");
       return false;
@@ -243,16 +243,16 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await ring.change(
       ...Array.from({ length: 20 }, (_, id) => `INSERT INTO shop.orders (id, what) VALUES (${id}, 'tea')`),
     );
-    await console.until((now) => rowsIn(now, "hints").some(([by, whom]) => by === first && whom === third));
+    await console.until((now) => getTableRows(now, "hints").some(([by, whom]) => by === first && whom === third));
     await expect.poll(() => ring.statusToldBy(first), patiently).toEqual(thirdDown);
-    expect(outcome(await console.recover("cassandra/restart-node", third))).toBe("done");
-    await console.until((now) => isWell(now) && rowsIn(now, "hints").length === 0, backWithinMs);
+    expect(summarizeRun(await console.recover("cassandra/restart-node", third))).toBe("done");
+    await console.until((now) => isRingHealthy(now) && getTableRows(now, "hints").length === 0, nodeStartTimeoutMs);
     expect(await lab.run(first, "cat /var/log/cassandra/system.log")).toMatch(/Finished hinted handoff of file/);
   });
 
   it("live: cassandra / H: shows the share of time spent in GC pauses between two readings", async () => {
-    const seen = await console.until((now) => figureIn(now, first, "paused") !== null);
-    expect(figureIn(seen, first, "paused")).toBeLessThan(1);
+    const seen = await console.until((now) => getMemberMetric(now, first, "paused") !== null);
+    expect(getMemberMetric(seen, first, "paused")).toBeLessThan(1);
   });
 
   it("live: cassandra / G: the logs of all nodes explain which node was marked as down", async () => {
@@ -262,8 +262,8 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
   it("live: cassandra / node-hung: an unresponsive node is reported as hung, and is neither removed nor replaced", async () => {
     await ring.under(secondHung);
     const seen = await ring.untilSaid("degraded cassandra/NodeHung");
-    expect(offered(seen)).toEqual([`cassandra/restart-node ${second}`, `cassandra/end-hung-node ${second}`]);
-    await console.until((now) => toldOf(now, "down").join() === `${second},missing,${second}`, backWithinMs);
+    expect(listOfferedActions(seen)).toEqual([`cassandra/restart-node ${second}`, `cassandra/end-hung-node ${second}`]);
+    await console.until((now) => toldOf(now, "down").join() === `${second},missing,${second}`, nodeStartTimeoutMs);
     await expect.poll(() => ring.statusToldBy(first), patiently).toMatchObject({ [second]: "DN" });
     await recordCase("node-hung", "One of three nodes was stopped by SIGSTOP.", () => pause(2_000));
     ring.leaves(secondHung);
@@ -277,7 +277,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
       second,
       `mkdir -p ${folder}; printf '[Service]\\nRestart=always\\n' >${folder}/always.conf; systemctl daemon-reload`,
     );
-    expect(outcome(await console.recover("cassandra/end-hung-node", second))).toBe("done");
+    expect(summarizeRun(await console.recover("cassandra/end-hung-node", second))).toBe("done");
     await ring.untilSaid("degraded cassandra/NodeStopped");
     expect(await lab.run(second, "systemctl show -P ActiveState cassandra")).toMatch(/^(?:inactive|failed)$/m);
     ring.leaves(secondDead);
@@ -292,13 +292,13 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
       down: `${second}, ${third}`,
     });
     await recordCase("rows-refused", "Two of three nodes were killed.", () => pause(2_000));
-    expect(offered(seen)).toEqual([second, third].map((one) => `cassandra/restart-node ${one}`));
+    expect(listOfferedActions(seen)).toEqual([second, third].map((one) => `cassandra/restart-node ${one}`));
   });
 
   it("live: cassandra / restart-node: a node is drained and restarted while the others serve, then read with a login and mutual TLS", async () => {
     await ring.under(firstSecured);
     const run = await console.recover("cassandra/restart-node", first);
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps[0]?.step.title.code).toBe("cassandra/step.drain");
     expect(await lab.run(first, "cat /var/log/cassandra/system.log")).toContain("DRAINED");
     expect(console.asked[0]).toMatchObject({ kind: "engine-password", engine: "Cassandra", user: "cassandra" });
@@ -313,14 +313,14 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
 
   it("live: cassandra / rolling-restart: every node is restarted while two of three stay available, as QUORUM requires", async () => {
     await ring.under(firstSecured);
-    await lab.run(first, `mv ${configuration}.kept ${configuration}`);
+    await lab.run(first, `mv ${cassandraYamlPath}.kept ${cassandraYamlPath}`);
     await console.change(first, { tls: false });
-    await console.until((seen) => offered(seen).includes("cassandra/rolling-restart QUORUM"));
+    await console.until((seen) => listOfferedActions(seen).includes("cassandra/rolling-restart QUORUM"));
     const runId = await console.begin("cassandra/rolling-restart", "QUORUM");
     const away = new Set<string>();
     for (; (await console.run(runId)).endedAt === null; await pause(500))
       away.add((await ring.closedToClients()).join());
-    expect(outcome(await console.ended(runId))).toBe("done");
+    expect(summarizeRun(await console.ended(runId))).toBe("done");
     expect([...away].filter((names) => names !== "")).toEqual(all);
   });
 
@@ -330,7 +330,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(seen.findings.find(({ code }) => code === "cassandra/Split")?.facts).toEqual({
       sides: `${first}, ${second} | ${third}`,
     });
-    expect(offered(seen)).toEqual([`cassandra/restart-node ${third}`]);
+    expect(listOfferedActions(seen)).toEqual([`cassandra/restart-node ${third}`]);
     await recordCase("split", "One node was cut off from the two others, and not from the desktop.", () =>
       pause(2_000),
     );
@@ -351,7 +351,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await ring.under(thirdCutOff);
     await ring.change(`ALTER TABLE shop.orders WITH comment = '${Date.now()}'`);
     const seen = await console.until(
-      (now) => has("cassandra/SchemasDiffer")(now) && /^(\S{36}) \1 \S{36}$/.test(toldOf(now, "schema").join(" ")),
+      (now) => createFindingMatcher("cassandra/SchemasDiffer")(now) && /^(\S{36}) \1 \S{36}$/.test(toldOf(now, "schema").join(" ")),
     );
     for (const host of [first, third]) {
       // The command exits with an error if the nodes report different schema versions.
@@ -366,18 +366,18 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
   it("live: cassandra / majority-partition: from the minority side, no rows are reported as unavailable and no action is offered", async () => {
     await ring.under(thirdCutOff);
     await lab.faults.partition(["desktop"], [first, second]);
-    const seen = await console.until(has("cassandra/RowsRefused"));
-    expect(own(seen)).toContain("unknown cassandra/RowsRefused");
+    const seen = await console.until(createFindingMatcher("cassandra/RowsRefused"));
+    expect(listCassandraFindings(seen)).toContain("unknown cassandra/RowsRefused");
     expect(seen.findings.map(({ code }) => code)).not.toContain("cassandra/NodeStopped");
     expect(seen.tolerances[1]).toMatchObject({ has: null, tolerates: null });
-    expect(offered(seen)).toEqual([]);
+    expect(listOfferedActions(seen)).toEqual([]);
   });
 
   it("live: cassandra / host-gone: a powered-off host is unreachable, and its node's state comes from the other nodes", async () => {
     await ring.under();
     await lab.faults.switchOff(third);
     ring.mend.push(() => lab.faults.switchOn(third));
-    const seen = await console.until(has("cassandra/NodeNotHeard"), 120_000);
+    const seen = await console.until(createFindingMatcher("cassandra/NodeNotHeard"), 120_000);
     // The unreadable node is explained by its unreachable host.
     expect(seen.findings.find(({ code }) => code === "cassandra/NodeNotRead")?.explainedBy).toBe(
       "linux/NodeUnreachable",
@@ -409,7 +409,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     ring.mend.push(() => ring.readAnew());
     ring.mend.push(() => lab.faults.restoreClock(first));
     await ring.readAnew();
-    await console.until((seen) => has("linux/ClockOff")(seen) && isWell(seen));
+    await console.until((seen) => createFindingMatcher("linux/ClockOff")(seen) && isRingHealthy(seen));
   });
 
   it("live: cassandra / disk-full: the full disk is reported, and the other replicas continue to serve", async () => {
@@ -421,7 +421,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
       await lab.run(second, "systemctl restart cassandra");
     });
     await console.change(second, {});
-    const seen = await console.until(has("linux/DiskFull"), 90_000);
+    const seen = await console.until(createFindingMatcher("linux/DiskFull"), 90_000);
     expect(seen.findings.map(({ code }) => code)).not.toContain("cassandra/RowsRefused");
     await ring.change("INSERT INTO shop.orders (id, what) VALUES (100, 'coffee')");
   });
@@ -435,8 +435,8 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await thirdDead();
     await ring.prepareReplacement(third);
     await ring.untilUnheard(third);
-    await console.until((seen) => offered(seen).includes(`cassandra/replace-node ${third}`));
-    expect(outcome(await console.recover("cassandra/replace-node", third))).toBe("done");
+    await console.until((seen) => listOfferedActions(seen).includes(`cassandra/replace-node ${third}`));
+    expect(summarizeRun(await console.recover("cassandra/replace-node", third))).toBe("done");
     expect(await ring.statusToldBy(first)).toMatchObject({ [third]: "UN" });
     expect(await lab.run(first, ownTokens)).toBe(tokens);
     // Checks the node's own files, because another replica could serve a query.
@@ -444,7 +444,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     expect(await lab.run(third, "ls /var/lib/cassandra/data/shop/orders-*")).toMatch(/-Data\.db$/m);
     // The node's old data is preserved, and the node is in its own seed list again.
     expect(await lab.run(third, "ls /var/lib/cassandra")).toMatch(/^data\.kept-\d+$/m);
-    expect(await lab.run(third, `grep seeds: ${configuration}`)).toContain(address);
+    expect(await lab.run(third, `grep seeds: ${cassandraYamlPath}`)).toContain(address);
   });
 
   it("live: cassandra / remove-node: a dead node is removed from the ring and is not restarted", async () => {
@@ -456,10 +456,10 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await lab.faults.kill(third, "cassandra");
     await ring.untilUnheard(third);
     // With two replicas a quorum needs both, so rows are unavailable in the meantime.
-    await console.until(has("cassandra/RowsRefused"));
-    expect(outcome(await console.recover("cassandra/remove-node", third))).toBe("done");
+    await console.until(createFindingMatcher("cassandra/RowsRefused"));
+    expect(summarizeRun(await console.recover("cassandra/remove-node", third))).toBe("done");
     expect(await ring.statusToldBy(first)).toEqual({ [first]: "UN", [second]: "UN" });
-    expect(own(await console.until(has("cassandra/NodeRemoved")))).toEqual(["watch cassandra/NodeRemoved"]);
+    expect(listCassandraFindings(await console.until(createFindingMatcher("cassandra/NodeRemoved")))).toEqual(["watch cassandra/NodeRemoved"]);
     expect(await console.plan("cassandra/restart-node", third)).toMatchObject({ state: "refused" });
     // The node must also stay down if another operator starts it or its host reboots.
     await lab.run(third, "systemctl start cassandra; while systemctl -q is-active cassandra; do sleep 0.2; done");
@@ -473,7 +473,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     ring.mend.push(() => ring.setCopies(3, "shop"));
     await ring.setCopies(2, "shop");
     await ring.untilWell();
-    expect(outcome(await console.recover("cassandra/clean-up", "all"))).toBe("done");
+    expect(summarizeRun(await console.recover("cassandra/clean-up", "all"))).toBe("done");
   });
 
   it("live: cassandra / decommission-node: a running node streams its data to the others, leaves the ring and is stopped", async () => {
@@ -484,7 +484,7 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await ring.setCopies(2, "shop", "system_distributed");
     await ring.untilWell();
     ring.mend.push(() => ring.joinAnew(second));
-    expect(outcome(await console.recover("cassandra/decommission-node", second))).toBe("done");
+    expect(summarizeRun(await console.recover("cassandra/decommission-node", second))).toBe("done");
     expect(await ring.statusToldBy(first)).toEqual({ [first]: "UN", [third]: "UN" });
     expect(await lab.attempt(second, "systemctl is-active cassandra")).toMatchObject({ stdout: "inactive\n" });
   });

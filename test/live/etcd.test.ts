@@ -4,8 +4,8 @@ import type { Assessment } from "../../contract/model/assessment";
 import { etcd } from "../../main/engine/etcd";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
-import { recordCaseOf } from "./record-case";
+import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import { createCaseRecorder } from "./record-case";
 import { watchTakeover } from "./why-takeover";
 
 const why = checkLabRequirements();
@@ -13,23 +13,23 @@ const all = ["e1", "e2", "e3"];
 
 describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000 }, () => {
   let lab: Lab;
-  let console: Console;
+  let console: LabConsole;
   const mend: (() => Promise<unknown>)[] = [];
 
   shareCluster({
     start: async () => {
       lab = await startLab("etcd");
-      console = openConsole(lab.sshConfigPath);
+      console = openLabConsole(lab.sshConfigPath);
       return { lab, console };
     },
     heal: async () => {
-      await mendAll(mend);
+      await runAllCleanups(mend);
       // Discards earlier readings, so that one scenario's leader changes do not affect the next.
       if (console.hasCluster()) await console.change("e1", {}).then(() => console.until(isWell, 90_000));
     },
   });
 
-  const isWell = (seen: Assessment): boolean => verdict(seen).length === 0;
+  const isWell = (seen: Assessment): boolean => summarizeFindings(seen).length === 0;
   const leader = (seen: Assessment): string =>
     seen.members.find(({ role }) => role.state === "known" && role.value === "etcd/role.leader")?.member ?? "";
   const roleOf = (seen: Assessment, member: string): unknown => {
@@ -40,12 +40,12 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
   const has =
     (code: string) =>
     (seen: Assessment): boolean =>
-      verdict(seen).some((one) => one.endsWith(` ${code}`));
+      summarizeFindings(seen).some((one) => one.endsWith(` ${code}`));
   /** Returns a predicate that matches if exactly these findings are reported. */
   const only =
     (...said: readonly string[]) =>
     (seen: Assessment): boolean =>
-      verdict(seen).join() === said.join();
+      summarizeFindings(seen).join() === said.join();
   const wellLeader = async (): Promise<string> =>
     leader(await console.until((seen) => isWell(seen) && leader(seen) !== ""));
   const ctl = (host: string, words: string): Promise<string> => lab.run(host, `ETCDCTL_API=3 etcdctl ${words}`);
@@ -59,7 +59,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await lab.run(host, `${write}; systemctl daemon-reload; systemctl reset-failed etcd; systemctl restart etcd`);
   }
 
-  const recordCase = recordCaseOf(etcd, "3.4.23", () => ({ lab, console }));
+  const recordCase = createCaseRecorder(etcd, "3.4.23", () => ({ lab, console }));
 
   it("live: etcd / A: discovers all members and their systemd unit from one host", async () => {
     const found = await console.discover("e2");
@@ -125,7 +125,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
   it("live: etcd / move-leader: transfers leadership to a named follower", async () => {
     const old = await wellLeader();
     const [heir = ""] = others(old);
-    expect(outcome(await console.recover("etcd/move-leader", heir))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/move-leader", heir))).toBe("done");
     expect(leader(await console.until(isWell))).toBe(heir);
   });
 
@@ -141,20 +141,20 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await console.read();
     await moveFourTimes();
     const seen = await console.until(has("etcd/LeaderChanging"));
-    expect(new Set(verdict(seen))).toEqual(new Set(["watch etcd/LeaderChanging"]));
+    expect(new Set(summarizeFindings(seen))).toEqual(new Set(["watch etcd/LeaderChanging"]));
     await recordCase("leader-changing", "The leadership was moved four times between the two looks.", moveFourTimes);
   });
 
   it("live: etcd / restart-member: a leader transfers leadership, restarts and rejoins as a follower", async () => {
     const old = await wellLeader();
-    expect(outcome(await console.recover("etcd/restart-member", old))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/restart-member", old))).toBe("done");
     expect([old, ""]).not.toContain(leader(await console.until(isWell)));
   });
 
   it("live: etcd / rolling-restart: every member is restarted, and the leader transfers leadership and restarts last", async () => {
     const old = await wellLeader();
     const run = await console.recover("etcd/rolling-restart", "all");
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps.map(({ step }) => step.node).slice(-3)).toEqual([old, old, old]);
     // The member was also restarted shortly before.
     await console.until(isWell);
@@ -171,7 +171,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("leader-killed", "The leader was killed and kept dead.");
     for (const one of others(old))
       expect(await console.plan("etcd/restart-member", one)).toMatchObject({ state: "refused" });
-    expect(outcome(await console.recover("etcd/restart-member", old))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/restart-member", old))).toBe("done");
   });
 
   it("live: etcd / leader-hung: an unresponsive process is reported as hung, not down, and can be killed and restarted", async () => {
@@ -182,7 +182,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("leader-hung", "The leader was stopped by SIGSTOP, and the others had elected another.", () =>
       pause(1_000),
     );
-    expect(outcome(await console.recover("etcd/restart-member", old))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/restart-member", old))).toBe("done");
   });
 
   it("live: etcd / leader-silent: a leader that is slow or unreachable only from this computer is not reported down or acted on", async () => {
@@ -205,7 +205,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("etcd/MemberNotRead"));
     expect(accused(seen)).toEqual([]);
-    expect(verdict(seen).filter((one) => one.startsWith("critical"))).toEqual([]);
+    expect(summarizeFindings(seen).filter((one) => one.startsWith("critical"))).toEqual([]);
     expect(await console.plan("etcd/restart-member", cut)).toMatchObject({ state: "refused" });
   });
 
@@ -220,7 +220,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await lab.faults.partition([cut], others(cut));
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until((now) => has("etcd/MemberCutOff")(now) && leader(now) !== "");
-    expect(verdict(seen)).toContain("degraded etcd/MemberCutOff");
+    expect(summarizeFindings(seen)).toContain("degraded etcd/MemberCutOff");
     expect(seen.level).toBe("degraded");
     await recordCase("minority-partition", "One follower was cut off from the two others.");
   });
@@ -232,7 +232,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     // Until its connections time out, the reachable member may still report a leader, and probes of the other members
     // may still be pending.
     const said = (now: Assessment): string =>
-      verdict(now)
+      summarizeFindings(now)
         .filter((one) => one.includes(" etcd/") && !one.includes("Partly"))
         .join();
     const unseen = ["unknown etcd/MemberNotRead", "unknown etcd/MemberNotRead", "unknown etcd/NoLeader"].join();
@@ -246,11 +246,11 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await configure("e1", slow);
     mend.push(() => configure("e1", ""));
     await console.until(isWell);
-    if ((await wellLeader()) !== "e1") expect(outcome(await console.recover("etcd/move-leader", "e1"))).toBe("done");
+    if ((await wellLeader()) !== "e1") expect(summarizeRun(await console.recover("etcd/move-leader", "e1"))).toBe("done");
     await lab.faults.partition(["e1"], ["e2", "e3"]);
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("etcd/TwoLeaders"), 45_000);
-    expect(verdict(seen)).toContain("critical etcd/TwoLeaders");
+    expect(summarizeFindings(seen)).toContain("critical etcd/TwoLeaders");
     await recordCase(
       "split-view",
       "The leader, with an election timeout of 45 s, was cut off; the others elected another.",
@@ -269,7 +269,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
       ({ objections, targets }) => objections.length === 0 && targets.some((one) => one.objections.length === 0),
     );
     expect(offered.map(({ action }) => action)).toEqual(["etcd/restart-member"]);
-    expect(outcome(await console.recover("etcd/restart-member", others(last)[0] ?? ""))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/restart-member", others(last)[0] ?? ""))).toBe("done");
   });
 
   it("live: etcd / clear-no-space: compacts, defragments each member with the leader last, and disarms the alarm", async () => {
@@ -284,10 +284,10 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
       `export ETCDCTL_API=3; for i in $(seq 80); do head -c 900000 /dev/zero | tr '\\0' x | etcdctl put big 2>&1 | grep -q 'database space exceeded' && exit 0; done; exit 1`,
     );
     const seen = await console.until(has("etcd/AlarmNoSpace"));
-    expect(verdict(seen)).toContain("critical etcd/AlarmNoSpace");
+    expect(summarizeFindings(seen)).toContain("critical etcd/AlarmNoSpace");
     await recordCase("no-space", "A quota of 16 MiB was used up by overwriting one key.");
     const run = await console.recover("etcd/clear-no-space", targetOf(seen, "etcd/clear-no-space"));
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(await ctl("e1", "put big small")).toContain("OK");
   });
 
@@ -304,7 +304,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     const seen = await console.until(has("etcd/AlarmNoSpace"));
     await recordCase("alarm-left", "The alarm stands while every member has room.");
     const run = await console.recover("etcd/clear-no-space", targetOf(seen, "etcd/clear-no-space"));
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps.map(({ step }) => step.title.code)).toContain("etcd/step.disarm");
   });
 
@@ -331,7 +331,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await lab.run(dead, `mkdir /var/lib/etcd/default.kept-${id}`);
     await console.until((now) => offers(now, "etcd/replace-member").includes(dead));
     const run = await console.recover("etcd/replace-member", dead);
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps.map(({ step }) => step.title.code)).toEqual(
       ["letLinksSettle", "remove", "keepAside", "add", "startAnew"].map((step) => `etcd/step.${step}`),
     );
@@ -369,7 +369,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     ]);
     expect((await ctl(first, "member list")).trim().split("\n")).toHaveLength(2);
     await lab.run(dead, "chattr -i /var/lib/etcd/default");
-    expect(outcome(await console.recover("etcd/replace-member", dead))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/replace-member", dead))).toBe("done");
     expect(await lab.run(dead, "ls /var/lib/etcd")).toContain("default.kept-removed");
   });
 
@@ -403,7 +403,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
       "wal-elsewhere",
       "A follower that keeps its log outside its data directory was killed and kept dead.",
     );
-    expect(outcome(await console.recover("etcd/restart-member", dead))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/restart-member", dead))).toBe("done");
   });
 
   it("live: etcd / replace-member: a member that never started blocks the replacement, and the new member's peer list includes learners", async () => {
@@ -438,7 +438,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
       `systemd-run --quiet --unit=etcd-extra etcd --name extra --data-dir /var/lib/etcd/extra --listen-peer-urls ${peer} --initial-advertise-peer-urls ${peer} --listen-client-urls http://127.0.0.1:3379 --advertise-client-urls http://127.0.0.1:3379 --initial-cluster-state existing --initial-cluster ${known}`,
     );
     await console.until((now) => offers(now, "etcd/replace-member").includes(dead));
-    expect(outcome(await console.recover("etcd/replace-member", dead))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/replace-member", dead))).toBe("done");
     expect((await ctl(first, "member list")).trim().split("\n")).toHaveLength(4);
   });
 
@@ -451,7 +451,7 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     expect(seen.findings.map(({ code }) => code)).toContain("etcd/MemberRemoved");
     await roomForTwo(gone);
     await recordCase("member-removed", "One member was removed from the cluster by hand and ended.");
-    expect(outcome(await console.recover("etcd/replace-member", gone))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/replace-member", gone))).toBe("done");
   });
 
   it("live: etcd / lone-member: a member that lost its data and started its own cluster is reported and rejoined", async () => {
@@ -473,7 +473,7 @@ systemctl start etcd`,
     await lab.run(lone, "systemctl stop etcd");
     await roomForTwo(lone);
     await console.until((now) => offers(now, "etcd/replace-member").includes(lone));
-    expect(outcome(await console.recover("etcd/replace-member", lone))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/replace-member", lone))).toBe("done");
   });
 
   it("live: etcd / promote-learner: a learner is promoted only after it has caught up", async () => {
@@ -491,7 +491,7 @@ systemctl start etcd`,
     await lab.run(late, "systemctl reset-failed etcd; systemctl start etcd");
     const seen = await console.until((now) => offers(now, "etcd/promote-learner").includes(late), 60_000);
     expect(roleOf(seen, late)).toBe("etcd/role.learner");
-    expect(outcome(await console.recover("etcd/promote-learner", late))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/promote-learner", late))).toBe("done");
     expect(roleOf(await console.until(isWell), late)).toBe("etcd/role.follower");
   });
 
@@ -524,7 +524,7 @@ for i in 1 2 3; do etcdctl put x $i; sleep 0.2; done`,
     const seen = await console.until((now) => offers(now, "etcd/defragment").length > 0);
     await recordCase("healthy-fragmented", "Fifteen megabytes were written, deleted and compacted.");
     const [target = ""] = offers(seen, "etcd/defragment");
-    expect(outcome(await console.recover("etcd/defragment", target))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/defragment", target))).toBe("done");
   });
 
   it("live: etcd / disk-full: the full disk is reported together with the member that it crashed", async () => {
@@ -537,7 +537,7 @@ for i in 1 2 3; do etcdctl put x $i; sleep 0.2; done`,
     });
     for (let at = 0; at < 5; at += 1) await lab.attempt("e2", `ETCDCTL_API=3 etcdctl put k${at} v`);
     const seen = await console.until(has("linux/DiskFull"), 90_000);
-    expect(verdict(seen)).toContain("critical linux/DiskFull");
+    expect(summarizeFindings(seen)).toContain("critical linux/DiskFull");
     expect(seen.findings.map(({ code }) => code)).not.toContain("etcd/QuorumLost");
   });
 
@@ -555,7 +555,7 @@ for i in 1 2 3; do etcdctl put x $i; sleep 0.2; done`,
     // Waits for the last kill, so that it cannot hit the member after its unit is restored.
     mend.push(() => kills);
     const seen = await console.until(has("etcd/KeepsRestarting")).finally(() => over.abort());
-    expect(verdict(seen)).toContain("degraded etcd/KeepsRestarting");
+    expect(summarizeFindings(seen)).toContain("degraded etcd/KeepsRestarting");
   });
 
   it("live: etcd / clock-skew: clock skew is reported for the host, not for the cluster", async () => {
@@ -568,7 +568,7 @@ for i in 1 2 3; do etcdctl put x $i; sleep 0.2; done`,
 
   /** Expects no other finding, and that no earlier poll reported a member as stopped or hung. */
   const onlyNotRead = (now: Assessment): boolean => {
-    expect(verdict(now).filter((one) => /Stopped|Hung/.test(one))).toEqual([]);
+    expect(summarizeFindings(now).filter((one) => /Stopped|Hung/.test(one))).toEqual([]);
     return only("unknown etcd/MemberNotRead")(now);
   };
 
@@ -592,7 +592,7 @@ for i in 1 2 3; do etcdctl put x $i; sleep 0.2; done`,
     mend.push(() => lab.faults.switchOn(one));
     await console.until(
       (now) =>
-        verdict(now)
+        summarizeFindings(now)
           .filter((said) => said.includes(" etcd/"))
           .join() === "unknown etcd/MemberNotRead",
       90_000,

@@ -1,20 +1,20 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hdfs } from "../../main/engine/hdfs";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
-import { recordCaseOf } from "./record-case";
+import { openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import { createCaseRecorder } from "./record-case";
 
 const why = checkLabRequirements("hdfs-by-hand", "cassandra-single");
 
 describe.skipIf(why !== null)(`single servers with a sudo login ${why ?? ""}`, { timeout: 300_000 }, () => {
   let lab: Lab;
-  let console: Console;
-  const recordCase = recordCaseOf(hdfs, "3.4.3", () => ({ lab, console }));
-  const untilSaid = (...said: string[]) => console.until((now) => verdict(now).join() === said.join(), 90_000);
+  let console: LabConsole;
+  const recordCase = createCaseRecorder(hdfs, "3.4.3", () => ({ lab, console }));
+  const untilSaid = (...said: string[]) => console.until((now) => summarizeFindings(now).join() === said.join(), 90_000);
 
   beforeAll(async () => {
     lab = await startLab(["hdfs-by-hand", "cassandra-single"]);
-    console = openConsole(lab.adminSshConfigPath);
+    console = openLabConsole(lab.adminSshConfigPath);
   }, 900_000);
   afterAll(async () => {
     await console.close();
@@ -32,7 +32,7 @@ describe.skipIf(why !== null)(`single servers with a sudo login ${why ?? ""}`, {
     await recordCase("healthy-single", "Nothing; one host without high availability, started by hand.");
     const readPid = async () => (await lab.run("hs1", "cat /tmp/hadoop-hdfs-namenode.pid")).trim();
     const before = await readPid();
-    expect(outcome(await console.recover("hdfs/restart-daemon", "hs1:namenode"))).toBe("done");
+    expect(summarizeRun(await console.recover("hdfs/restart-daemon", "hs1:namenode"))).toBe("done");
     const pid = await readPid();
     expect(pid).not.toBe(before);
     const started = await lab.run(
@@ -46,8 +46,8 @@ describe.skipIf(why !== null)(`single servers with a sudo login ${why ?? ""}`, {
     await untilSaid();
     await lab.run("hs1", "kill -KILL $(cat /tmp/hadoop-hdfs-datanode.pid /tmp/hadoop-hdfs-secondarynamenode.pid)");
     const expected = ["critical hdfs/NoDataNode", "degraded hdfs/DataNodeStopped", "degraded hdfs/SecondaryStopped"];
-    await console.until((now) => expected.every((one) => verdict(now).includes(one)));
-    expect(outcome(await console.recover("hdfs/restart-daemon", "hs1:datanode"))).toBe("done");
+    await console.until((now) => expected.every((one) => summarizeFindings(now).includes(one)));
+    expect(summarizeRun(await console.recover("hdfs/restart-daemon", "hs1:datanode"))).toBe("done");
     await untilSaid("degraded hdfs/SecondaryStopped");
   });
 
@@ -55,7 +55,7 @@ describe.skipIf(why !== null)(`single servers with a sudo login ${why ?? ""}`, {
     await console.findAndKeep("cn1", "cassandra");
     await untilSaid();
     const run = await console.recover("cassandra/restart-node", "cn1");
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps[0]?.output).not.toContain("did not answer");
     expect(await lab.run("cn1", "cat /var/log/cassandra/system.log")).toContain("DRAINED");
   });

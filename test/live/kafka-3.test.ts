@@ -1,24 +1,24 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { kafka } from "../../main/engine/kafka";
-import { offered } from "../support/altered";
+import { listOfferedActions } from "../support/altered";
 
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
-import { factsOf, has, isServed, kafkaAdmin, leader } from "./kafka-admin";
-import { recordCaseOf } from "./record-case";
+import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import { getFindingParams, hasFindings, hasOnlyWatchFindings, createKafkaAdmin, findActiveController } from "./kafka-admin";
+import { createCaseRecorder } from "./record-case";
 
 const why = checkLabRequirements("kafka-combined");
 let lab: Lab;
-let console: Console;
-const mend: (() => Promise<unknown>)[] = [];
-const recordCase = recordCaseOf(kafka, "3.9.2", () => ({ lab, console }));
+let console: LabConsole;
+const cleanUps: (() => Promise<unknown>)[] = [];
+const recordCase = createCaseRecorder(kafka, "3.9.2", () => ({ lab, console }));
 
 /** With `prepare`, the cluster is changed before it is discovered, and the login is an ordinary account with sudo. */
-function onLab(name: string, host: string, prepare?: () => Promise<unknown>): void {
+function setUpLab(name: string, host: string, prepare?: () => Promise<unknown>): void {
   beforeAll(async () => {
     lab = await startLab(name);
     await prepare?.();
-    console = openConsole(prepare === undefined ? lab.sshConfigPath : lab.adminSshConfigPath);
+    console = openLabConsole(prepare === undefined ? lab.sshConfigPath : lab.adminSshConfigPath);
     const { clusters, problems } = await console.discover(host);
     expect(clusters.find(({ engine }) => engine === "kafka")?.members, JSON.stringify(problems)).toHaveLength(3);
     await console.keep(
@@ -28,8 +28,8 @@ function onLab(name: string, host: string, prepare?: () => Promise<unknown>): vo
     // The first run downloads and unpacks Kafka.
   }, 900_000);
   afterEach(async () => {
-    await mendAll(mend);
-    await console.until(isServed, 120_000);
+    await runAllCleanups(cleanUps);
+    await console.until(hasOnlyWatchFindings, 120_000);
   });
   afterAll(async () => {
     await console.close();
@@ -38,62 +38,62 @@ function onLab(name: string, host: string, prepare?: () => Promise<unknown>): vo
 }
 
 describe.skipIf(why !== null)(`Kafka 3.9, broker and controller in one process, on the lab ${why ?? ""}`, () => {
-  onLab("kafka-combined", "m2");
-  const { assignments, createTopic, said, listed } = kafkaAdmin(() => lab, "m3");
+  setUpLab("kafka-combined", "m2");
+  const { assignments, createTopic, said, listed } = createKafkaAdmin(() => lab, "m3");
 
   it("live: kafka / combined: discovers three healthy 3.9 servers in combined mode; the rack that holds two of them must not fail", async () => {
-    const seen = await console.until((now) => verdict(now).length === 0);
+    const seen = await console.until((now) => summarizeFindings(now).length === 0);
     expect(seen.members.map(({ member }) => member)).toEqual(["m1", "m2", "m3"]);
     expect(seen.tolerances.map(({ tolerates }) => tolerates)).toEqual([1, 1, 1, 0]);
     await recordCase("healthy-combined", "Nothing; each server is broker and controller.");
   });
 
   it("live: kafka / racks: reports a topic with both replicas in one rack and unclean elections, and spreads it across racks", async () => {
-    mend.push(() => said("topics", "--delete --topic clicks"));
+    cleanUps.push(() => said("topics", "--delete --topic clicks"));
     await createTopic("clicks", [1, 2], { "unclean.leader.election.enable": "true" });
     // Settings are read every 30 seconds, and immediately when the cluster is saved again.
     await console.change("m1", {});
-    await console.until(has("watch kafka/PartitionsShareRack", "watch kafka/UncleanElectionAllowed"));
+    await console.until(hasFindings("watch kafka/PartitionsShareRack", "watch kafka/UncleanElectionAllowed"));
     await recordCase("one-rack", "A topic was made with both replicas in one rack, and with unclean elections.");
-    expect(outcome(await console.recover("kafka/spread-partitions", "all"))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/spread-partitions", "all"))).toBe("done");
     expect((await assignments()).find(({ topic }) => topic === "clicks")?.replicas).toContain(3);
   });
 
   it("live: kafka / only-copy-killed: killing the server with the only replica has the predicted impact, and only starting it is offered", async () => {
-    mend.push(() => said("topics", "--delete --topic drafts"));
+    cleanUps.push(() => said("topics", "--delete --topic drafts"));
     await createTopic("drafts", [1]);
     await console.until(({ ifGone }) =>
       ifGone.some((one) => one.member === "m1" && one.outcome.facts["topics"] === "drafts"),
     );
     await lab.faults.kill("m1", "kafka");
-    mend.push(() => lab.faults.revive("m1", "kafka"));
-    const seen = await console.until(has("critical kafka/PartitionsOffline"));
-    expect(factsOf(seen, "HasLastCopies")).toEqual({
+    cleanUps.push(() => lab.faults.revive("m1", "kafka"));
+    const seen = await console.until(hasFindings("critical kafka/PartitionsOffline"));
+    expect(getFindingParams(seen, "HasLastCopies")).toEqual({
       member: "m1",
       partitions: "drafts-0",
       count: await listed("unavailable"),
     });
-    expect(offered(seen).filter((one) => /restart|unclean/.test(one))).toEqual(["kafka/restart-server m1"]);
-    expect(outcome(await console.recover("kafka/restart-server", "m1"))).toBe("done");
+    expect(listOfferedActions(seen).filter((one) => /restart|unclean/.test(one))).toEqual(["kafka/restart-server m1"]);
+    expect(summarizeRun(await console.recover("kafka/restart-server", "m1"))).toBe("done");
   }, 240_000);
 
   it("live: kafka / clock-skew: reports clock skew on the host, not on the cluster", async () => {
-    mend.push(
+    cleanUps.push(
       () => console.change("m1", {}),
       () => lab.faults.restoreClock("m1"),
     );
     await lab.faults.skewClock("m1", 120);
     await console.change("m1", {});
-    const seen = await console.until((now) => now.unknowns === 0 && has("degraded linux/ClockOff")(now));
-    expect(verdict(seen).filter((one) => !one.startsWith("watch "))).toEqual(["degraded linux/ClockOff"]);
+    const seen = await console.until((now) => now.unknowns === 0 && hasFindings("degraded linux/ClockOff")(now));
+    expect(summarizeFindings(seen).filter((one) => !one.startsWith("watch "))).toEqual(["degraded linux/ClockOff"]);
   });
 
   it("live: kafka / restart-storm: reports a server that crashes repeatedly", async () => {
-    const one = leader(await console.read()) === "m1" ? "m2" : "m1";
-    mend.push(() => lab.faults.revive(one, "kafka"));
+    const one = findActiveController(await console.read()) === "m1" ? "m2" : "m1";
+    cleanUps.push(() => lab.faults.revive(one, "kafka"));
     await lab.faults.crash(one, "kafka", 0.01);
     const seen = await console.until(async (now) => {
-      if (has("degraded kafka/KeepsRestarting")(now)) return true;
+      if (hasFindings("degraded kafka/KeepsRestarting")(now)) return true;
       await lab.attempt(one, "systemctl kill -s KILL kafka; sleep 0.5");
       return false;
     });
@@ -102,18 +102,18 @@ describe.skipIf(why !== null)(`Kafka 3.9, broker and controller in one process, 
 });
 
 describe.skipIf(why !== null)(`Kafka 3.9 with ZooKeeper on the lab ${why ?? ""}`, () => {
-  onLab("kafka-zookeeper", "w2", startThirdByHand);
+  setUpLab("kafka-zookeeper", "w2", startThirdByHand);
 
   it("live: kafka / with-zookeeper: the cluster is healthy; a dead controller is reported with its missing replicas and can be started", async () => {
-    const well = await console.until((now) => verdict(now).every((one) => one.endsWith("LeadersNotPreferred")));
+    const well = await console.until((now) => summarizeFindings(now).every((one) => one.endsWith("LeadersNotPreferred")));
     expect(well.members).toHaveLength(3);
-    const old = leader(well);
+    const old = findActiveController(well);
     await lab.faults.kill(old, "kafka");
-    mend.push(() => lab.faults.revive(old, "kafka"));
-    const seen = await console.until(has("degraded kafka/ServerStopped", "degraded kafka/PartitionsLackReplicas"));
-    expect([old, ""]).not.toContain(leader(seen));
-    expect(offered(seen).filter((one) => one.includes("restart"))).toEqual([`kafka/restart-server ${old}`]);
-    expect(outcome(await console.recover("kafka/restart-server", old))).toBe("done");
+    cleanUps.push(() => lab.faults.revive(old, "kafka"));
+    const seen = await console.until(hasFindings("degraded kafka/ServerStopped", "degraded kafka/PartitionsLackReplicas"));
+    expect([old, ""]).not.toContain(findActiveController(seen));
+    expect(listOfferedActions(seen).filter((one) => one.includes("restart"))).toEqual([`kafka/restart-server ${old}`]);
+    expect(summarizeRun(await console.recover("kafka/restart-server", old))).toBe("done");
   }, 240_000);
 
   it("live: kafka / zookeeper-restart: restarts all brokers, using Kafka's script for the manually started one, and elects preferred leaders", async () => {
@@ -125,23 +125,23 @@ describe.skipIf(why !== null)(`Kafka 3.9 with ZooKeeper on the lab ${why ?? ""}`
         )
       ).split("\n");
     const [pid, ...surroundings] = await describeThird();
-    await console.until((now) => offered(now).includes("kafka/rolling-restart all"));
-    expect(outcome(await console.recover("kafka/rolling-restart", "all"))).toBe("done");
+    await console.until((now) => listOfferedActions(now).includes("kafka/rolling-restart all"));
+    expect(summarizeRun(await console.recover("kafka/rolling-restart", "all"))).toBe("done");
     const [newPid, ...newSurroundings] = await describeThird();
     expect([newPid === pid, newSurroundings]).toEqual([false, surroundings]);
-    expect(outcome(await console.recover("kafka/elect-preferred", "all"))).toBe("done");
-    await console.until((now) => verdict(now).length === 0);
+    expect(summarizeRun(await console.recover("kafka/elect-preferred", "all"))).toBe("done");
+    await console.until((now) => summarizeFindings(now).length === 0);
     await recordCase("healthy-zookeeper", "Nothing; the cluster keeps its metadata in ZooKeeper.");
   }, 600_000);
 
   it("live: kafka / zookeeper-down: the loss of ZooKeeper is critical, the brokers are still read, and nothing is offered", async () => {
     // ZooKeeper's data is in /tmp and survives the stop.
     await lab.run("w1", "systemctl stop kafka-zookeeper");
-    mend.push(() => lab.run("w1", "systemctl start kafka-zookeeper"));
+    cleanUps.push(() => lab.run("w1", "systemctl start kafka-zookeeper"));
     const seen = await console.until(
-      (now) => has("critical kafka/NoZooKeeper")(now) && now.members.every(({ role }) => role.state === "known"),
+      (now) => hasFindings("critical kafka/NoZooKeeper")(now) && now.members.every(({ role }) => role.state === "known"),
     );
-    expect(offered(seen)).toEqual([]);
+    expect(listOfferedActions(seen)).toEqual([]);
   }, 240_000);
 });
 
@@ -165,7 +165,7 @@ async function startThirdByHand(): Promise<void> {
   await lab.run("w3", `cd /opt/kafka && systemd-run -q --scope runuser -u kafka -- ${start}`);
   // Discovery finds this broker only after the other brokers list it, which happens some time after it starts
   // listening.
-  const { askOf } = kafkaAdmin(() => lab, "w2");
+  const { askOf } = createKafkaAdmin(() => lab, "w2");
   const listBrokers = async () => (await askOf("w2", "DescribeCluster", {}))["brokers"];
   await vi.waitFor(async () => expect(await listBrokers()).toHaveLength(3), { timeout: 120_000, interval: 500 });
 }

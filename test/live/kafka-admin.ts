@@ -5,9 +5,9 @@ import { parseEndOffsets } from "../../main/engine/kafka/group-answers";
 import type { KafkaFields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
 import { openKafkaSession } from "../../main/probe/wire/kafka/session";
 import type { Lab } from "../../tools/lab/start-lab";
-import { verdict } from "../../tools/lab/console";
+import { summarizeFindings } from "../../tools/lab/console";
 
-export interface Assignment {
+export interface PartitionAssignment {
   readonly topic: string;
   readonly partition: number;
   readonly leader: number;
@@ -18,14 +18,14 @@ export interface Assignment {
  * Creates a client that queries and changes a lab cluster without Evenkeel. Requests go to the broker `first` by
  * default.
  */
-export function kafkaAdmin(lab: () => Lab, first: string) {
+export function createKafkaAdmin(lab: () => Lab, first: string) {
   async function askOf(broker: string, request: KafkaRequest, body: KafkaFields): Promise<KafkaFields> {
     const socket = connect({ host: lab().host(broker).address, port: 9092 });
     const session = await openKafkaSession(socket, { service: "Kafka", node: broker });
     return session.ask(request, body).finally(() => session.drop());
   }
 
-  async function assignments(): Promise<readonly Assignment[]> {
+  async function assignments(): Promise<readonly PartitionAssignment[]> {
     const { topics } = await askOf(first, "Metadata", { topics: null, allowAutoTopicCreation: false });
     return (topics as readonly KafkaFields[])
       .flatMap(({ name, partitions }) =>
@@ -77,17 +77,17 @@ export function kafkaAdmin(lab: () => Lab, first: string) {
   return { askOf, assignments, createTopic, endOf, said, listed };
 }
 
-export const factsOf = ({ findings }: Assessment, code: string) =>
+export const getFindingParams = ({ findings }: Assessment, code: string) =>
   findings.find((one) => one.code === `kafka/${code}`)?.facts;
 
-export const has =
+export const hasFindings =
   (...said: readonly string[]) =>
   (seen: Assessment): boolean =>
-    said.every((one) => verdict(seen).includes(one));
+    said.every((one) => summarizeFindings(seen).includes(one));
 
 /** Allows watch-level findings, because a restarted broker leads fewer partitions until a preferred leader election. */
-export const isServed = (seen: Assessment): boolean => verdict(seen).every((one) => one.startsWith("watch "));
+export const hasOnlyWatchFindings = (seen: Assessment): boolean => summarizeFindings(seen).every((one) => one.startsWith("watch "));
 
 /** Returns the active controller, or an empty string if none is known. */
-export const leader = (seen: Assessment): string =>
+export const findActiveController = (seen: Assessment): string =>
   seen.members.find(({ role }) => role.state === "known" && String(role.value).endsWith("leader"))?.member ?? "";

@@ -27,15 +27,15 @@ interface Producer {
   readonly epoch: number;
 }
 
-const nobody: Producer = { id: -1, epoch: -1 };
-const listOf = (fields: KafkaFields, name: string): readonly KafkaFields[] => fields[name] as readonly KafkaFields[];
+const noProducer: Producer = { id: -1, epoch: -1 };
+const getList = (fields: KafkaFields, name: string): readonly KafkaFields[] => fields[name] as readonly KafkaFields[];
 
 /** `addressOf` maps a broker's name to its network address. */
-export function kafkaProducer(first: string, addressOf: (broker: string) => string): KafkaProducer {
+export function createKafkaProducer(first: string, getAddress: (broker: string) => string): KafkaProducer {
   const producers = new Map<string, Producer>();
 
   async function ask(broker: string, request: KafkaRequest, body: KafkaFields, newest = Infinity): Promise<KafkaFields> {
-    const socket = connect({ host: addressOf(broker), port: 9092 });
+    const socket = connect({ host: getAddress(broker), port: 9092 });
     const session = await openKafkaSession(socket, { service: "Kafka", node: broker });
     return session.ask(request, body, { newest }).finally(() => session.drop());
   }
@@ -44,7 +44,7 @@ export function kafkaProducer(first: string, addressOf: (broker: string) => stri
    * Retries a request until it succeeds, because a coordinator returns temporary errors while it is being elected or
    * loading its log.
    */
-  async function settled(
+  async function retryUntilOk(
     asked: () => Promise<KafkaFields>,
     partOf: (answer: KafkaFields) => KafkaFields | undefined,
   ): Promise<KafkaFields> {
@@ -56,18 +56,18 @@ export function kafkaProducer(first: string, addressOf: (broker: string) => stri
     }
   }
 
-  const coordinatorOf = async (name: string): Promise<string> => {
+  const findCoordinator = async (name: string): Promise<string> => {
     const wanted = { keyType: 1, coordinatorKeys: [name] };
-    const found = await settled(
+    const found = await retryUntilOk(
       () => ask(first, "FindCoordinator", wanted),
-      (answer) => listOf(answer, "coordinators")[0],
+      (answer) => getList(answer, "coordinators")[0],
     );
     return String(found["host"]);
   };
 
   async function begin(name: string): Promise<{ readonly producer: Producer; readonly coordinator: string }> {
-    const coordinator = await coordinatorOf(name);
-    const begun = await settled(
+    const coordinator = await findCoordinator(name);
+    const begun = await retryUntilOk(
       () => ask(coordinator, "InitProducerId", { transactionalId: name, transactionTimeoutMs: 900_000 }),
       (answer) => answer,
     );
@@ -76,12 +76,12 @@ export function kafkaProducer(first: string, addressOf: (broker: string) => stri
     return { producer, coordinator };
   }
 
-  async function leaderOf(topic: string, index: number): Promise<string> {
+  async function findLeaderHost(topic: string, index: number): Promise<string> {
     const told = await ask(first, "Metadata", { topics: [{ name: topic }], allowAutoTopicCreation: false });
-    const partition = listOf(listOf(told, "topics")[0] ?? {}, "partitions").find(
+    const partition = getList(getList(told, "topics")[0] ?? {}, "partitions").find(
       (one) => one["partitionIndex"] === index,
     );
-    const leader = listOf(told, "brokers").find(({ nodeId }) => nodeId === partition?.["leaderId"]);
+    const leader = getList(told, "brokers").find(({ nodeId }) => nodeId === partition?.["leaderId"]);
     if (leader === undefined) throw new Error(`nobody leads ${formatPartitionName({ topic, index })}`);
     return String(leader["host"]);
   }
@@ -93,12 +93,12 @@ export function kafkaProducer(first: string, addressOf: (broker: string) => stri
       timeoutMs: 10_000,
       topicData: [{ name: topic, partitionData: [{ index, records: records.toString("base64") }] }],
     };
-    const leader = await leaderOf(topic, index);
+    const leader = await findLeaderHost(topic, index);
     // From Produce version 12, a write joins its transaction implicitly. Up to version 11, the partition must be added
     // to the transaction first.
-    await settled(
+    await retryUntilOk(
       () => ask(leader, "Produce", body, 11),
-      (answer) => listOf(listOf(answer, "responses")[0] ?? {}, "partitionResponses")[0],
+      (answer) => getList(getList(answer, "responses")[0] ?? {}, "partitionResponses")[0],
     );
   }
 
@@ -112,35 +112,35 @@ export function kafkaProducer(first: string, addressOf: (broker: string) => stri
         v3AndBelowTopics: [{ name: topic, partitions: [index] }],
       };
       // From version 4, this request is only for use between brokers.
-      await settled(
+      await retryUntilOk(
         () => ask(coordinator, "AddPartitionsToTxn", added, 3),
         (answer) =>
-          listOf(listOf(answer, "resultsByTopicV3AndBelow")[0] ?? {}, "resultsByPartition").map((one) => ({
+          getList(getList(answer, "resultsByTopicV3AndBelow")[0] ?? {}, "resultsByPartition").map((one) => ({
             errorCode: one["partitionErrorCode"],
           }))[0],
       );
-      await produce(topic, index, batchOf(["open"], producer, writtenAt), name);
+      await produce(topic, index, encodeBatch(["open"], producer, writtenAt), name);
     },
     leaveHanging: async (name, topic, index, writtenAt) => {
       const { producer } = await begin(name);
-      await produce(topic, index, batchOf(["late"], producer, writtenAt), name);
+      await produce(topic, index, encodeBatch(["late"], producer, writtenAt), name);
     },
     abort: async (name) => {
-      const { id, epoch } = producers.get(name) ?? nobody;
-      const coordinator = await coordinatorOf(name);
+      const { id, epoch } = producers.get(name) ?? noProducer;
+      const coordinator = await findCoordinator(name);
       const body = { transactionalId: name, producerId: id, producerEpoch: epoch, committed: false };
-      await settled(
+      await retryUntilOk(
         () => ask(coordinator, "EndTxn", body, 3),
         (answer) => answer,
       );
     },
     write: (topic, index, count, text = "paid") =>
-      produce(topic, index, batchOf(Array(count).fill(text), nobody, Date.now()), null),
+      produce(topic, index, encodeBatch(Array(count).fill(text), noProducer, Date.now()), null),
   };
 }
 
 /** Encodes a Kafka record batch in format version 2. */
-function batchOf(values: readonly string[], { id, epoch }: Producer, writtenAt: number): Buffer {
+function encodeBatch(values: readonly string[], { id, epoch }: Producer, writtenAt: number): Buffer {
   const records = values.map((value, at) => {
     const text = Buffer.from(value);
     const body = Buffer.concat([

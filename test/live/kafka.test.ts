@@ -10,32 +10,32 @@ import { waitForOutput } from "../../tools/lab/clusters/cluster-recipe";
 import { kafkaPassword } from "../../tools/lab/clusters/kafka";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
-import { factsOf, has, isServed, kafkaAdmin, leader, type Assignment } from "./kafka-admin";
-import { kafkaProducer } from "./kafka-producer";
-import { recordCaseOf } from "./record-case";
+import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import { getFindingParams, hasFindings, hasOnlyWatchFindings, createKafkaAdmin, findActiveController, type PartitionAssignment } from "./kafka-admin";
+import { createKafkaProducer } from "./kafka-producer";
+import { createCaseRecorder } from "./record-case";
 
 const why = checkLabRequirements("kafka");
 
 describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   let lab: Lab;
-  let console: Console;
-  const mend: (() => Promise<unknown>)[] = [];
+  let console: LabConsole;
+  const cleanUps: (() => Promise<unknown>)[] = [];
 
   shareCluster({
     start: async () => {
       lab = await startLab("kafka");
-      console = openConsole(lab.sshConfigPath, kafkaPassword);
+      console = openLabConsole(lab.sshConfigPath, kafkaPassword);
       return { lab, console };
     },
     heal: async () => {
-      await mendAll(mend);
-      if (console.hasCluster()) await console.until(isServed, 120_000);
+      await runAllCleanups(cleanUps);
+      if (console.hasCluster()) await console.until(hasOnlyWatchFindings, 120_000);
     },
   });
 
-  const { askOf, assignments, createTopic, endOf, said, listed } = kafkaAdmin(() => lab, "k3");
-  const recordCase = recordCaseOf(kafka, "4.4.0", () => ({ lab, console }));
+  const { askOf, assignments, createTopic, endOf, said, listed } = createKafkaAdmin(() => lab, "k3");
+  const recordCase = createCaseRecorder(kafka, "4.4.0", () => ({ lab, console }));
 
   it("live: kafka / A: finds all brokers and controllers from one broker", async () => {
     const found = await console.discover("k2");
@@ -47,13 +47,13 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   });
 
   it("live: kafka / B: a healthy cluster has no findings", async () => {
-    const seen = await console.until((now) => verdict(now).length === 0);
+    const seen = await console.until((now) => summarizeFindings(now).length === 0);
     expect([seen.level, seen.unknowns]).toEqual(["ok", 0]);
     await recordCase("healthy", "Nothing; looked at twice.");
   });
 
   it("live: kafka / C: shows how leaders, replicas, data and traffic are spread over brokers, disks and racks", async () => {
-    const { balances } = await console.until(isServed);
+    const { balances } = await console.until(hasOnlyWatchFindings);
     expect(balances.map((one) => `${one.measure} ${one.shares.length} ${one.verdict}`)).toEqual(
       [
         "leaders 3 balanced",
@@ -71,15 +71,15 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   });
 
   it("live: kafka / D: all controllers report the same leader and epoch as `kafka-metadata-quorum`", async () => {
-    const seen = await console.until(isServed);
+    const seen = await console.until(hasOnlyWatchFindings);
     expect(seen.consistency.witnesses.map((one) => one.verdict)).toEqual(["holds", "holds", "holds"]);
     expect(await said("metadata-quorum", "describe --status")).toMatch(
-      new RegExp(`LeaderId:\\s+10${leader(seen).slice(1)}\\n`),
+      new RegExp(`LeaderId:\\s+10${findActiveController(seen).slice(1)}\\n`),
     );
   });
 
   it("live: kafka / E: one controller, one broker and one rack may fail", async () => {
-    const { tolerances } = await console.until(isServed);
+    const { tolerances } = await console.until(hasOnlyWatchFindings);
     expect(tolerances.map(({ needs, has: sync, tolerates }) => [needs, sync, tolerates])).toEqual([
       [2, 3, 1],
       [2, 3, 1],
@@ -90,34 +90,34 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
 
   it("live: kafka / member-killed: reports a dead broker, offers no recovery that would block writes, and starts the broker", async () => {
     await lab.faults.kill("k1", "kafka");
-    mend.push(() => lab.faults.revive("k1", "kafka"));
-    const seen = await console.until(has("degraded kafka/PartitionsLackReplicas"));
-    expect(verdict(seen)).toContain("degraded kafka/ServerStopped");
+    cleanUps.push(() => lab.faults.revive("k1", "kafka"));
+    const seen = await console.until(hasFindings("degraded kafka/PartitionsLackReplicas"));
+    expect(summarizeFindings(seen)).toContain("degraded kafka/ServerStopped");
     expect(seen.tolerances[2]).toMatchObject({ needs: 2, has: 2, tolerates: 0 });
-    expect(factsOf(seen, "PartitionsLackReplicas")).toMatchObject({ count: await listed("under-replicated") });
-    expect(factsOf(seen, "PartitionsAtMinimum")).toMatchObject({ count: await listed("at-min-isr") });
+    expect(getFindingParams(seen, "PartitionsLackReplicas")).toMatchObject({ count: await listed("under-replicated") });
+    expect(getFindingParams(seen, "PartitionsAtMinimum")).toMatchObject({ count: await listed("at-min-isr") });
     await recordCase("member-killed", "One broker was killed and kept dead.");
     expect(await console.plan("kafka/restart-server", "k2")).toMatchObject({ state: "refused" });
-    expect(outcome(await console.recover("kafka/restart-server", "k1"))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/restart-server", "k1"))).toBe("done");
   });
 
   it("live: kafka / restart-server: restarts a running broker while every partition stays writable", async () => {
-    expect(outcome(await console.recover("kafka/restart-server", "k2"))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/restart-server", "k2"))).toBe("done");
   });
 
   it("live: kafka / elect-preferred: returns partition leadership to a restarted broker", async () => {
-    if (verdict(await console.until(isServed)).length === 0) await lab.run("k2", "systemctl restart kafka");
-    const seen = await console.until((now) => isServed(now) && has("watch kafka/LeadersNotPreferred")(now));
-    expect(verdict(seen)).toEqual(["watch kafka/LeadersNotPreferred"]);
+    if (summarizeFindings(await console.until(hasOnlyWatchFindings)).length === 0) await lab.run("k2", "systemctl restart kafka");
+    const seen = await console.until((now) => hasOnlyWatchFindings(now) && hasFindings("watch kafka/LeadersNotPreferred")(now));
+    expect(summarizeFindings(seen)).toEqual(["watch kafka/LeadersNotPreferred"]);
     await recordCase("leaders-not-preferred", "A broker was restarted, and the others still lead its partitions.");
-    expect(outcome(await console.recover("kafka/elect-preferred", "all"))).toBe("done");
-    expect(verdict(await console.until(isServed))).toEqual([]);
+    expect(summarizeRun(await console.recover("kafka/elect-preferred", "all"))).toBe("done");
+    expect(summarizeFindings(await console.until(hasOnlyWatchFindings))).toEqual([]);
   });
 
   it("live: kafka / demote-broker: moves partition leadership off a broker, and the undo restores it", async () => {
     const before = await assignments();
     const run = await console.recover("kafka/demote-broker", "k1");
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     const after = await assignments();
     expect([after.filter((one) => one.leader === 1), heldBy(after)]).toEqual([[], heldBy(before)]);
     await console.approve(await console.ask("recovery:plan-undo", { runId: run.runId }));
@@ -126,7 +126,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   });
 
   it("live: kafka / rolling-restart: restarts each server once, the active controller last, with all partitions writable, even if stopped midway", async () => {
-    const last = leader(await console.until(isServed));
+    const last = findActiveController(await console.until(hasOnlyWatchFindings));
     const runId = await console.begin("kafka/rolling-restart", "all");
     await expect.poll(async () => (await console.run(runId)).steps[0]?.state, { timeout: 60_000 }).toMatch(/sent|kept/);
     await console.ask("recovery:stop", { runId });
@@ -135,31 +135,31 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     const pid = await pidOfFirst();
     const run = await console.ended(await console.approve(await console.ask("recovery:plan-rest", { runId })));
     expect([run.rolling?.leftOut, await pidOfFirst()]).toEqual([["k1"], pid]);
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps.map(({ step }) => step.node).slice(-3, -1)).toEqual([last, last]);
-    expect(verdict(await console.until(isServed))).toEqual([]);
+    expect(summarizeFindings(await console.until(hasOnlyWatchFindings))).toEqual([]);
   }, 900_000);
 
   it("live: kafka / leader-killed: another controller becomes the leader, and the dead controller can be started", async () => {
-    const old = leader(await console.until(isServed));
+    const old = findActiveController(await console.until(hasOnlyWatchFindings));
     await lab.faults.kill(old, "kafka");
-    mend.push(() => lab.faults.revive(old, "kafka"));
+    cleanUps.push(() => lab.faults.revive(old, "kafka"));
     const seen = await console.until(
-      (now) => ![old, ""].includes(leader(now)) && has("degraded kafka/ServerStopped")(now),
+      (now) => ![old, ""].includes(findActiveController(now)) && hasFindings("degraded kafka/ServerStopped")(now),
     );
     expect(seen.level).toBe("degraded");
     await recordCase("leader-killed", "The leading controller was killed and kept dead.");
-    expect(outcome(await console.recover("kafka/restart-server", old))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/restart-server", old))).toBe("done");
   });
 
   it("live: kafka / end-hung-server: a frozen broker is reported as hung, not down; once killed, it stays down until a recovery starts it", async () => {
     await lab.faults.hang("k3", "kafka");
-    mend.push(() => lab.faults.resume("k3", "kafka"));
-    await console.until(has("degraded kafka/ServerHung"));
+    cleanUps.push(() => lab.faults.resume("k3", "kafka"));
+    await console.until(hasFindings("degraded kafka/ServerHung"));
     await recordCase("member-hung", "One broker was stopped by SIGSTOP.", () => pause(1_000));
-    expect(outcome(await console.recover("kafka/end-hung-server", "k3"))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/end-hung-server", "k3"))).toBe("done");
     expect((await lab.run("k3", "systemctl show -P MainPID kafka")).trim()).toBe("0");
-    expect(outcome(await console.recover("kafka/restart-server", "k3"))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/restart-server", "k3"))).toBe("done");
   });
 
   it("live: kafka / G: the active controller's log explains why a broker was fenced", async () => {
@@ -167,30 +167,30 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   });
 
   it("live: kafka / leader-hung: the other controllers elect a leader, and the hung controller is killed and started", async () => {
-    const old = leader(await console.until(isServed));
+    const old = findActiveController(await console.until(hasOnlyWatchFindings));
     await lab.faults.hang(old, "kafka");
-    mend.push(() => lab.faults.resume(old, "kafka"));
+    cleanUps.push(() => lab.faults.resume(old, "kafka"));
     const seen = await console.until(
-      (now) => ![old, ""].includes(leader(now)) && has("degraded kafka/ServerHung")(now),
+      (now) => ![old, ""].includes(findActiveController(now)) && hasFindings("degraded kafka/ServerHung")(now),
     );
     expect(seen.level).toBe("degraded");
-    expect(outcome(await console.recover("kafka/restart-server", old))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/restart-server", old))).toBe("done");
   });
 
   it("live: kafka / minority-partition: an isolated broker is reported as fenced, and the cluster is not reported as down", async () => {
     await lab.faults.partition(["k3"], ["k1", "k2", "q1", "q2", "q3"]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until(
-      (now) => has("degraded kafka/BrokerFenced")(now) && has("degraded kafka/PartitionsLackReplicas")(now),
+      (now) => hasFindings("degraded kafka/BrokerFenced")(now) && hasFindings("degraded kafka/PartitionsLackReplicas")(now),
     );
-    expect(verdict(seen).filter((said) => said.startsWith("critical"))).toEqual([]);
+    expect(summarizeFindings(seen).filter((said) => said.startsWith("critical"))).toEqual([]);
     await recordCase("minority-partition", "One broker was cut off from all others; the desktop reaches every host.");
   });
 
   it("live: kafka / split-view: ignores the stale view of a broker that is cut off from the controllers but claims to be in service", async () => {
     await lab.faults.partition(["k1"], ["q1", "q2", "q3"]);
-    mend.push(() => lab.faults.healPartitions());
-    const seen = await console.until(has("degraded kafka/BrokerFenced"));
+    cleanUps.push(() => lab.faults.healPartitions());
+    const seen = await console.until(hasFindings("degraded kafka/BrokerFenced"));
     expect(seen.consistency.witnesses.at(-1)).toMatchObject({
       verdict: "broken",
       witnesses: [{ says: { value: "k1, k2, k3" }, agrees: false }, { agrees: true }, { agrees: true }],
@@ -199,9 +199,9 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
 
   it("live: kafka / majority-partition: from the minority side, reports the state as unknown and never reports a missing leader", async () => {
     await lab.faults.partition(["desktop", "k1", "q1"], ["k2", "k3", "q2", "q3"]);
-    mend.push(() => lab.faults.healPartitions());
-    const seen = await console.until(has("unknown kafka/NoQuorum"));
-    expect(verdict(seen).filter((said) => said.startsWith("critical"))).toEqual([]);
+    cleanUps.push(() => lab.faults.healPartitions());
+    const seen = await console.until(hasFindings("unknown kafka/NoQuorum"));
+    expect(summarizeFindings(seen).filter((said) => said.startsWith("critical"))).toEqual([]);
     expect(await console.plan("kafka/restart-server", "k1")).toMatchObject({ state: "refused" });
     await recordCase("majority-partition", "The desktop, a broker and a controller were cut off from the others.");
   });
@@ -209,12 +209,12 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   it("live: kafka / quorum-lost: reports that there is no active controller, although the brokers still respond normally", async () => {
     for (const one of ["q1", "q2"]) {
       await lab.faults.kill(one, "kafka");
-      mend.push(() => lab.faults.revive(one, "kafka"));
+      cleanUps.push(() => lab.faults.revive(one, "kafka"));
     }
-    const seen = await console.until(has("critical kafka/NoQuorum"));
+    const seen = await console.until(hasFindings("critical kafka/NoQuorum"));
     expect(seen.tolerances[0]).toMatchObject({ tolerates: null });
     await recordCase("quorum-lost", "Two of three controllers were killed.");
-    expect(outcome(await console.recover("kafka/restart-server", "q1"))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/restart-server", "q1"))).toBe("done");
   });
 
   const tool = (name: string, words: string): string =>
@@ -222,7 +222,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
 
   async function inBackground(host: string, unit: string, command: string): Promise<void> {
     await lab.run(host, `systemd-run -q --collect --unit=${unit} bash -c '${command}'`);
-    mend.push(() => lab.run(host, `systemctl stop ${unit}`));
+    cleanUps.push(() => lab.run(host, `systemctl stop ${unit}`));
   }
 
   it("live: kafka / consumer-lag: reports a stalled consumer group and a lagging one, with the same lag as Kafka's tool", async () => {
@@ -239,7 +239,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await inBackground("k1", "payments", comes);
     await lab.run("k1", `${many} | ${tool("console-producer", "--topic orders")} >/dev/null`);
     const seen = await console.until(
-      (now) => has("watch kafka/GroupStandsStill")(now) && has("watch kafka/GroupFallsBehind")(now),
+      (now) => hasFindings("watch kafka/GroupStandsStill")(now) && hasFindings("watch kafka/GroupFallsBehind")(now),
       300_000,
     );
     const described = await lab.run("k1", tool("consumer-groups", "--describe --group billing"));
@@ -259,14 +259,14 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   }, 600_000);
 
   it("live: kafka / H: shows incoming messages, reads that miss the page cache, and open files with their limit", async () => {
-    const figuresOf = ({ members }: Assessment) =>
+    const collectMetrics = ({ members }: Assessment) =>
       Object.fromEntries(members[0]?.figures.map(({ name, figure }) => [name, figure]) ?? []);
-    const seen = await console.until((now) => figuresOf(now)["kafka/figure.diskReads"]?.state === "known", 150_000);
+    const seen = await console.until((now) => collectMetrics(now)["kafka/figure.diskReads"]?.state === "known", 150_000);
     const limit = await lab.run(
       "k1",
       "awk '/open files/ { print $4 }' /proc/$(systemctl show -P MainPID kafka)/limits",
     );
-    expect(figuresOf(seen)).toMatchObject({
+    expect(collectMetrics(seen)).toMatchObject({
       "kafka/figure.messages": { state: "known" },
       "kafka/figure.openFiles": { state: "known" },
       "kafka/figure.maxFiles": { value: Number(limit) },
@@ -278,7 +278,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
    * Turns off the check with the coordinator before a message opens a transaction. Brokers before 3.6 did not have this
    * check.
    */
-  async function letLateMessagesIn(isIn: boolean): Promise<void> {
+  async function allowLateMessages(isIn: boolean): Promise<void> {
     const name = "transaction.partition.verification.enable";
     const config = isIn ? { name, configOperation: 0, value: "false" } : { name, configOperation: 1, value: null };
     await askOf("k2", "IncrementalAlterConfigs", {
@@ -289,22 +289,22 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   it("live: kafka / abort-transaction: distinguishes a hanging transaction from an open one, as Kafka's tool does, and aborts it", async () => {
     // Restores the preferred leaders, as in a cluster that has had no failures.
     await lab.run("k1", tool("leader-election", "--election-type preferred --all-topic-partitions"));
-    const producer = kafkaProducer("k1", (host) => lab.host(host).address);
+    const producer = createKafkaProducer("k1", (host) => lab.host(host).address);
     const reads = "--topic payments --group audit --from-beginning --isolation-level read_committed";
     await inBackground("k2", "audit", tool("console-consumer", reads));
     // The producer sets its own timestamps. Kafka would abort a transaction known to a coordinator after 15 minutes, so
     // this one looks overdue.
     const longAgo = Date.now() - 3_600_000;
-    mend.push(() => producer.abort("till-7"));
+    cleanUps.push(() => producer.abort("till-7"));
     await producer.openTransaction("till-7", "payments", 2, longAgo);
-    mend.push(() => letLateMessagesIn(false));
-    await letLateMessagesIn(true);
+    cleanUps.push(() => allowLateMessages(false));
+    await allowLateMessages(true);
     await producer.leaveHanging("till-8", "payments", 1, longAgo);
     for (const partition of [1, 2]) await producer.write("payments", partition, 5);
     const open = ({ consistency }: Assessment) =>
       consistency.tables.find(({ name }) => name === "kafka/table.transactions")?.rows ?? [];
     const seen = await console.until(
-      (now) => has("degraded kafka/TransactionHangs")(now) && open(now).length === 2,
+      (now) => hasFindings("degraded kafka/TransactionHangs")(now) && open(now).length === 2,
       200_000,
     );
     const hanging = seen.findings.filter(({ code }) => code === "kafka/TransactionHangs");
@@ -321,7 +321,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
       () => pause(31_000),
     );
     expect(await console.plan("kafka/abort-transaction", "payments-2")).toMatchObject({ state: "refused" });
-    expect(outcome(await console.recover("kafka/abort-transaction", "payments-1"))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/abort-transaction", "payments-1"))).toBe("done");
   }, 600_000);
 
   it("live: kafka / renew-directories: reports an offline log directory as Kafka's tool does, and puts a replacement disk into use", async () => {
@@ -329,10 +329,10 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     const mended = `chmod 755 ${directory}; chown kafka: ${directory}`;
     // The broker does not start without this meta.properties file.
     const formatted = `[ -e ${directory}/meta.properties ] || grep -v directory.id /var/lib/kafka/a/meta.properties > ${directory}/meta.properties`;
-    mend.push(() => lab.run("k3", `${formatted}; ${mended} ${directory}/*; systemctl restart kafka`));
+    cleanUps.push(() => lab.run("k3", `${formatted}; ${mended} ${directory}/*; systemctl restart kafka`));
     // The broker writes its replica checkpoints every five seconds, and the next write will fail.
     await lab.run("k3", `chown root: ${directory}; chmod 500 ${directory}`);
-    const seen = await console.until(has("critical kafka/LogDirectoryFailed"));
+    const seen = await console.until(hasFindings("critical kafka/LogDirectoryFailed"));
     const table = seen.consistency.tables.find(({ name }) => name === "kafka/table.directories");
     const row = table?.rows.find(({ subject }) => subject === `k3:${directory}`)?.cells;
     expect(row?.[0]).toMatchObject({ value: "kafka/directory.failed" });
@@ -346,50 +346,50 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
       });
     await refusedFor("kafka/directory-closed");
     await lab.run("k3", `rm -rf ${directory}/*; ${mended}; echo "/dev/sdz1 ${directory} ext4" >> /etc/fstab`);
-    mend.push(() => lab.run("k3", "sed -i /sdz1/d /etc/fstab"));
+    cleanUps.push(() => lab.run("k3", "sed -i /sdz1/d /etc/fstab"));
     await refusedFor("kafka/directory-not-mounted");
     await lab.run("k3", "sed -i /sdz1/d /etc/fstab");
-    expect(outcome(await console.recover("kafka/renew-directories", "k3"))).toBe("done");
-    mend.length = 0;
+    expect(summarizeRun(await console.recover("kafka/renew-directories", "k3"))).toBe("done");
+    cleanUps.length = 0;
   }, 300_000);
 
   it("live: kafka / two-brokers-killed: reports partitions that reject writes or have no leader, and starts the broker that holds them", async () => {
-    const producer = kafkaProducer("k3", (host) => lab.host(host).address);
-    mend.push(() => said("topics", "--delete --topic drafts"));
+    const producer = createKafkaProducer("k3", (host) => lab.host(host).address);
+    cleanUps.push(() => said("topics", "--delete --topic drafts"));
     await createTopic("drafts", [1, 2]);
     // All replicas receive these messages.
     await producer.write("drafts", 0, 3);
     await lab.faults.kill("k2", "kafka");
-    mend.push(() => lab.faults.revive("k2", "kafka"));
+    cleanUps.push(() => lab.faults.revive("k2", "kafka"));
     await producer.write("drafts", 0, 7);
     await lab.faults.kill("k1", "kafka");
-    mend.push(() => lab.faults.revive("k1", "kafka"));
+    cleanUps.push(() => lab.faults.revive("k1", "kafka"));
     const seen = await console.until(
-      (now) => has("critical kafka/PartitionsReadOnly")(now) && has("critical kafka/PartitionsOffline")(now),
+      (now) => hasFindings("critical kafka/PartitionsReadOnly")(now) && hasFindings("critical kafka/PartitionsOffline")(now),
     );
     const offline = seen.findings.find(({ code }) => code === "kafka/PartitionsOffline");
     expect(offline?.facts).toMatchObject({ partitions: "drafts-0" });
-    expect(factsOf(seen, "HasLastCopies")).toMatchObject({ member: "k1" });
+    expect(getFindingParams(seen, "HasLastCopies")).toMatchObject({ member: "k1" });
     await recordCase("two-brokers-killed", "Two of three brokers were killed and kept dead.");
-    expect(outcome(await console.recover("kafka/restart-server", "k1"))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/restart-server", "k1"))).toBe("done");
   }, 300_000);
 
   it("live: kafka / elect-unclean: electing an out-of-sync replica after the leader dies loses as many messages as the plan predicts", async () => {
-    const producer = kafkaProducer("k3", (host) => lab.host(host).address);
-    mend.push(() => said("topics", "--delete --topic notes"));
+    const producer = createKafkaProducer("k3", (host) => lab.host(host).address);
+    cleanUps.push(() => said("topics", "--delete --topic notes"));
     await createTopic("notes", [1, 2]);
     await producer.write("notes", 0, 3);
     await lab.faults.partition(["k1"], ["k2"]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     await producer.write("notes", 0, 7);
-    const shrunk = await console.until(has("degraded kafka/PartitionsLackReplicas"));
-    expect(verdict(shrunk).filter((one) => /Stopped|Hung|Fenced/.test(one))).toEqual([]);
+    const shrunk = await console.until(hasFindings("degraded kafka/PartitionsLackReplicas"));
+    expect(summarizeFindings(shrunk).filter((one) => /Stopped|Hung|Fenced/.test(one))).toEqual([]);
     const written = await endOf("k1", "notes");
     await waitForOutput(lab.run, "k1", "cat /var/lib/kafka/?/replication-offset-checkpoint", `notes 0 ${written}\n`);
     await lab.faults.kill("k1", "kafka");
-    mend.push(() => lab.faults.revive("k1", "kafka"));
-    const seen = await console.until((now) => factsOf(now, "HasLastCopies") !== undefined);
-    expect(factsOf(seen, "PartitionsOffline")).toMatchObject({ count: await listed("unavailable") });
+    cleanUps.push(() => lab.faults.revive("k1", "kafka"));
+    const seen = await console.until((now) => getFindingParams(now, "HasLastCopies") !== undefined);
+    expect(getFindingParams(seen, "PartitionsOffline")).toMatchObject({ count: await listed("unavailable") });
     await recordCase(
       "last-copy-killed",
       "A replica fell out of sync, seven more messages came, and its leader was killed.",
@@ -398,22 +398,22 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(answer).toMatchObject({
       plan: { risk: "R3", warnings: [{ facts: { messages: written - 3 } }, { facts: { members: "k1" } }] },
     });
-    expect(outcome(await console.ended(await console.approve(answer)))).toBe("done");
+    expect(summarizeRun(await console.ended(await console.approve(answer)))).toBe("done");
     expect(await endOf("k2", "notes")).toBe(3);
   }, 300_000);
 
   it("live: kafka / disk-full: warns before a full disk stops the broker, starts it after space is freed, and includes this in the report", async () => {
-    mend.push(() => lab.run("k2", "rm -f /var/lib/kafka/large /var/lib/kafka/.lab-*; systemctl start kafka"));
+    cleanUps.push(() => lab.run("k2", "rm -f /var/lib/kafka/large /var/lib/kafka/.lab-*; systemctl start kafka"));
     await lab.run("k2", "cd /var/lib/kafka; fallocate -l $(($(df --output=avail . | tail -1) - 4000))k large");
-    await console.until(has("degraded kafka/LogDirectoryFull"));
+    await console.until(hasFindings("degraded kafka/LogDirectoryFull"));
     await lab.faults.fillDisk("k2");
     const seen = await console.until(async (now) => {
       await lab.faults.keepDiskFull("k2");
-      return has("degraded kafka/ServerStopped")(now);
+      return hasFindings("degraded kafka/ServerStopped")(now);
     });
-    expect(verdict(seen).filter((one) => one.startsWith("critical kafka"))).toEqual([]);
+    expect(summarizeFindings(seen).filter((one) => one.startsWith("critical kafka"))).toEqual([]);
     await lab.run("k2", "rm /var/lib/kafka/large");
-    expect(outcome(await console.recover("kafka/restart-server", "k2"))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/restart-server", "k2"))).toBe("done");
     await console.ask("report:export", { clusterId: seen.clusterId, format: "html", language: "en" });
     const [report = ""] = readdirSync(console.directory).filter((name) => name.endsWith(".html"));
     expect(readFileSync(join(console.directory, report), "utf8")).toContain("Start k2");
@@ -427,16 +427,16 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
       `/opt/kafka/bin/kafka-configs.sh --bootstrap-server k1:9092 --alter --entity-type users --entity-name reader --add-config 'SCRAM-SHA-512=[password=${kafkaPassword}]'`,
     );
     const logInto = async (member: string, user: string): Promise<void> => {
-      mend.push(() => console.change(member, { port: 9092, user: "" }));
+      cleanUps.push(() => console.change(member, { port: 9092, user: "" }));
       await console.change(member, { port: 9094, user });
     };
     await logInto("k1", "reader");
     await logInto("k2", "reader");
     const guarded = (port: number, tls: boolean, user: string) =>
       console.change("q1", { port, controllerPort: port, tls, controllerTls: tls, user });
-    mend.push(() => guarded(9093, false, ""));
+    cleanUps.push(() => guarded(9093, false, ""));
     await guarded(9095, true, "reader");
-    expect((await console.until(isServed)).members.map(({ role }) => role.state)).toEqual(Array(6).fill("known"));
+    expect((await console.until(hasOnlyWatchFindings)).members.map(({ role }) => role.state)).toEqual(Array(6).fill("known"));
     await logInto("k3", "stranger");
     const reasonOfK3 = ({ findings }: Assessment): string | undefined =>
       findings.find(({ code, facts }) => code === "kafka/ServerNotRead" && facts["member"] === "k3")?.reason?.code;
@@ -445,19 +445,19 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
 
   it("live: kafka / wrong-port: a broker configured with a closed port is reported as unreadable, not stopped", async () => {
     await console.change("k3", { port: 2999 });
-    mend.push(() => console.change("k3", { port: 9092 }));
-    const seen = await console.until(has("unknown kafka/ServerNotRead"));
-    expect(verdict(seen).filter((said) => /Stopped|Hung/.test(said))).toEqual([]);
+    cleanUps.push(() => console.change("k3", { port: 9092 }));
+    const seen = await console.until(hasFindings("unknown kafka/ServerNotRead"));
+    expect(summarizeFindings(seen).filter((said) => /Stopped|Hung/.test(said))).toEqual([]);
     await recordCase("refused", "The port of one broker is wrong.");
   });
 
   it("live: kafka / leader-unread: if the active controller cannot be queried directly, brokers forward the request and partitions are still assessed", async () => {
-    const one = leader(await console.until(isServed));
-    mend.push(() => console.change(one, { port: 9093, controllerPort: 9093 }));
+    const one = findActiveController(await console.until(hasOnlyWatchFindings));
+    cleanUps.push(() => console.change(one, { port: 9093, controllerPort: 9093 }));
     await console.change(one, { port: 2999, controllerPort: 2999 });
     await console.until((now) =>
       isDeepStrictEqual(
-        verdict(now).filter((said) => !said.startsWith("watch ")),
+        summarizeFindings(now).filter((said) => !said.startsWith("watch ")),
         ["unknown kafka/ServerNotRead"],
       ),
     );
@@ -466,17 +466,17 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
 
   it("live: kafka / garbled: another service on the port is not mistaken for Kafka", async () => {
     await console.change("k3", { port: 22 });
-    mend.push(() => console.change("k3", { port: 9092 }));
-    const seen = await console.until(has("unknown kafka/ServerNotRead"));
-    expect(verdict(seen).filter((said) => /Stopped|Hung/.test(said))).toEqual([]);
+    cleanUps.push(() => console.change("k3", { port: 9092 }));
+    const seen = await console.until(hasFindings("unknown kafka/ServerNotRead"));
+    expect(summarizeFindings(seen).filter((said) => /Stopped|Hung/.test(said))).toEqual([]);
     await recordCase("garbled", "The port of one broker is that of its SSH service.");
   });
 
   it("live: kafka / host-gone: a broker on an unreachable host is not reported as stopped", async () => {
     await lab.faults.partition(["desktop"], ["k3"]);
-    mend.push(() => lab.faults.healPartitions());
-    const seen = await console.until(has("unknown kafka/ServerNotRead"));
-    expect(verdict(seen).filter((said) => /Stopped|Hung/.test(said))).toEqual([]);
+    cleanUps.push(() => lab.faults.healPartitions());
+    const seen = await console.until(hasFindings("unknown kafka/ServerNotRead"));
+    expect(summarizeFindings(seen).filter((said) => /Stopped|Hung/.test(said))).toEqual([]);
     await recordCase("one-node-silent", "The desktop was cut off from one host.");
   });
 
@@ -484,7 +484,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
    * Builds assignments with two replicas per partition, round-robin over these brokers, led by the first replica. With
    * three replicas on three brokers, no replica could move.
    */
-  async function withTwoCopies(brokers: readonly [number, ...number[]]): Promise<readonly Assignment[]> {
+  async function buildTwoReplicaAssignments(brokers: readonly [number, ...number[]]): Promise<readonly PartitionAssignment[]> {
     return (await assignments()).map((one, at) => {
       const replicas = [0, 1].map((next) => brokers[(at + next) % brokers.length] ?? brokers[0]);
       return { ...one, leader: replicas[0] ?? 0, replicas };
@@ -492,8 +492,8 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   }
 
   /** Moves all replicas to these brokers, regardless of the layout that earlier tests left. */
-  async function layOn(brokers: readonly [number, ...number[]]): Promise<readonly Assignment[]> {
-    const wanted = await withTwoCopies(brokers);
+  async function assignReplicasTo(brokers: readonly [number, ...number[]]): Promise<readonly PartitionAssignment[]> {
+    const wanted = await buildTwoReplicaAssignments(brokers);
     const topics = [...new Set(wanted.map(({ topic }) => topic))].map((name) => ({
       name,
       partitions: wanted
@@ -509,7 +509,7 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   }
 
   /** Runs Kafka's reassignment tool with these assignments and returns its output. */
-  async function reassign(all: readonly Assignment[], words: string): Promise<string> {
+  async function reassign(all: readonly PartitionAssignment[], words: string): Promise<string> {
     const partitions = all.map(({ topic, partition, replicas }) => ({ topic, partition, replicas }));
     const file = "/tmp/assignments.json";
     await lab.run("k2", `cat >${file} <<'END'\n${JSON.stringify({ version: 1, partitions })}\nEND`);
@@ -517,19 +517,19 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     return lab.run("k2", `${tool} --reassignment-json-file ${file} ${words}`);
   }
 
-  const heldBy = (all: readonly Assignment[]): readonly number[] =>
+  const heldBy = (all: readonly PartitionAssignment[]): readonly number[] =>
     [1, 2, 3].map((id) => all.filter(({ replicas }) => replicas.includes(id)).length);
 
   it("live: kafka / remove-throttle: reports and removes a throttle that Kafka's reassignment tool left behind", async () => {
-    await reassign(await withTwoCopies([1, 2, 3]), "--execute --throttle 5000000");
-    mend.push(() => Promise.all(["1", "2", "3"].map((id) => unthrottle(`k${id}`, id))));
-    const seen = await console.until(has("watch kafka/ThrottleLeft"));
+    await reassign(await buildTwoReplicaAssignments([1, 2, 3]), "--execute --throttle 5000000");
+    cleanUps.push(() => Promise.all(["1", "2", "3"].map((id) => unthrottle(`k${id}`, id))));
+    const seen = await console.until(hasFindings("watch kafka/ThrottleLeft"));
     const left = seen.findings.find(({ code }) => code === "kafka/ThrottleLeft");
     expect(left?.facts).toMatchObject({ bytesPerSecond: 5_000_000 });
     await recordCase("throttle-left", "Kafka's own tool moved partitions and was not run again to verify.", () =>
       pause(1_000),
     );
-    expect(outcome(await console.recover("kafka/remove-throttle", "all"))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/remove-throttle", "all"))).toBe("done");
   });
 
   /** `resourceName` is the broker ID, or an empty string for the cluster-wide default. */
@@ -544,12 +544,12 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   }
 
   it("live: kafka / empty-broker: a rollback during reassignment restores replicas and leaders; a complete run leaves the broker empty", async () => {
-    const before = await layOn([1, 2]);
-    mend.push(() => unthrottle("k2", ""));
+    const before = await assignReplicasTo([1, 2]);
+    cleanUps.push(() => unthrottle("k2", ""));
     // The broker holds no replicas yet, so isolating it causes no under-replication but keeps every move to it from
     // finishing.
     await lab.faults.partition(["k3"], ["k1", "k2"]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const runId = await console.begin("kafka/empty-broker", "k1");
     const awaited = async () =>
       (await console.run(runId)).steps.find(({ step }) => step.title.code === "kafka/step.await-copies")?.state;
@@ -562,35 +562,35 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await expect.poll(moving, { timeout: 60_000 }).toMatchObject({ topics: [] });
     expect((await console.ended(runId)).state).toBe("undone");
     expect(await assignments()).toEqual(before);
-    await mendAll(mend);
-    expect(outcome(await console.recover("kafka/empty-broker", "k1"))).toBe("done");
+    await runAllCleanups(cleanUps);
+    expect(summarizeRun(await console.recover("kafka/empty-broker", "k1"))).toBe("done");
     expect(heldBy(await assignments())).toEqual([0, before.length, before.length]);
-    await console.until(has("watch kafka/BrokerEmpty"));
+    await console.until(hasFindings("watch kafka/BrokerEmpty"));
     await recordCase("broker-emptied", "All partitions were moved off one broker.", () => pause(1_000));
   });
 
   it("live: kafka / relieve-broker: moves a large partition off the fullest broker, and the undo moves it back", async () => {
-    const before = await layOn([1, 2, 3]);
+    const before = await assignReplicasTo([1, 2, 3]);
     const heavy = before.filter(({ topic, replicas }) => topic === "orders" && isDeepStrictEqual(replicas, [1, 2]));
     expect(heavy.length).toBeGreaterThan(1);
-    const producer = kafkaProducer("k1", (host) => lab.host(host).address);
+    const producer = createKafkaProducer("k1", (host) => lab.host(host).address);
     for (const { topic, partition } of heavy)
       for (let time = 0; time < 12; time += 1) await producer.write(topic, partition, 1, "x".repeat(900_000));
     const run = await console.recover("kafka/relieve-broker", "k1");
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     const after = await assignments();
     const stays = heavy.filter(({ topic, partition }) =>
       after.some((one) => one.topic === topic && one.partition === partition && one.replicas.includes(1)),
     );
     expect(stays.length).toBeLessThan(heavy.length);
-    expect(verdict(await console.read()).filter((one) => /Throttle/.test(one))).toEqual([]);
+    expect(summarizeFindings(await console.read()).filter((one) => /Throttle/.test(one))).toEqual([]);
     await console.approve(await console.ask("recovery:plan-undo", { runId: run.runId }));
     expect((await console.ended(run.runId)).state).toBe("undone");
     expect(await assignments()).toEqual(before);
   });
 
   it("live: kafka / spread-partitions: spreads partitions onto an empty broker at least as evenly as Kafka's tool, leaving nothing more to move", async () => {
-    const before = await layOn([2, 3]);
+    const before = await assignReplicasTo([2, 3]);
     const topics = [...new Set(before.map(({ topic }) => topic))].map((topic) => ({ topic }));
     await lab.run("k3", `echo '${JSON.stringify({ version: 1, topics })}' >/tmp/topics.json`);
     const generated = await said(
@@ -598,20 +598,20 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
       "--generate --topics-to-move-json-file /tmp/topics.json --broker-list 1,2,3",
     );
     const { partitions } = JSON.parse(generated.trim().split("\n").at(-1) ?? "") as {
-      readonly partitions: readonly Assignment[];
+      readonly partitions: readonly PartitionAssignment[];
     };
     const proposed = heldBy(partitions);
     const answer = await console.plan("kafka/spread-partitions", "all");
     const estimated = Number(answer.state === "planned" && answer.plan.warnings.at(-1)?.facts["replicas"]);
     // The tool's proposal is random and varies by at most one replica per three partitions.
     expect(Math.abs(estimated - (proposed[0] ?? 0))).toBeLessThanOrEqual(before.length / 3);
-    expect(outcome(await console.recover("kafka/spread-partitions", "all"))).toBe("done");
+    expect(summarizeRun(await console.recover("kafka/spread-partitions", "all"))).toBe("done");
     const after = await assignments();
     const held = heldBy(after);
     expect(Math.max(...held) - Math.min(...held)).toBeLessThanOrEqual(1);
     expect(Math.max(...held)).toBeLessThanOrEqual(Math.max(...proposed));
     const verified = await reassign(after, "--verify --preserve-throttles");
     expect(verified.match(/is completed/g)).toHaveLength(after.length);
-    expect(verdict(await console.read()).filter((one) => /BrokerEmpty|NotPreferred|Throttle/.test(one))).toEqual([]);
+    expect(summarizeFindings(await console.read()).filter((one) => /BrokerEmpty|NotPreferred|Throttle/.test(one))).toEqual([]);
   });
 });

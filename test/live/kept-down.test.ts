@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { waitForOutput } from "../../tools/lab/clusters/cluster-recipe";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
+import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
 
 const why = checkLabRequirements();
 const redis = "redis-server";
@@ -26,7 +26,7 @@ systemd-run -q --unit=runit -p KillMode=mixed /usr/bin/runsvdir -P /etc/service`
 /**
  * Uses no service manager: a script starts the server after it has been down for the given time, as a cron job might.
  */
-const scriptAfter = (seconds: number): string => `cat >/usr/local/sbin/look-after-redis <<END
+const buildRestartScript = (seconds: number): string => `cat >/usr/local/sbin/look-after-redis <<END
 #!/bin/sh
 setsid chpst -u redis ${command} &
 while sleep 1; do pgrep -x ${redis} >/dev/null || { sleep ${seconds}; setsid chpst -u redis ${command} & }; done
@@ -40,13 +40,13 @@ cd / && setsid /usr/local/sbin/look-after-redis </dev/null >/dev/null 2>&1 &`;
  */
 describe.skipIf(why !== null)(`fencing a replaced master under different service managers ${why ?? ""}`, () => {
   let lab: Lab;
-  let console: Console;
-  const mend: (() => Promise<unknown>)[] = [];
+  let console: LabConsole;
+  const cleanUps: (() => Promise<unknown>)[] = [];
 
   beforeAll(async () => {
     lab = await startLab("redis-cluster");
-    await waitForPerson();
-    for (const [host, keeper] of Object.entries({ r1: supervisor, r2: runit, r3: scriptAfter(10) }))
+    await disableAutoFailover();
+    for (const [host, keeper] of Object.entries({ r1: supervisor, r2: runit, r3: buildRestartScript(10) }))
       await lab.run(host, `systemctl stop ${redis}\n${keeper}`);
     for (const { name } of lab.hosts)
       await waitForOutput(
@@ -55,23 +55,23 @@ describe.skipIf(why !== null)(`fencing a replaced master under different service
         "redis-cli cluster nodes | grep -cw connected; redis-cli cluster info",
         /^6\n.*_state:ok/,
       );
-    console = openConsole(lab.sshConfigPath);
+    console = openLabConsole(lab.sshConfigPath);
     const found = await console.discover("r4");
     await console.keep(
       found.clusters.find(({ engine }) => engine === "redis-cluster")!,
       "shop",
     );
   });
-  afterEach(() => mendAll(mend));
+  afterEach(() => runAllCleanups(cleanUps));
   afterAll(async () => {
     await console.close();
     await lab.stop();
   });
 
   /** Disables automatic failover on all servers. A server loses this setting when it restarts. */
-  const waitForPerson = (): Promise<unknown> =>
+  const disableAutoFailover = (): Promise<unknown> =>
     Promise.all(lab.hosts.map(({ name }) => cli(name, "config set cluster-replica-no-failover yes")));
-  const isWell = (seen: Assessment): boolean => verdict(seen).every((one) => one.endsWith("/FailoverOff"));
+  const isWell = (seen: Assessment): boolean => summarizeFindings(seen).every((one) => one.endsWith("/FailoverOff"));
   const has = (seen: Assessment, code: string): boolean =>
     seen.findings.some((one) => one.code === `redis-cluster/${code}` && one.level !== "unknown");
   const roleOf = (seen: Assessment, member: string): unknown => {
@@ -81,9 +81,9 @@ describe.skipIf(why !== null)(`fencing a replaced master under different service
   const cli = (host: string, words: string): Promise<string> => lab.run(host, `redis-cli ${words}`);
 
   /** Returns the master's replica and a key that belongs to their shard. */
-  async function shardOf(master: string): Promise<{ readonly replica: string; readonly key: string }> {
+  async function findShard(master: string): Promise<{ readonly replica: string; readonly key: string }> {
     await console.until(isWell);
-    await waitForPerson();
+    await disableAutoFailover();
     const told = await cli(master, "role");
     const replica = lab.hosts.find(({ address }) => told.includes(address))?.name ?? "";
     const find = 'for t in $(seq 99); do redis-cli set "{$t}" x 2>/dev/null | grep -q OK && break; done; echo $t';
@@ -91,14 +91,14 @@ describe.skipIf(why !== null)(`fencing a replaced master under different service
   }
 
   /** Lists the hosts that accept a write of this key. */
-  async function takers(key: string, hosts: readonly string[]): Promise<readonly string[]> {
+  async function listWritableHosts(key: string, hosts: readonly string[]): Promise<readonly string[]> {
     const answers = await Promise.all(hosts.map((host) => lab.attempt(host, `timeout 2 redis-cli set '${key}' x`)));
     return hosts.filter((_, at) => answers[at]?.stdout.trim() === "OK");
   }
 
   async function expectOneTaker(key: string, old: string, heir: string, forMs: number): Promise<void> {
     for (const until = Date.now() + forMs; Date.now() < until; await pause(500))
-      expect(await takers(key, [old, heir])).toEqual([heir]);
+      expect(await listWritableHosts(key, [old, heir])).toEqual([heir]);
   }
 
   it.each([
@@ -110,14 +110,14 @@ describe.skipIf(why !== null)(`fencing a replaced master under different service
     async ({ old, control, becomes, watchMs }) => {
       const member = console.cluster().members.find((one) => one.member === old);
       expect(member?.settings.control).toMatch(control);
-      const { replica, key } = await shardOf(old);
+      const { replica, key } = await findShard(old);
       await lab.faults.hang(old, redis);
       await console.until((seen) => has(seen, "NodeHung") && has(seen, "PeerFailed"));
-      expect(outcome(await console.recover("redis-cluster/forced-failover", replica))).toBe("done");
+      expect(summarizeRun(await console.recover("redis-cluster/forced-failover", replica))).toBe("done");
       await expectOneTaker(key, old, replica, watchMs);
       const after = await console.read();
       expect([roleOf(after, old), roleOf(after, replica)]).toEqual([becomes, "master"]);
-      if (becomes === "stopped") expect(outcome(await console.recover("redis-cluster/start-node", old))).toBe("done");
+      if (becomes === "stopped") expect(summarizeRun(await console.recover("redis-cluster/start-node", old))).toBe("done");
       await console.until((seen) => roleOf(seen, old) === "replica");
     },
   );
@@ -126,28 +126,28 @@ describe.skipIf(why !== null)(`fencing a replaced master under different service
     const old = "r4";
     if ((await cli(old, "role")).startsWith("slave")) await cli(old, "cluster failover");
     await console.until((seen) => isWell(seen) && roleOf(seen, old) === "master");
-    const { replica, key } = await shardOf(old);
+    const { replica, key } = await findShard(old);
     // The account keeps one passwordless sudo rule, so sudo reports other commands as forbidden without asking for a
     // password.
     await lab.run(
       old,
       "mkdir /etc/sudoers.aside && mv /etc/sudoers.d/* /etc/sudoers.aside/ && echo 'admin ALL=(root) NOPASSWD: /usr/bin/true' >/etc/sudoers.d/little",
     );
-    mend.push(() =>
+    cleanUps.push(() =>
       lab.run(old, "rm /etc/sudoers.d/little; mv /etc/sudoers.aside/* /etc/sudoers.d/; rmdir /etc/sudoers.aside"),
     );
-    const asAdmin = openConsole(lab.adminSshConfigPath);
-    mend.push(() => asAdmin.close());
+    const asAdmin = openLabConsole(lab.adminSshConfigPath);
+    cleanUps.push(() => asAdmin.close());
     await asAdmin.keep(console.cluster(), "as admin");
     await asAdmin.until(isWell);
     const restartsAt = await lab.faults.crash(old, redis, 30);
-    mend.push(() => lab.faults.revive(old, redis));
+    cleanUps.push(() => lab.faults.revive(old, redis));
     await asAdmin.until((seen) => has(seen, "ShardWithoutMaster") && has(seen, "PeerFailed"));
     const answer = await asAdmin.plan("redis-cluster/forced-failover", replica);
     expect(answer).toMatchObject({ state: "planned", plan: { risk: "R3" } });
     expect(JSON.stringify(answer)).toContain("redis-cluster/warning.restarts-by-itself");
     const run = asAdmin.recover("redis-cluster/forced-failover", replica);
-    expect(outcome(await run)).toBe("done");
+    expect(summarizeRun(await run)).toBe("done");
     expect(Date.now()).toBeGreaterThan(restartsAt);
     await expectOneTaker(key, old, replica, 5_000);
     await asAdmin.until((seen) => roleOf(seen, old) === "replica");
@@ -163,13 +163,13 @@ describe.skipIf(why !== null)(
   { timeout: 300_000 },
   () => {
     let lab: Lab;
-    let console: Console;
+    let console: LabConsole;
 
     beforeAll(async () => {
       lab = await startLab("redis-sentinel");
-      await lab.run("s1", `systemctl stop ${redis}\n${scriptAfter(25)}`);
+      await lab.run("s1", `systemctl stop ${redis}\n${buildRestartScript(25)}`);
       await waitForOutput(lab.run, "s2", "redis-cli info replication", "master_link_status:up");
-      console = openConsole(lab.sshConfigPath);
+      console = openLabConsole(lab.sshConfigPath);
       const found = await console.discover("s2");
       await console.keep(
         found.clusters.find(({ engine }) => engine === "redis-sentinel")!,
@@ -188,7 +188,7 @@ describe.skipIf(why !== null)(
         );
         return ["s1", "s2", "s3"].filter((_, at) => roles[at]?.stdout.startsWith("master"));
       };
-      await console.until((seen) => verdict(seen).length === 0);
+      await console.until((seen) => summarizeFindings(seen).length === 0);
       const old = console.cluster().members.find(({ node, settings }) => node === "s1" && settings.kind !== "sentinel");
       expect(old?.settings.control).toMatch(/^plain:/);
       for (const host of ["s1", "s2"]) await lab.faults.kill(host, "redis-sentinel");

@@ -1,9 +1,9 @@
 import { onTestFinished } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { startLab, type Lab } from "../../tools/lab/start-lab";
-import { openConsole, targetsOf, type Console } from "../../tools/lab/console";
+import { openLabConsole, listAvailableTargets, type LabConsole } from "../../tools/lab/console";
 
-interface Wish {
+interface ClusterOptions {
   readonly recipe?: string;
   readonly password?: string;
   /** Polls continuously, as the app does. */
@@ -12,20 +12,20 @@ interface Wish {
   readonly prepare?: (lab: Lab) => Promise<unknown>;
 }
 
-interface OwnCluster {
+interface DedicatedCluster {
   readonly lab: Lab;
-  readonly console: Console;
+  readonly console: LabConsole;
   /** Polls until `action` (without its engine prefix) is offered for at least one target. */
   readonly untilOffered: (action: string) => Promise<Assessment>;
 }
 
 /** Starts a cluster for a single test, which may leave the cluster in any state. */
-export async function ownCluster(
+export async function startDedicatedCluster(
   engine: string,
-  { recipe = engine, password, watch, prepare }: Wish = {},
-): Promise<OwnCluster> {
+  { recipe = engine, password, watch, prepare }: ClusterOptions = {},
+): Promise<DedicatedCluster> {
   const lab = await startLab(recipe);
-  const console = openConsole(lab.sshConfigPath, password, watch);
+  const console = openLabConsole(lab.sshConfigPath, password, watch);
   onTestFinished(async () => {
     await console.close();
     await lab.stop();
@@ -33,16 +33,16 @@ export async function ownCluster(
   await prepare?.(lab);
   await console.findAndKeep(lab.hosts[0]?.name ?? "", engine);
   const untilOffered = (action: string): Promise<Assessment> =>
-    console.until((now) => targetsOf(now, `${engine}/${action}`).length > 0, 240_000);
+    console.until((now) => listAvailableTargets(now, `${engine}/${action}`).length > 0, 240_000);
   return { lab, console, untilOffered };
 }
 
 /**
  * Returns the systemd InvocationID of the units on every host that runs them. The ID changes each time a unit starts.
  */
-export async function runsOfUnits(lab: Lab, units: string): Promise<readonly string[]> {
-  const told = await Promise.all(lab.hosts.map(({ name }) => lab.run(name, `systemctl show -P InvocationID ${units}`)));
-  return told
+export async function listInvocationIds(lab: Lab, units: string): Promise<readonly string[]> {
+  const outputs = await Promise.all(lab.hosts.map(({ name }) => lab.run(name, `systemctl show -P InvocationID ${units}`)));
+  return outputs
     .join("\n")
     .split("\n")
     .filter((one) => one !== "");

@@ -4,8 +4,8 @@ import type { RunRecord } from "../../contract/model/recovery";
 import { password, drillTargets } from "../../tools/drill/subjects";
 import { findInitProcess } from "../../tools/lab/hosts/host";
 import { checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { outcome, targetsOf, type Console } from "../../tools/lab/console";
-import { ownCluster, runsOfUnits } from "./own-cluster";
+import { summarizeRun, listAvailableTargets, type LabConsole } from "../../tools/lab/console";
+import { startDedicatedCluster, listInvocationIds } from "./own-cluster";
 import { writeMany } from "./redis-writer";
 
 const why = checkLabRequirements();
@@ -19,26 +19,26 @@ const sql = (lab: Lab, host: string, text: string): Promise<string> =>
   lab.run(host, `cd / && runuser -u postgres -- psql -qAtX -v ON_ERROR_STOP=1 <<'END'\n${text}\nEND`);
 
 /** Runs the action and expects that it restarted each of these units. */
-async function rolled(lab: Lab, console: Console, units: string, action: string, command?: string): Promise<RunRecord> {
-  const before = await runsOfUnits(lab, units);
+async function expectRollingRestart(lab: Lab, console: LabConsole, units: string, action: string, command?: string): Promise<RunRecord> {
+  const before = await listInvocationIds(lab, units);
   const run = await console.recover(action, "all", command);
-  expect(outcome(run)).toBe("done");
-  expect(new Set([...before, ...(await runsOfUnits(lab, units))]).size).toBe(2 * turnsOf(run).length);
+  expect(summarizeRun(run)).toBe("done");
+  expect(new Set([...before, ...(await listInvocationIds(lab, units))]).size).toBe(2 * turnsOf(run).length);
   return run;
 }
 
 describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout: 400_000 }, () => {
   it("live: postgresql / rolling-restart: restarts every server, the primary last and without changing its role", async () => {
-    const { lab, console, untilOffered } = await ownCluster("postgresql", postgres);
+    const { lab, console, untilOffered } = await startDedicatedCluster("postgresql", postgres);
     await untilOffered("rolling-restart");
-    const run = await rolled(lab, console, "postgresql@15-main", "postgresql/rolling-restart");
+    const run = await expectRollingRestart(lab, console, "postgresql@15-main", "postgresql/rolling-restart");
     expect([turnsOf(run), inRole(await console.read(), "primary")]).toEqual([["p2", "p3", "p1"], ["p1"]]);
     await lab.faults.kill("p3", "postgresql@15-main");
     expect(await console.plan("postgresql/rolling-restart", "all")).toMatchObject({ state: "refused" });
   });
 
   it("live: postgresql / foretold: the failover has the predicted new primary and data loss, also with cascading replication", async () => {
-    const { lab, console, untilOffered } = await ownCluster("postgresql", postgres);
+    const { lab, console, untilOffered } = await startDedicatedCluster("postgresql", postgres);
     const link = (await sql(lab, "p3", "show primary_conninfo"))
       .trim()
       .replace(/host=\S+/, `host=${lab.host("p2").address}`);
@@ -57,13 +57,13 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     );
     expect(ifGone[0]?.outcome.facts).toEqual({ heir: "p2" });
     await lab.faults.kill("p1", "postgresql@15-main");
-    expect(targetsOf(await untilOffered("failover"), "postgresql/failover")[0]).toBe("p2");
-    expect(outcome(await console.recover("postgresql/failover", "p2"))).toBe("done");
+    expect(listAvailableTargets(await untilOffered("failover"), "postgresql/failover")[0]).toBe("p2");
+    expect(summarizeRun(await console.recover("postgresql/failover", "p2"))).toBe("done");
     expect(await sql(lab, "p2", "select count(*) from drill")).toBe("500\n");
   });
 
   it("live: postgresql / foretold: standbys that stopped receiving WAL lose the predicted number of bytes", async () => {
-    const { lab, console, untilOffered } = await ownCluster("postgresql", postgres);
+    const { lab, console, untilOffered } = await startDedicatedCluster("postgresql", postgres);
     const written = async (): Promise<number> => Number(await sql(lab, "p1", "select pg_current_wal_lsn() - '0/0'"));
     await untilOffered("switchover");
     await lab.run("p1", "pkill -STOP -f '^postgres: .*walsender'");
@@ -73,8 +73,8 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     const heir = String(ifGone[0]?.outcome.facts["heir"]);
     const foretoldBytes = Number(ifGone[0]?.notes?.[0]?.facts["bytes"]);
     await lab.faults.kill("p1", "postgresql@15-main");
-    expect(targetsOf(await untilOffered("failover"), "postgresql/failover")[0]).toBe(heir);
-    expect(outcome(await console.recover("postgresql/failover", heir))).toBe("done");
+    expect(listAvailableTargets(await untilOffered("failover"), "postgresql/failover")[0]).toBe(heir);
+    expect(summarizeRun(await console.recover("postgresql/failover", heir))).toBe("done");
     const fork = "split_part(pg_read_file('pg_wal/00000002.history'), E'\\t', 2)::pg_lsn - '0/0'";
     const keptBytes = Number(await sql(lab, heir, `select ${fork}`));
     expect(await sql(lab, heir, "select count(*) from drill")).toBe("0\n");
@@ -83,7 +83,7 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
   });
 
   it("live: postgresql / by-itself: a killed primary is replaced automatically, but not while its standbys lag far behind", async () => {
-    const { lab, console, untilOffered } = await ownCluster("postgresql", { ...postgres, watch: true });
+    const { lab, console, untilOffered } = await startDedicatedCluster("postgresql", { ...postgres, watch: true });
     const { clusterId } = await untilOffered("switchover");
     const runs = (): Promise<readonly RunRecord[]> => console.ask("recovery:runs", { clusterId });
     const heldBy = async (): Promise<string | undefined> =>
@@ -97,21 +97,21 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     await console.until((now) => now.cycle > cycle + 1 && isFarBehind(now));
     await lab.faults.kill("p1", "postgresql@15-main");
     await console.until(async () => (await heldBy()) === "recovery/held.loss-unknown");
-    const [target = ""] = targetsOf(await untilOffered("failover"), "postgresql/failover");
+    const [target = ""] = listAvailableTargets(await untilOffered("failover"), "postgresql/failover");
     const answer = JSON.stringify(await console.plan("postgresql/failover", target));
     expect([answer.includes("warning.lacks"), answer.includes('"risk":"R3"'), await runs()]).toEqual([true, true, []]);
 
     await lab.faults.revive("p1", "postgresql@15-main");
-    await console.until((now) => lossBytes(now) === 0 && targetsOf(now, "postgresql/switchover").length === 2);
+    await console.until((now) => lossBytes(now) === 0 && listAvailableTargets(now, "postgresql/switchover").length === 2);
     await lab.faults.kill("p1", "postgresql@15-main");
     await console.until(async () => (await runs()).length > 0, 240_000);
     const run = await console.ended((await runs())[0]?.runId ?? "");
-    expect([run.action, run.isAutomatic, outcome(run)]).toEqual(["postgresql/failover", true, "done"]);
+    expect([run.action, run.isAutomatic, summarizeRun(run)]).toEqual(["postgresql/failover", true, "done"]);
     expect(await sql(lab, run.target, "select count(*), pg_is_in_recovery() from drill")).toBe("400000|f\n");
   });
 
   it("live: patroni / fence-old-leader: a frozen, replaced leader is fenced automatically, and none of its processes remain", async () => {
-    const { lab, console, untilOffered } = await ownCluster("patroni", { watch: true });
+    const { lab, console, untilOffered } = await startDedicatedCluster("patroni", { watch: true });
     const before = await untilOffered("rolling-restart-patroni");
     const [{ clusterId }, [old = ""]] = [before, inRole(before, "leader")];
     expect(JSON.stringify(before.ifGone)).toMatch(/patroni\/gone\.(no-watchdog|watchdog-unseen)/);
@@ -120,43 +120,43 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     const runs = (): Promise<readonly RunRecord[]> => console.ask("recovery:runs", { clusterId });
     await console.until(async () => (await runs()).length > 0, 180_000);
     const run = await console.ended((await runs())[0]?.runId ?? "");
-    expect([run.action, run.target, outcome(run)]).toEqual(["patroni/fence-old-leader", old, "done"]);
+    expect([run.action, run.target, summarizeRun(run)]).toEqual(["patroni/fence-old-leader", old, "done"]);
     expect((await lab.attempt(old, "pgrep -lx 'postgres|patroni'")).stdout).toBe("");
     const back = await console.recover("patroni/restart-patroni", old);
-    expect([back.risk, outcome(back)]).toEqual(["R3", "done"]);
+    expect([back.risk, summarizeRun(back)]).toEqual(["R3", "done"]);
   });
 
   it("live: patroni / rolling-restart-patroni: each member is upgraded while its server is down, the leader last and after a switchover", async () => {
-    const { lab, console, untilOffered } = await ownCluster("patroni");
+    const { lab, console, untilOffered } = await startDedicatedCluster("patroni");
     const [old] = inRole(await untilOffered("rolling-restart-patroni"), "leader");
-    const run = await rolled(lab, console, "patroni", "patroni/rolling-restart-patroni", "! pgrep -x postgres");
+    const run = await expectRollingRestart(lab, console, "patroni", "patroni/rolling-restart-patroni", "! pgrep -x postgres");
     expect(turnsOf(run).at(-1)).toBe(old);
     expect(inRole(await console.read(), "replica")).toContain(old);
   });
 
   it("live: redis-cluster / rolling-restart: restarts every server, each master after a failover, and loses no key", async () => {
-    const { lab, console, untilOffered } = await ownCluster("redis-cluster");
+    const { lab, console, untilOffered } = await startDedicatedCluster("redis-cluster");
     await writeMany(lab, "r1");
     await untilOffered("rolling-restart");
-    const run = await rolled(lab, console, "redis-server", "redis-cluster/rolling-restart");
+    const run = await expectRollingRestart(lab, console, "redis-server", "redis-cluster/rolling-restart");
     expect(turnsOf(run)).toEqual(["r4", "r5", "r6", "r1", "r2", "r3"]);
     expect(inRole(await console.read(), "master")).toEqual(["r4", "r5", "r6"]);
     expect(await lab.run("r1", "redis-cli keys '*many*' | wc -l")).toBe("500\n");
   });
 
   it("live: redis-sentinel / rolling-restart: restarts all members, the master last and as a replica; a host with two members is not rebooted", async () => {
-    const { lab, console, untilOffered } = await ownCluster("redis-sentinel");
+    const { lab, console, untilOffered } = await startDedicatedCluster("redis-sentinel");
     const keptOn = await writeMany(lab, "s1");
     const [old] = inRole(await untilOffered("rolling-restart"), "master");
     expect(JSON.stringify(await console.plan("redis-sentinel/rolling-restart", "all", "reboot"))).toContain(
       "recovery/reboot-takes-others",
     );
-    const run = await rolled(lab, console, "redis-server redis-sentinel", "redis-sentinel/rolling-restart");
+    const run = await expectRollingRestart(lab, console, "redis-server redis-sentinel", "redis-sentinel/rolling-restart");
     expect([turnsOf(run).at(-1), await keptOn("s1")]).toEqual([old, 500]);
   });
 
   it("live: etcd / rolling-reboot: reboots the hosts one at a time, and two are never down together", async () => {
-    const { lab, console, untilOffered } = await ownCluster("etcd");
+    const { lab, console, untilOffered } = await startDedicatedCluster("etcd");
     await untilOffered("rolling-restart");
     const runId = await console.begin("etcd/rolling-restart", "all", "touch /root/upgraded\nreboot");
     const away: string[][] = [];
@@ -173,12 +173,12 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
       )
       .not.toBeNull();
     const run = await console.ended(runId);
-    expect([outcome(run), away]).toEqual(["done", turnsOf(run).map((one) => [one])]);
+    expect([summarizeRun(run), away]).toEqual(["done", turnsOf(run).map((one) => [one])]);
     for (const { name } of lab.hosts) await lab.run(name, "test -e /root/upgraded");
   });
 
   it("live: patroni / host-plan: one plan moves the Patroni and etcd leaders off a host, and the original state is restored afterwards", async () => {
-    const { lab, console, untilOffered } = await ownCluster("patroni");
+    const { lab, console, untilOffered } = await startDedicatedCluster("patroni");
     const [node = ""] = inRole(await untilOffered("switchover"), "leader");
     await console.findAndKeep(node, "etcd");
     if (inRole(await console.read(), "leader")[0] !== node) await console.recover("etcd/move-leader", node);

@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import type { RunRecord } from "../../contract/model/recovery";
 import { postgresql } from "../../main/engine/postgresql";
-import { isWanted, openRecorder } from "../../tools/record/recorder";
+import { shouldRecordCase, openRecorder } from "../../tools/record/recorder";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
+import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
 
 const why = checkLabRequirements();
 const all = ["p1", "p2", "p3"];
@@ -16,8 +16,8 @@ const data = "/var/lib/postgresql/15/main";
 
 describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 400_000 }, () => {
   let lab: Lab;
-  let console: Console;
-  const mend: (() => Promise<unknown>)[] = [];
+  let console: LabConsole;
+  const cleanUps: (() => Promise<unknown>)[] = [];
 
   shareCluster({
     start: async () => {
@@ -30,23 +30,23 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
         await sql(host, "select pg_reload_conf()");
         await lab.run(host, `echo '*:*:*:postgres:${password}' >> /var/lib/postgresql/.pgpass`);
       }
-      console = openConsole(lab.sshConfigPath, password);
+      console = openLabConsole(lab.sshConfigPath, password);
       return { lab, console };
     },
     heal: async () => {
-      await mendAll(mend);
+      await runAllCleanups(cleanUps);
       if (console.hasCluster()) await console.until(isWell, 180_000);
     },
   });
 
   /** Lists the findings, except host findings. */
-  const own = (seen: Assessment): readonly string[] => verdict(seen).filter((one) => one.includes(" postgresql/"));
+  const listEngineFindings = (seen: Assessment): readonly string[] => summarizeFindings(seen).filter((one) => one.includes(" postgresql/"));
   /** Lists the unreadable members, including those whose finding is grouped under a finding about their host. */
-  const notRead = (seen: Assessment): readonly string[] =>
+  const listUnreadable = (seen: Assessment): readonly string[] =>
     seen.findings
       .filter(({ code }) => code === "postgresql/ServerNotRead")
       .map(({ code, level }) => `${level} ${code}`);
-  const isWell = (seen: Assessment): boolean => own(seen).length === 0 && primary(seen) !== "";
+  const isWell = (seen: Assessment): boolean => listEngineFindings(seen).length === 0 && primary(seen) !== "";
   const inRole = (seen: Assessment, role: string): readonly string[] =>
     seen.members
       .filter((one) => one.role.state === "known" && one.role.value === `postgresql/role.${role}`)
@@ -56,8 +56,8 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
   const has =
     (code: string) =>
     (seen: Assessment): boolean =>
-      verdict(seen).some((one) => one.endsWith(` ${code}`));
-  const wellPrimary = async (): Promise<string> => primary(await console.until(isWell));
+      summarizeFindings(seen).some((one) => one.endsWith(` ${code}`));
+  const waitForHealthyPrimary = async (): Promise<string> => primary(await console.until(isWell));
   const sql = (host: string, statement: string): Promise<string> =>
     lab.run(host, `cd / && runuser -u postgres -- psql -qAtX -c "${statement}"`);
   const knownOf = ({ figures }: Assessment["members"][number]): ReadonlySet<string> =>
@@ -67,7 +67,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
         .map(({ name }) => name.replace("postgresql/figure.", "")),
     );
   /** Lists the failover candidates after every server has been read, because an unread server might be a primary. */
-  const heirs = async (): Promise<readonly string[]> =>
+  const listCandidates = async (): Promise<readonly string[]> =>
     offered(await console.until((seen) => offered(seen, "failover").length > 0), "failover");
   const offered = (seen: Assessment, action: string): readonly string[] =>
     seen.recoveries
@@ -76,7 +76,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
       .map(({ target }) => target);
 
   /** Returns the upstream server that a standby reports. */
-  const feederOf = (seen: Assessment, standby: string): unknown => {
+  const getUpstream = (seen: Assessment, standby: string): unknown => {
     const rows = seen.consistency.tables.find(({ name }) => name === "postgresql/table.replicas")?.rows ?? [];
     const cell = rows.find(({ subject }) => subject === standby)?.cells[0];
     return cell?.state === "known" ? cell.value : null;
@@ -86,7 +86,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     steps.map(({ step }) => step.title.code.replace("postgresql/step.", ""));
 
   async function recordCase(name: string, what: string, betweenLooks?: () => Promise<unknown>): Promise<void> {
-    if (!isWanted("postgresql", name)) return;
+    if (!shouldRecordCase("postgresql", name)) return;
     await openRecorder(lab.sshConfigPath, password).record(postgresql, console.cluster(), name, {
       what,
       version: "PostgreSQL 15",
@@ -102,20 +102,20 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
    * Writes to a primary that has no connected standbys and then kills it, so that its WAL diverges from the rest of the
    * cluster.
    */
-  async function part(old: string): Promise<void> {
+  async function divergeAndKill(old: string): Promise<void> {
     await lab.faults.partition([old], others(old));
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     await sql(old, "create table lost_in_the_cut as select 1 as one");
     await sql(old, "checkpoint");
     await lab.faults.kill(old, unit);
-    mend.push(() =>
+    cleanUps.push(() =>
       lab.run(old, `rm -f /run/systemd/system/${unit}.service.d/90-kept-dead.conf; systemctl daemon-reload`),
     );
     await lab.faults.healPartitions();
   }
 
   /** Writes more WAL than `member` retains for an inactive slot. */
-  async function outgrow(first: string, member: string): Promise<void> {
+  async function overflowSlot(first: string, member: string): Promise<void> {
     await sql(first, "create table filler as select 1 as one");
     for (let count = 0; count < 10; count += 1) {
       await sql(first, "insert into filler values (2)");
@@ -125,12 +125,12 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     await sql(first, "checkpoint");
     if (member === first) return;
     const upTo = (await sql(first, "select pg_current_wal_lsn()")).trim();
-    await replayed(member, upTo);
+    await waitForReplay(member, upTo);
     await sql(member, "checkpoint");
   }
 
   /** Waits until a standby has replayed up to the given WAL position. */
-  const replayed = (standby: string, upTo: string): Promise<string> =>
+  const waitForReplay = (standby: string, upTo: string): Promise<string> =>
     lab.run(
       standby,
       `until [ "$(cd / && runuser -u postgres -- psql -qAtXc "select pg_last_wal_replay_lsn() >= '${upTo}'")" = t ]; do sleep 0.1; done`,
@@ -160,13 +160,13 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
   });
 
   it("live: postgresql / local-only: discovers a server that listens only on localhost, as in Debian's default", async () => {
-    const [standby = ""] = others(await wellPrimary());
+    const [standby = ""] = others(await waitForHealthyPrimary());
     const listen = (where: string): Promise<string> =>
       lab.run(
         standby,
         `cd / && runuser -u postgres -- psql -qc "alter system set listen_addresses = '${where}'" && systemctl restart ${unit}`,
       );
-    mend.push(() => listen("*"));
+    cleanUps.push(() => listen("*"));
     await listen("localhost");
     const { clusters, problems } = await console.discover(standby);
     const found = clusters.flatMap(({ members }) => members).find(({ node }) => node === standby);
@@ -178,16 +178,16 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     const virtual = address.replace(/\d+$/, "200");
     const device = (await lab.run("p1", `ip -o -4 address show | awk '$4 ~ "^${address}/" { print $2 }'`)).trim();
     await lab.run("p1", `ip address add ${virtual}/16 dev ${device}`);
-    mend.push(() => lab.run("p1", `ip address del ${virtual}/16 dev ${device}`));
+    cleanUps.push(() => lab.run("p1", `ip address del ${virtual}/16 dev ${device}`));
     const connection = (await sql("p3", "show primary_conninfo")).trim();
     const pointAt = async (one: string): Promise<void> => {
       await sql("p3", `alter system set primary_conninfo = '${one.replaceAll("'", "''")}'`);
       await sql("p3", "select pg_reload_conf()");
     };
-    mend.push(() => pointAt(connection));
+    cleanUps.push(() => pointAt(connection));
     await pointAt(connection.replace(/host=\S+/, `host=${virtual}`));
-    const seen = await console.until((now) => feederOf(now, "p3") === virtual || feederOf(now, "p3") === "p1");
-    expect(feederOf(seen, "p3")).toBe("p1");
+    const seen = await console.until((now) => getUpstream(now, "p3") === virtual || getUpstream(now, "p3") === "p1");
+    expect(getUpstream(seen, "p3")).toBe("p1");
     for (const from of ["p1", "p2"]) {
       const { clusters, problems } = await console.discover(from);
       expect([from, problems, clusters[0]?.members.map(({ member }) => member)]).toEqual([from, [], all]);
@@ -198,7 +198,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
     const file = (await sql("p1", "show hba_file")).trim();
     const reload = (): Promise<string> => sql("p1", "select pg_reload_conf()");
     await lab.run("p1", `cp -p ${file} ${file}.before`);
-    mend.push(async () => {
+    cleanUps.push(async () => {
       await lab.run("p1", `mv ${file}.before ${file}`);
       await reload();
     });
@@ -242,7 +242,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
   });
 
   it("live: postgresql / H: shows the buffer hit ratio, connections with their limit, lock waits and open transactions", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     // A server's counters update at most once a second, and a ratio needs them to change. Not all servers' counters
     // change between the same two polls.
     const hit = new Set<string>();
@@ -254,10 +254,10 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
       for (const name of ["connections", "connectionLimit", "lockWaits", "idleInTransaction", "commitWaits"])
         expect([...knownOf(one)]).toContain(name);
     await sql(first, "create table queue (id int)");
-    mend.push(() => sql(first, "drop table queue"));
+    cleanUps.push(() => sql(first, "drop table queue"));
     const endHolder = (): Promise<string> =>
       sql(first, "select pg_terminate_backend(pid) from pg_stat_activity where state = 'idle in transaction'");
-    mend.push(endHolder);
+    cleanUps.push(endHolder);
     const asPostgres = "cd / && setsid -f runuser -u postgres -- sh -c";
     await lab.run(
       first,
@@ -279,27 +279,27 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
   });
 
   it("live: postgresql / switchover: promotes the chosen standby, all servers follow it, and no data is lost", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     const [next = ""] = others(old);
     await sql(old, "create table kept as select generate_series(1, 1000) as n");
-    expect(outcome(await console.recover("postgresql/switchover", next))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/switchover", next))).toBe("done");
     const seen = await console.until(isWell);
     expect([primary(seen), [...inRole(seen, "standby")].sort()]).toEqual([next, others(next)]);
     for (const one of all) expect(await sql(one, "select count(*) from kept")).toBe("1000\n");
   });
 
   it("live: postgresql / restart-server: systemd restarts a standby, and it streams again", async () => {
-    const [standby = ""] = others(await wellPrimary());
+    const [standby = ""] = others(await waitForHealthyPrimary());
     const started = await lab.run(standby, `systemctl show -P ActiveEnterTimestampMonotonic ${unit}`);
-    expect(outcome(await console.recover("postgresql/restart-server", standby))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/restart-server", standby))).toBe("done");
     expect(await lab.run(standby, `systemctl show -P ActiveEnterTimestampMonotonic ${unit}`)).not.toBe(started);
   });
 
   it("live: postgresql / sudo: an account without privileges is shown sudoers lines, which are enough to restart a standby", async () => {
-    const [standby = ""] = others(await wellPrimary());
+    const [standby = ""] = others(await waitForHealthyPrimary());
     const allowed = "/etc/sudoers.d/admin-of-the-test";
     await lab.run(standby, "mkdir /etc/sudoers.aside && mv /etc/sudoers.d/* /etc/sudoers.aside/");
-    const asAdmin = openConsole(lab.adminSshConfigPath, password);
+    const asAdmin = openLabConsole(lab.adminSshConfigPath, password);
     try {
       await asAdmin.keep(console.cluster(), "postgresql");
       await asAdmin.until(isWell);
@@ -308,7 +308,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
       expect(objections.map(({ code }) => code)).toEqual(["control/sudo-missing"]);
       const lines = String(objections[0]?.facts.sudoers).split("\n");
       await lab.run(standby, `cat >${allowed} <<'END'\n${lines.join("\n")}\nEND`);
-      expect(outcome(await asAdmin.recover("postgresql/restart-server", standby))).toBe("done");
+      expect(summarizeRun(await asAdmin.recover("postgresql/restart-server", standby))).toBe("done");
       expect(lines).toEqual([
         expect.stringMatching(/^admin ALL=\(root\) NOPASSWD: \S*systemctl stop postgresql@15-main.service$/),
         expect.stringMatching(/^admin ALL=\(root\) NOPASSWD: \S*systemctl start postgresql@15-main.service$/),
@@ -320,10 +320,10 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
   });
 
   it("live: postgresql / closed-directory: with an unreadable data directory, ignores another cluster's hung server, and offers nothing if Patroni is running", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     const [standby = ""] = others(first);
-    const asAdmin = openConsole(lab.adminSshConfigPath, password);
-    mend.push(() => asAdmin.close());
+    const asAdmin = openLabConsole(lab.adminSshConfigPath, password);
+    cleanUps.push(() => asAdmin.close());
     await asAdmin.keep(console.cluster(), "as admin");
     expect(offered(await asAdmin.until(isWell), "restart-server")).toContain(standby);
     await lab.run(
@@ -331,7 +331,7 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
       `printf 'scope: other\nname: a\nrestapi: {listen: 127.0.0.1:8008, connect_address: 127.0.0.1:8008}\netcd3: {host: 127.0.0.1:1}\npostgresql: {listen: 127.0.0.1:5498, connect_address: 127.0.0.1:5498, data_dir: /tmp/none, authentication: {}}\n' >/tmp/patroni.yml
 systemd-run -q --unit=patroni-that-waits --uid=postgres patroni /tmp/patroni.yml`,
     );
-    mend.push(() => lab.run(first, "systemctl stop patroni-that-waits"));
+    cleanUps.push(() => lab.run(first, "systemctl stop patroni-that-waits"));
     const beside = await asAdmin.until(({ recoveries }) =>
       recoveries.every(({ objections }) => objections.some(({ code }) => code === "postgresql/may-be-kept-by-patroni")),
     );
@@ -344,26 +344,26 @@ systemd-run -q --unit=patroni-that-waits --uid=postgres patroni /tmp/patroni.yml
 runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl -D ${old} -o '-c port=5499' -l /dev/null -w start >/dev/null
 kill -STOP $(head -1 ${old}/postmaster.pid)`,
     );
-    mend.push(() => lab.run(standby, `kill -KILL $(head -1 ${old}/postmaster.pid); rm -r ${old}`));
+    cleanUps.push(() => lab.run(standby, `kill -KILL $(head -1 ${old}/postmaster.pid); rm -r ${old}`));
     await lab.faults.kill(standby, unit);
-    mend.push(() => lab.faults.revive(standby, unit));
+    cleanUps.push(() => lab.faults.revive(standby, unit));
     const seen = await asAdmin.until((now) => !inRole(now, "standby").includes(standby));
     expect(inRole(seen, "hung")).toEqual([]);
   });
 
   it("live: postgresql / leader-killed: the host confirms that a killed primary is down, and a failover is offered", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     await lab.faults.kill(old, unit);
-    mend.push(() => lab.faults.revive(old, unit));
-    const seen = await console.until((now) => own(now).includes("critical postgresql/NoPrimary"));
-    expect(own(seen)).toEqual(["critical postgresql/NoPrimary"]);
+    cleanUps.push(() => lab.faults.revive(old, unit));
+    const seen = await console.until((now) => listEngineFindings(now).includes("critical postgresql/NoPrimary"));
+    expect(listEngineFindings(seen)).toEqual(["critical postgresql/NoPrimary"]);
     expect(seen.findings.find(({ code }) => code === "postgresql/NoPrimary")?.facts).toMatchObject({ gone: old });
     expect(offered(seen, "switchover")).toEqual([]);
     expect(offered(seen, "failover")).not.toEqual([]);
   });
 
   /** Lists the primaries by querying each server directly, without Evenkeel. */
-  const primariesNow = async (): Promise<readonly string[]> => {
+  const queryPrimaries = async (): Promise<readonly string[]> => {
     const told = await Promise.all(
       all.map((one) =>
         lab.attempt(one, `cd / && timeout 20 runuser -u postgres -- psql -qAtXc 'select pg_is_in_recovery()'`),
@@ -378,39 +378,39 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
   ] as const)(
     "live: postgresql / kept-down: an old primary that $how stays fenced despite a unit restart after $restart and repeated manual starts",
     async ({ how, restart, watchMs }) => {
-      const old = await wellPrimary();
+      const old = await waitForHealthyPrimary();
       const folder = `/run/systemd/system/${unit}.service.d`;
       await lab.run(
         old,
         `mkdir -p ${folder}; printf '[Service]\nRestart=on-failure\nRestartSec=${restart}\n' >${folder}/on-failure.conf; systemctl daemon-reload`,
       );
-      mend.push(() => lab.run(old, `rm -f ${folder}/on-failure.conf; systemctl daemon-reload`));
+      cleanUps.push(() => lab.run(old, `rm -f ${folder}/on-failure.conf; systemctl daemon-reload`));
       await sql(old, "drop table if exists acknowledged");
       await sql(old, "create table acknowledged as select generate_series(1, 500) as n");
       if (how === "crashed") await lab.run(old, `systemctl kill -s KILL ${unit}`);
       else await lab.faults.hang(old, unit);
-      const [heir = ""] = await heirs();
+      const [heir = ""] = await listCandidates();
       const run = console.recover("postgresql/failover", heir);
-      expect(outcome(await run)).toBe("done");
+      expect(summarizeRun(await run)).toBe("done");
       await lab.run(
         old,
         `systemd-run -q --unit=colleague sh -c 'while :; do systemctl reset-failed ${unit}; systemctl start ${unit}; sleep 0.5; done'`,
       );
       for (const until = Date.now() + watchMs; Date.now() < until; await pause(1_000))
-        expect(await primariesNow()).toEqual([heir]);
+        expect(await queryPrimaries()).toEqual([heir]);
       await lab.run(old, "systemctl stop colleague");
       await lab.attempt(old, `systemctl stop ${unit}`);
       expect(await sql(heir, "select count(*) from acknowledged")).toBe("500\n");
       await console.until((now) => inRole(now, "stopped").includes(old));
-      expect(outcome(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
+      expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
     },
   );
 
   it("live: postgresql / leader-restarts: a failover that races with the restart of a crashed primary leaves one primary", async () => {
     for (const delaySeconds of [0.1, 5]) {
-      const old = await wellPrimary();
+      const old = await waitForHealthyPrimary();
       const restartsAt = await lab.faults.crash(old, unit, delaySeconds);
-      mend.push(() =>
+      cleanUps.push(() =>
         lab.attempt(old, `rm /run/systemd/system/${unit}.service.d/90-kept-dead.conf; systemctl daemon-reload`),
       );
       const seen = await console.until((now) => primary(now) !== "" || offered(now, "failover").length > 0);
@@ -419,13 +419,13 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       const run = heir === undefined ? null : await console.recover("postgresql/failover", heir).catch(String);
       await pause(Math.max(0, restartsAt - Date.now()) + 3_000);
       const replaced = typeof run === "object" && run?.state === "done";
-      expect(await primariesNow()).toEqual([replaced ? heir : old]);
-      if (replaced) expect(outcome(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
+      expect(await queryPrimaries()).toEqual([replaced ? heir : old]);
+      if (replaced) expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
     }
   });
 
   it("live: postgresql / switchover: if the replication link failed silently, no standby is promoted and the primary continues with all commits", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     const [next = ""] = others(old);
     const timeout = async (host: string, name: string, value: string): Promise<void> => {
       await sql(host, `alter system set ${name} = '${value}'`);
@@ -433,12 +433,12 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     };
     for (const one of others(old)) await timeout(one, "wal_receiver_timeout", "60s");
     await timeout(old, "wal_sender_timeout", "20s");
-    mend.push(async () => {
+    cleanUps.push(async () => {
       for (const one of others(old)) await timeout(one, "wal_receiver_timeout", "5s");
       await timeout(old, "wal_sender_timeout", "5s");
     });
     await lab.faults.partition([old], others(old));
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     await sql(old, "create table behind_the_cut as select generate_series(1, 500) as n");
     const run = await console.recover("postgresql/switchover", next);
     expect([run.state, run.steps.map(({ state }) => state).filter((state) => state !== "skipped")]).toEqual([
@@ -448,30 +448,30 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     expect(stepsOf(run).slice(0, 4)).toEqual(["checkpoint", "stop", "lock", "promote"]);
     expect(run.steps[3]?.reason?.code).toBe("postgresql/not-received-all");
     expect(stepsOf(run).slice(-2)).toEqual(["unlock", "start"]);
-    expect(await primariesNow()).toEqual([old]);
+    expect(await queryPrimaries()).toEqual([old]);
     expect(await sql(old, "select count(*) from behind_the_cut")).toBe("500\n");
   });
 
   it("live: postgresql / switchover: if the target's host loses power midway, the old primary is restored", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     const [next = ""] = others(old);
     await sql(old, "create table before_the_cut as select generate_series(1, 500) as n");
     const runId = await console.begin("postgresql/switchover", next);
     while ((await console.run(runId)).steps[1]?.state !== "sent") await pause(20);
     await lab.faults.switchOff(next);
-    mend.push(() => lab.faults.switchOn(next));
+    cleanUps.push(() => lab.faults.switchOn(next));
     const run = await console.ended(runId);
     expect([run.state, run.verdict?.code, run.steps[3]?.state]).toEqual(["undone", "recovery/taken-back", "skipped"]);
     expect(await sql(old, "select count(*) from before_the_cut where not pg_is_in_recovery()")).toBe("500\n");
   });
 
   it("live: postgresql / switchover: detects from its downstream standby that an unreachable standby was promoted externally, and keeps the old primary down", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     const [next = "", third = ""] = others(old);
     const runId = await console.begin("postgresql/switchover", next);
     while ((await console.run(runId)).steps[1]?.state !== "sent") await pause(20);
     await lab.faults.partition(["desktop"], [next]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     while ((await console.run(runId)).steps[1]?.state === "sent") await pause(20);
     await lab.run(next, `runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl promote -w -D ${data}`);
     const slot = (await sql(third, "show primary_slot_name")).trim();
@@ -486,11 +486,11 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     const seen = await console.until((now) => primary(now) === next && inRole(now, "standby").length === 1);
     expect(inRole(seen, "stopped")).toEqual([old]);
     expect((await console.run(runId)).undoObstacle?.code).toBe("recovery/way-back-ended");
-    expect(outcome(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
   });
 
   it("live: postgresql / switchover: changes nothing if a host's disk is too full to record a command", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     const [next = ""] = others(old);
     const records = "/var/lib/evenkeel";
     const startedAt = (): Promise<string> => lab.run(old, `systemctl show -P ActiveEnterTimestampMonotonic ${unit}`);
@@ -499,45 +499,45 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       next,
       `mkdir -p ${records}; mount -t tmpfs -o size=64k tmpfs ${records}; dd if=/dev/zero of=${records}/full bs=1k 2>/dev/null || true`,
     );
-    mend.push(() => lab.run(next, `umount ${records}`));
+    cleanUps.push(() => lab.run(next, `umount ${records}`));
     await expect(console.recover("postgresql/switchover", next)).rejects.toThrow("ssh/no-room");
-    expect([await primariesNow(), await startedAt()]).toEqual([[old], before]);
+    expect([await queryPrimaries(), await startedAt()]).toEqual([[old], before]);
   });
 
   it("live: postgresql / failover: the most advanced standby takes over and the other follows it", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     await lab.faults.kill(old, unit);
-    mend.push(() =>
+    cleanUps.push(() =>
       lab.run(old, `rm -f /run/systemd/system/${unit}.service.d/90-kept-dead.conf; systemctl daemon-reload`),
     );
-    const [heir = ""] = await heirs();
-    expect(outcome(await console.recover("postgresql/failover", heir))).toBe("done");
-    const left = (seen: Assessment): readonly string[] => own(seen).filter((one) => !one.includes("Slot"));
+    const [heir = ""] = await listCandidates();
+    expect(summarizeRun(await console.recover("postgresql/failover", heir))).toBe("done");
+    const left = (seen: Assessment): readonly string[] => listEngineFindings(seen).filter((one) => !one.includes("Slot"));
     const seen = await console.until((now) => primary(now) === heir && !left(now).join().includes("unknown"));
     expect(left(seen)).toEqual(["degraded postgresql/ServerStopped"]);
-    expect(outcome(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
   });
 
   it("live: postgresql / start-primary: restarts a killed primary with its unreplicated commits, and the standbys follow it", async () => {
-    const old = await wellPrimary();
-    await part(old);
+    const old = await waitForHealthyPrimary();
+    await divergeAndKill(old);
     const seen = await console.until((now) => offered(now, "start-primary").length > 0);
     expect([offered(seen, "start-primary"), offered(seen, "failover").length > 0]).toEqual([[old], true]);
-    expect(outcome(await console.recover("postgresql/start-primary", old))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/start-primary", old))).toBe("done");
     expect(primary(await console.until(isWell))).toBe(old);
-    await replayed(others(old)[0] ?? "", (await sql(old, "select pg_current_wal_lsn()")).trim());
+    await waitForReplay(others(old)[0] ?? "", (await sql(old, "select pg_current_wal_lsn()")).trim());
     for (const one of [old, others(old)[0] ?? ""]) expect(await sql(one, "select * from lost_in_the_cut")).toBe("1\n");
     await sql(old, "drop table lost_in_the_cut");
   });
 
   it("live: postgresql / start-primary: after a failover, refuses to start the old primary but starts the new primary after a crash", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     await lab.faults.kill(old, unit);
-    const [heir = ""] = await heirs();
-    expect(outcome(await console.recover("postgresql/failover", heir))).toBe("done");
+    const [heir = ""] = await listCandidates();
+    expect(summarizeRun(await console.recover("postgresql/failover", heir))).toBe("done");
     await expect(console.recover("postgresql/start-primary", old)).rejects.toThrow("is-the-primary-now");
     await lab.faults.kill(heir, unit);
-    mend.push(() =>
+    cleanUps.push(() =>
       Promise.all(
         [old, heir].map((one) =>
           lab.run(one, `rm -f /run/systemd/system/${unit}.service.d/90-kept-dead.conf; systemctl daemon-reload`),
@@ -546,86 +546,86 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     );
     const seen = await console.until((now) => offered(now, "start-primary").length > 0);
     expect(offered(seen, "start-primary")).toEqual([heir]);
-    expect(outcome(await console.recover("postgresql/start-primary", heir))).toBe("done");
-    expect(await primariesNow()).toEqual([heir]);
-    expect(outcome(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/start-primary", heir))).toBe("done");
+    expect(await queryPrimaries()).toEqual([heir]);
+    expect(summarizeRun(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
   });
 
   it("live: postgresql / start-standby: a killed standby is started again, also while there is no primary", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     const [standby = ""] = others(old);
     for (const host of [standby, old]) {
       await lab.faults.kill(host, unit);
-      mend.push(() => lab.faults.revive(host, unit));
+      cleanUps.push(() => lab.faults.revive(host, unit));
     }
     await console.until((now) => offered(now, "start-standby").length > 0 && offered(now, "start-primary").length > 0);
-    expect(outcome(await console.recover("postgresql/start-standby", standby))).toBe("done");
-    expect(outcome(await console.recover("postgresql/start-primary", old))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/start-standby", standby))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/start-primary", old))).toBe("done");
     expect(primary(await console.until(isWell))).toBe(old);
   });
 
   it("live: postgresql / rejoin-as-standby: an old primary that has not diverged rejoins without a rewind", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     const [next = ""] = others(old);
-    expect(outcome(await console.recover("postgresql/switchover", next))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/switchover", next))).toBe("done");
     await lab.run(old, `systemctl stop ${unit}`);
     await console.until(has("postgresql/ServerStopped"));
-    expect(outcome(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
   });
 
   it("live: postgresql / rewind-to-primary: a diverged old primary is rewound and streams again", async () => {
-    const old = await wellPrimary();
-    await part(old);
-    const [heir = ""] = await heirs();
-    expect(outcome(await console.recover("postgresql/failover", heir))).toBe("done");
+    const old = await waitForHealthyPrimary();
+    await divergeAndKill(old);
+    const [heir = ""] = await listCandidates();
+    expect(summarizeRun(await console.recover("postgresql/failover", heir))).toBe("done");
     await sql(heir, "create table after_the_cut as select 2 as two");
     await recordCase("old-primary-stopped", "A primary that had written alone was killed; a standby was promoted.");
     const run = await console.recover("postgresql/rewind-to-primary", old);
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps.map(({ output }) => output).join("\n")).toContain("Done!");
     expect(await sql(old, "select to_regclass('lost_in_the_cut') is null, two from after_the_cut")).toBe("t|2\n");
   });
 
   it("live: postgresql / rewind-to-primary: a failed rewind is not mistaken for an earlier successful one", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     const [standby = ""] = others(first);
     const stop = async (): Promise<unknown> => {
       await lab.run(standby, `systemctl stop ${unit}`);
       return console.until(has("postgresql/ServerStopped"));
     };
     await stop();
-    expect(outcome(await console.recover("postgresql/rewind-to-primary", standby))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", standby))).toBe("done");
     await stop();
     await lab.run(standby, "mv /var/lib/postgresql/.pgpass /var/lib/postgresql/.pgpass-aside");
-    mend.push(() => lab.attempt(standby, `systemctl start ${unit}`));
-    mend.push(() => lab.attempt(standby, "mv /var/lib/postgresql/.pgpass-aside /var/lib/postgresql/.pgpass"));
+    cleanUps.push(() => lab.attempt(standby, `systemctl start ${unit}`));
+    cleanUps.push(() => lab.attempt(standby, "mv /var/lib/postgresql/.pgpass-aside /var/lib/postgresql/.pgpass"));
     const failed = await console.recover("postgresql/rewind-to-primary", standby);
     await lab.run(standby, "mv /var/lib/postgresql/.pgpass-aside /var/lib/postgresql/.pgpass");
     expect([failed.state, failed.steps.map(({ state }) => state)]).toEqual(["failed", ["kept", "broken", "skipped"]]);
-    expect(outcome(await console.recover("postgresql/rewind-to-primary", standby))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", standby))).toBe("done");
   });
 
   it("live: postgresql / leader-hung: an unresponsive primary is reported as hung, not down; it is killed and a standby is promoted", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     await lab.faults.hang(old, unit);
-    mend.push(() => lab.attempt(old, `systemctl kill -s CONT ${unit}`));
-    const seen = await console.until((now) => own(now).includes("critical postgresql/NoPrimary"), 90_000);
+    cleanUps.push(() => lab.attempt(old, `systemctl kill -s CONT ${unit}`));
+    const seen = await console.until((now) => listEngineFindings(now).includes("critical postgresql/NoPrimary"), 90_000);
     expect(inRole(seen, "hung")).toEqual([old]);
-    expect(own(seen)).toEqual(["critical postgresql/NoPrimary"]);
-    const [heir = ""] = await heirs();
-    expect(outcome(await console.recover("postgresql/failover", heir))).toBe("done");
-    expect(outcome(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
+    expect(listEngineFindings(seen)).toEqual(["critical postgresql/NoPrimary"]);
+    const [heir = ""] = await listCandidates();
+    expect(summarizeRun(await console.recover("postgresql/failover", heir))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
   });
 
   it("live: postgresql / split-view: reports two primaries caused by a network partition within one poll", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     const [second = "", third = ""] = others(old);
     await lab.faults.partition([old], [second, third]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     await lab.run(second, `runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl promote -w -D ${data}`);
     // Waits for the first poll that reads all three servers.
-    const seen = await console.until((now) => notRead(now).length === 0);
-    expect(own(seen)).toContain("critical postgresql/TwoPrimaries");
+    const seen = await console.until((now) => listUnreadable(now).length === 0);
+    expect(listEngineFindings(seen)).toContain("critical postgresql/TwoPrimaries");
     expect(seen.findings.find(({ code }) => code === "postgresql/TwoPrimaries")?.facts).toEqual({
       members: [old, second].sort().join(", "),
     });
@@ -636,31 +636,31 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     await console.until((now) => primary(now) === second && inRole(now, "stopped").includes(old));
     await console.until(has("postgresql/StandbyNotStreaming"));
     await sql(second, "checkpoint");
-    expect(outcome(await console.recover("postgresql/point-at-primary", third))).toBe("done");
-    expect(outcome(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/point-at-primary", third))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
   });
 
   it("live: postgresql / point-at-primary: a standby that was pointed elsewhere is pointed at the primary again", async () => {
-    const [standby = ""] = others(await wellPrimary());
+    const [standby = ""] = others(await waitForHealthyPrimary());
     const before = await sql(standby, "show primary_conninfo");
     await sql(standby, "alter system set primary_conninfo = 'host=127.0.0.1 port=1 user=replicator'");
     await sql(standby, "select pg_reload_conf()");
     const seen = await console.until(has("postgresql/StandbyNotStreaming"));
     expect(offered(seen, "point-at-primary")).toEqual([standby]);
-    expect(outcome(await console.recover("postgresql/point-at-primary", standby))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/point-at-primary", standby))).toBe("done");
     expect(await sql(standby, "show primary_conninfo")).not.toBe(before.replace(/host=\S+/, "host=127.0.0.1"));
   });
 
   it("live: postgresql / point-at-primary: repoints a cascading standby whose upstream is down, although its slot on the primary was invalidated", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     const [standby = "", middle = ""] = others(first);
     const slot = `slot_${standby}`;
     const lostOn = ({ findings }: Assessment): readonly unknown[] =>
       findings.filter(({ code }) => code === "postgresql/SlotLost").map(({ facts }) => [facts.member, facts.slot]);
     await sql(middle, `select pg_create_physical_replication_slot('${slot}', true)`);
     // A slot on a standby must be dropped manually.
-    mend.push(() => sql(middle, `select pg_drop_replication_slot('${slot}')`));
-    mend.push(() => lab.attempt(middle, `systemctl start ${unit}`));
+    cleanUps.push(() => sql(middle, `select pg_drop_replication_slot('${slot}')`));
+    cleanUps.push(() => lab.attempt(middle, `systemctl start ${unit}`));
     const direct = (await sql(standby, "show primary_conninfo")).trim();
     const cascaded = direct.replace(/host=\S+/, `host=${lab.host(middle).address}`);
     await sql(standby, `alter system set primary_conninfo = '${cascaded.replaceAll("'", "''")}'`);
@@ -670,8 +670,8 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       middle,
       `until [ "$(cd / && runuser -u postgres -- psql -qAtXc "select count(*) from pg_stat_replication where state = 'streaming'")" = 1 ]; do sleep 0.1; done`,
     );
-    await outgrow(first, first);
-    await replayed(standby, (await sql(first, "select pg_current_wal_lsn()")).trim());
+    await overflowSlot(first, first);
+    await waitForReplay(standby, (await sql(first, "select pg_current_wal_lsn()")).trim());
     expect(lostOn(await console.until(has("postgresql/SlotLost")))).toEqual([[first, slot]]);
     await lab.run(middle, `systemctl stop ${unit}`);
     await console.until(has("postgresql/StandbyNotStreaming"));
@@ -684,13 +684,13 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       plan: { warnings: [{}, { code: "postgresql/warning.lost-slot-left-over", facts: { slot, primary: first } }] },
     });
     const run = await console.recover("postgresql/point-at-primary", standby);
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(stepsOf(run)).toEqual(["dropSlot", "createSlot", "pointAt"]);
     expect(run.undoObstacle).toBe(null);
     await lab.run(middle, `systemctl start ${unit}`);
     await console.until((now) => primary(now) === first && inRole(now, "standby").length === 2);
     // The standby's former slot on the primary is now inactive.
-    await outgrow(first, middle);
+    await overflowSlot(first, middle);
     const seen = await console.until(has("postgresql/SlotLost"));
     expect(lostOn(seen)).toEqual([[middle, slot]]);
     await recordCase(
@@ -700,23 +700,23 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
   });
 
   it("live: postgresql / minority-partition: reports an isolated standby, and reports nothing about the primary", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     const [cut = ""] = others(first);
     await lab.faults.partition([cut], others(cut));
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("postgresql/StandbyNotStreaming"));
     expect([primary(seen), seen.level]).toEqual([first, "degraded"]);
     expect(offered(seen, "failover")).toEqual([]);
   });
 
   it("live: postgresql / majority-partition: servers beyond the partition are unreachable, not down, and failover is refused while a standby still streams", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     const [near = "", far = ""] = others(first);
     await lab.faults.partition(["desktop"], [first, far]);
-    mend.push(() => lab.faults.healPartitions());
-    const seen = await console.until((now) => notRead(now).length === 2, 90_000);
-    expect(own(seen).filter((one) => !one.startsWith("unknown"))).toEqual([]);
-    expect(own(seen)).toContain("unknown postgresql/NoPrimary");
+    cleanUps.push(() => lab.faults.healPartitions());
+    const seen = await console.until((now) => listUnreadable(now).length === 2, 90_000);
+    expect(listEngineFindings(seen).filter((one) => !one.startsWith("unknown"))).toEqual([]);
+    expect(listEngineFindings(seen)).toContain("unknown postgresql/NoPrimary");
     expect(await console.plan("postgresql/failover", near)).toMatchObject({ state: "refused" });
     // Until the SSH connection times out, the primary's host counts as responding, and the failover is refused for that
     // reason too.
@@ -730,15 +730,15 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
    * Expects that no server is reported as down, and that no recovery can kill or replace a server without an operator's
    * attestation.
    */
-  async function expectNobodyGivenUp(seen: Assessment, first: string): Promise<void> {
-    expect(own(seen).filter((one) => /^critical|Stopped|Hung/.test(one))).toEqual([]);
+  async function expectNoFailoverOffered(seen: Assessment, first: string): Promise<void> {
+    expect(listEngineFindings(seen).filter((one) => /^critical|Stopped|Hung/.test(one))).toEqual([]);
     expect([inRole(seen, "stopped"), inRole(seen, "hung")]).toEqual([[], []]);
     for (const action of ["failover", "failover-on-attestation"]) expect(offered(seen, action)).toEqual([]);
     expect(await console.plan("postgresql/failover", others(first)[0] ?? "")).toMatchObject({ state: "refused" });
   }
 
   it("live: postgresql / leader-slow: a primary that blocks new connections but serves writes is not reported as hung, and no failover is offered", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     await sql(first, "drop table if exists at_work; create table at_work (n int)");
     const busy = "/run/at-work";
     await lab.run(first, `touch ${busy}`);
@@ -757,7 +757,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       await lab.run(first, `rm -f ${busy}`);
       return (await Promise.all([written, held]))[0];
     };
-    mend.push(over);
+    cleanUps.push(over);
     // A standby answers until it has replayed the lock, and a poll in that gap reports the primary as feeding it (silent.feeds).
     const isBlocked = "cd /; timeout 1 runuser -u postgres -- psql -qXc ''; pgrep -f 'startup [w]aiting'";
     for (const host of all)
@@ -766,7 +766,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     const atWork = "postgresql/silent.works";
     for (const until = Date.now() + 90_000; !reasons.has(atWork) && Date.now() < until;) {
       const seen = await console.read();
-      await expectNobodyGivenUp(seen, first);
+      await expectNoFailoverOffered(seen, first);
       for (const { code, reason } of seen.findings) if (code === "postgresql/ServerNotRead") reasons.add(reason?.code);
     }
     // The first poll may occur before there are two socket table samples to compare.
@@ -776,78 +776,78 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
   });
 
   it("live: postgresql / leader-unseen: a primary that only Evenkeel cannot reach is not reported as down, and no failover is offered", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     await lab.faults.partition(["desktop"], [first]);
-    mend.push(() => lab.faults.healPartitions());
-    await expectNobodyGivenUp(await console.until((now) => notRead(now).length === 1, 90_000), first);
+    cleanUps.push(() => lab.faults.healPartitions());
+    await expectNoFailoverOffered(await console.until((now) => listUnreadable(now).length === 1, 90_000), first);
     // This lasts longer than the SSH timeout, and longer than the standbys would need to notice that they were cut off
     // too.
-    for (const until = Date.now() + 25_000; Date.now() < until;) await expectNobodyGivenUp(await console.read(), first);
-    expect(await primariesNow()).toEqual([first]);
+    for (const until = Date.now() + 25_000; Date.now() < until;) await expectNoFailoverOffered(await console.read(), first);
+    expect(await queryPrimaries()).toEqual([first]);
   });
 
   it("live: postgresql / leader-alone: a primary that only its standbys cannot reach keeps running, and no failover is offered", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     await lab.faults.partition([first], others(first));
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until((now) => has("postgresql/StandbyNotStreaming")(now), 90_000);
     expect(primary(seen)).toBe(first);
-    for (const until = Date.now() + 15_000; Date.now() < until;) await expectNobodyGivenUp(await console.read(), first);
+    for (const until = Date.now() + 15_000; Date.now() < until;) await expectNoFailoverOffered(await console.read(), first);
     expect(offered(await console.read(), "switchover")).toEqual([]);
   });
 
   it("live: postgresql / desktop-cut-off: if Evenkeel has no network, it reports every server as unreachable", async () => {
-    await wellPrimary();
+    await waitForHealthyPrimary();
     await lab.faults.partition(["desktop"], all);
-    mend.push(() => lab.faults.healPartitions());
-    const seen = await console.until((now) => notRead(now).length === 3, 90_000);
-    expect([...new Set([...own(seen), ...notRead(seen)].map((one) => one.split(" ")[0]))]).toEqual(["unknown"]);
+    cleanUps.push(() => lab.faults.healPartitions());
+    const seen = await console.until((now) => listUnreadable(now).length === 3, 90_000);
+    expect([...new Set([...listEngineFindings(seen), ...listUnreadable(seen)].map((one) => one.split(" ")[0]))]).toEqual(["unknown"]);
     expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
   });
 
   it("live: postgresql / failover-on-attestation: replaces a powered-off primary after the operator's attestation, and reports it if it returns as a second primary", async () => {
-    const old = await wellPrimary();
+    const old = await waitForHealthyPrimary();
     await lab.faults.switchOff(old);
     let isOff = true;
-    mend.push(async () => {
+    cleanUps.push(async () => {
       if (isOff) await lab.faults.switchOn(old);
     });
     const seen = await console.until(
       (now) => now.unknowns > 0 && offered(now, "failover-on-attestation").length > 0,
       90_000,
     );
-    expect(notRead(seen)).toEqual(["unknown postgresql/ServerNotRead"]);
+    expect(listUnreadable(seen)).toEqual(["unknown postgresql/ServerNotRead"]);
     expect(offered(seen, "failover")).toEqual([]);
     await recordCase("primary-host-gone", "The host of the primary was switched off.");
     const [heir = ""] = offered(seen, "failover-on-attestation");
-    expect(outcome(await console.recover("postgresql/failover-on-attestation", heir))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/failover-on-attestation", heir))).toBe("done");
     await lab.faults.switchOn(old);
     isOff = false;
     await console.until(has("postgresql/TwoPrimaries"), 180_000);
     await lab.run(old, `systemctl stop ${unit}`);
     await console.until((now) => primary(now) === heir && inRole(now, "stopped").includes(old));
-    expect(outcome(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
   });
 
   it("live: postgresql / synchronous: reports commits that wait for a missing synchronous standby", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     await sql(first, "alter system set synchronous_standby_names = 'FIRST 1 (nobody_here)'");
-    mend.push(async () => {
+    cleanUps.push(async () => {
       await sql(first, "alter system reset synchronous_standby_names");
       await sql(first, "select pg_reload_conf()");
     });
     await sql(first, "select pg_reload_conf()");
     const seen = await console.until(has("postgresql/SynchronousStandbyMissing"));
-    expect(own(seen)).toEqual(["critical postgresql/SynchronousStandbyMissing"]);
+    expect(listEngineFindings(seen)).toEqual(["critical postgresql/SynchronousStandbyMissing"]);
     expect(seen.tolerances[1]).toMatchObject({ needs: 1, has: 0, tolerates: -1 });
     const hung = await lab.attempt(first, `cd /; timeout 2 runuser -u postgres -- psql -qXc 'create table hangs ()'`);
     expect(hung.code).toBe(124);
   });
 
   it("live: postgresql / synchronous: interprets each form of synchronous_standby_names as the server does", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     const [one = "", two = ""] = others(first);
-    mend.push(async () => {
+    cleanUps.push(async () => {
       await sql(first, "alter system reset synchronous_standby_names");
       await sql(first, "select pg_reload_conf()");
     });
@@ -871,7 +871,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
         const commits = tolerances[1];
         return commits?.needs === needs && (has_ >= needs ? (commits.has ?? 0) >= has_ : commits.has === has_);
       });
-      expect([wanted, own(seen).some((code) => code.endsWith("SynchronousStandbyMissing"))]).toEqual([
+      expect([wanted, listEngineFindings(seen).some((code) => code.endsWith("SynchronousStandbyMissing"))]).toEqual([
         wanted,
         has_ < needs,
       ]);
@@ -890,16 +890,16 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
   });
 
   it("live: postgresql / drop-slot: drops an unused slot, and refuses a slot that a server is configured to use", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     const [standby = ""] = others(first);
     await sql(first, "select pg_create_physical_replication_slot('abandoned', true)");
     const seen = await console.until(has("postgresql/SlotInactive"));
-    expect(own(seen)).toEqual(["watch postgresql/SlotInactive"]);
+    expect(listEngineFindings(seen)).toEqual(["watch postgresql/SlotInactive"]);
     expect(offered(seen, "drop-slot")).toEqual(["abandoned"]);
     expect(await console.plan("postgresql/drop-slot", `slot_${standby}`)).toMatchObject({ state: "refused" });
-    expect(outcome(await console.recover("postgresql/drop-slot", "abandoned"))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/drop-slot", "abandoned"))).toBe("done");
     await lab.run(standby, `systemctl stop ${unit}`);
-    mend.push(() => lab.attempt(standby, `systemctl start ${unit}`));
+    cleanUps.push(() => lab.attempt(standby, `systemctl start ${unit}`));
     await console.until((now) => has("postgresql/ServerStopped")(now) && has("postgresql/SlotInactive")(now));
     expect(await console.plan("postgresql/drop-slot", `slot_${standby}`)).toMatchObject({
       state: "refused",
@@ -909,11 +909,11 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
 
   // A growth rate is available after about a minute.
   it("live: postgresql / slot-fills: reports a growing inactive slot with the time until it reaches its limit or fills the disk", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     await sql(first, "select pg_create_physical_replication_slot('abandoned', true)");
-    mend.push(() => sql(first, "select pg_drop_replication_slot('abandoned')"));
+    cleanUps.push(() => sql(first, "select pg_drop_replication_slot('abandoned')"));
     await sql(first, "create table filler (line text)");
-    mend.push(() => sql(first, "drop table filler"));
+    cleanUps.push(() => sql(first, "drop table filler"));
     const write = (): Promise<string> =>
       sql(first, "insert into filler select repeat(md5(i::text), 30) from generate_series(1, 4000) i");
     const growth = ({ consistency }: Assessment): string | undefined =>
@@ -923,11 +923,11 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     await console.until(has("postgresql/SlotInactive"));
     // A single burst between two polls does not count as a growth rate.
     await write();
-    expect(own(await console.read())).not.toContain("degraded postgresql/SlotSoonLost");
+    expect(listEngineFindings(await console.read())).not.toContain("degraded postgresql/SlotSoonLost");
     await console.until((seen) => growth(seen) === "known", 150_000);
     // A write counts as growth only until the one-minute-old baseline is replaced, and then again 30 seconds later, so
     // the test keeps writing.
-    const writingOn = async (wanted: (seen: Assessment) => boolean): Promise<Assessment> => {
+    const writeUntil = async (wanted: (seen: Assessment) => boolean): Promise<Assessment> => {
       for (let times = 0; times < 8; times += 1) {
         await write();
         const seen = await console.read();
@@ -936,15 +936,15 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       }
       return console.until(wanted);
     };
-    expect(own(await writingOn(has("postgresql/SlotSoonLost")))).toContain("degraded postgresql/SlotSoonLost");
+    expect(listEngineFindings(await writeUntil(has("postgresql/SlotSoonLost")))).toContain("degraded postgresql/SlotSoonLost");
     await sql(first, "alter system set max_slot_wal_keep_size = -1");
-    mend.push(async () => {
+    cleanUps.push(async () => {
       await sql(first, "alter system reset max_slot_wal_keep_size");
       await sql(first, "select pg_reload_conf()");
     });
     await sql(first, "select pg_reload_conf()");
-    const seen = await writingOn(has("postgresql/WalFillsDisk"));
-    expect(own(seen).filter((one) => one.includes("Slot"))).toEqual([]);
+    const seen = await writeUntil(has("postgresql/WalFillsDisk"));
+    expect(listEngineFindings(seen).filter((one) => one.includes("Slot"))).toEqual([]);
     const { facts } = seen.findings.find(({ code }) => code === "postgresql/WalFillsDisk")!;
     const room = await lab.run(first, `df -Pk ${data}/pg_wal/. | tail -n 1`);
     expect(Number(facts.availableBytes) / 1024 / Number(room.split(/\s+/)[3])).toBeCloseTo(1, 0);
@@ -962,14 +962,14 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
   });
 
   it("live: postgresql / restart-storm: reports a server that crashes repeatedly", async () => {
-    const [storm = ""] = others(await wellPrimary());
+    const [storm = ""] = others(await waitForHealthyPrimary());
     const configure = (lines: string): Promise<string> =>
       lab.run(
         storm,
         `d=/run/systemd/system/${unit}.service.d; mkdir -p $d; printf '${lines}' >$d/storm.conf; systemctl daemon-reload`,
       );
     await configure("[Unit]\\nStartLimitIntervalSec=0\\n[Service]\\nRestart=always\\nRestartSec=100ms\\n");
-    mend.push(() => configure(""));
+    cleanUps.push(() => configure(""));
     const end = (): Promise<string> =>
       lab.run(
         storm,
@@ -977,9 +977,9 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
         until now=$(systemctl show -P MainPID ${unit}); [ "$now" != 0 ] && [ "$now" != "$was" ] && pg_isready -q; do sleep 0.1; done`,
       );
     await end();
-    await console.until((seen) => notRead(seen).length === 0);
+    await console.until((seen) => listUnreadable(seen).length === 0);
     await end();
-    expect(own(await console.until((seen) => notRead(seen).length === 0))).toContain(
+    expect(listEngineFindings(await console.until((seen) => listUnreadable(seen).length === 0))).toContain(
       "degraded postgresql/KeepsRestarting",
     );
     await recordCase(
@@ -990,7 +990,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
   });
 
   it("live: postgresql / commit-prepared: manually commits a prepared transaction that its transaction manager decided to commit", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     await sql(first, "create table orders (id int)");
     await sql(first, "begin; insert into orders values (17); prepare transaction 'order''17 \\\\x'");
     const gid = "order'17 \\x";
@@ -1005,36 +1005,36 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       kind: "type",
       text: `postgresql: commit-prepared ${gid}`,
     });
-    expect(outcome(await console.recover("postgresql/commit-prepared", gid))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/commit-prepared", gid))).toBe("done");
     expect(await sql(first, "select id from orders")).toBe("17\n");
   });
 
   it("live: postgresql / roll-back-prepared: manually rolls back an abandoned prepared transaction in its own database", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     await sql(first, "create database elsewhere");
     await lab.run(
       first,
       `cd / && runuser -u postgres -- psql -qAtX -d elsewhere -c "begin; create table half (id int); prepare transaction 'half'"`,
     );
     await console.until((seen) => offered(seen, "roll-back-prepared").includes("half"), 150_000);
-    expect(outcome(await console.recover("postgresql/roll-back-prepared", "half"))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/roll-back-prepared", "half"))).toBe("done");
     expect(await sql(first, "select count(*) from pg_prepared_xacts")).toBe("0\n");
     await sql(first, "drop database elsewhere");
   });
 
   it("live: postgresql / roll-back-prepared: the server receives exactly the displayed statement, whatever characters the transaction ID contains", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     const names = ["it's; drop table kept_by_name; --", "\\' or \\\\'", "{{gid}} $1 $$ %s", "two\nlines", "预备'事务"];
     const input = (text: string): Promise<string> =>
       lab.run(first, `cd / && runuser -u postgres -- psql -qAtX -v ON_ERROR_STOP=1 <<'END'\n${text}\nEND`);
     await input("create table kept_by_name ()");
-    mend.push(() => sql(first, "drop table kept_by_name"));
+    cleanUps.push(() => sql(first, "drop table kept_by_name"));
     for (const [at, name] of names.entries())
       await input(
         `begin; create table of_name_${at} (); prepare transaction E'${name.replaceAll("\\", "\\\\").replaceAll("'", "''")}'`,
       );
     await sql(first, "alter system set log_statement = 'all'");
-    mend.push(async () => {
+    cleanUps.push(async () => {
       await sql(first, "alter system reset log_statement");
       await sql(first, "select pg_reload_conf()");
     });
@@ -1043,7 +1043,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     const shown: (string | undefined)[] = [];
     for (const name of names) {
       const run = await console.recover("postgresql/roll-back-prepared", name);
-      expect(outcome(run)).toBe("done");
+      expect(summarizeRun(run)).toBe("done");
       shown.push(...run.steps.map(({ step }) => step.shown));
     }
     // A line feed in a statement is logged with a tab after it.
@@ -1054,7 +1054,7 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
   });
 
   it("live: postgresql / rebuild-from-primary: reports a server with a corrupt page and rebuilds it from the primary", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     const [damaged = ""] = others(first);
     // The table is frozen and excluded from autovacuum. Otherwise a later hint bit update on the primary would send a
     // full page and overwrite the corrupt one.
@@ -1064,10 +1064,10 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     await sql(first, "checkpoint");
     const upTo = (await sql(first, "select pg_current_wal_lsn()")).trim();
     await console.until(isWell);
-    await replayed(damaged, upTo);
+    await waitForReplay(damaged, upTo);
     // A standby restarts from the last primary checkpoint that it replayed, and rewrites the pages changed since then.
     await sql(damaged, "checkpoint");
-    mend.push(() => lab.attempt(damaged, `systemctl start ${unit}`));
+    cleanUps.push(() => lab.attempt(damaged, `systemctl start ${unit}`));
     await lab.run(
       damaged,
       `systemctl stop ${unit} && cd / && runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_checksums --enable -D ${data} &&
@@ -1078,24 +1078,24 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       0,
     );
     const seen = await console.until(has("postgresql/ChecksumFailures"));
-    expect(own(seen)).toEqual(["critical postgresql/ChecksumFailures"]);
+    expect(listEngineFindings(seen)).toEqual(["critical postgresql/ChecksumFailures"]);
     await lab.run(damaged, `systemctl stop ${unit}`);
     await console.until(has("postgresql/ServerStopped"));
     // The disk has space for only two copies of the data directory.
-    mend.push(() => lab.run(damaged, "rm -rf /var/lib/postgresql/15/main.before-timeline-*"));
-    expect(outcome(await console.recover("postgresql/rebuild-from-primary", damaged))).toBe("done");
+    cleanUps.push(() => lab.run(damaged, "rm -rf /var/lib/postgresql/15/main.before-timeline-*"));
+    expect(summarizeRun(await console.recover("postgresql/rebuild-from-primary", damaged))).toBe("done");
     expect(await sql(damaged, "select count(*) from pages")).toBe("1000\n");
     expect(await lab.run(damaged, "ls /var/lib/postgresql/15")).toContain("main.before-timeline-");
   });
 
   it("live: postgresql / rebuild-from-primary: a standby whose slot was lost is rebuilt with a new one, and again on the same timeline", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     const [standby = ""] = others(first);
     const slot = `slot_${standby}`;
-    mend.push(() => lab.attempt(standby, `systemctl start ${unit}`));
-    mend.push(() => lab.run(standby, "rm -rf /var/lib/postgresql/15/main.before-timeline-*"));
+    cleanUps.push(() => lab.attempt(standby, `systemctl start ${unit}`));
+    cleanUps.push(() => lab.run(standby, "rm -rf /var/lib/postgresql/15/main.before-timeline-*"));
     await lab.run(standby, `systemctl stop ${unit}`);
-    await outgrow(first, first);
+    await overflowSlot(first, first);
     const seen = await console.until((now) => has("postgresql/ServerStopped")(now) && has("postgresql/SlotLost")(now));
     expect([offered(seen, "rejoin-as-standby"), offered(seen, "rewind-to-primary")]).toEqual([[], []]);
     expect(await console.plan("postgresql/rejoin-as-standby", standby)).toMatchObject({
@@ -1103,11 +1103,11 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       objections: [{ code: "postgresql/slot-is-lost-for", facts: { slot, member: standby, primary: first } }],
     });
     const run = await console.recover("postgresql/rebuild-from-primary", standby);
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(stepsOf(run)).toEqual(["dropSlot", "createSlot", "copy", "start"]);
     await lab.run(standby, `systemctl stop ${unit}`);
     await console.until(has("postgresql/ServerStopped"));
-    expect(outcome(await console.recover("postgresql/rebuild-from-primary", standby))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/rebuild-from-primary", standby))).toBe("done");
     const kept = (await lab.run(standby, "cd /var/lib/postgresql/15; ls -d main.before-timeline-*")).trim().split("\n");
     expect(kept).toEqual([expect.stringMatching(/-\d+$/), `${kept[0] ?? ""}-2`]);
   });
@@ -1124,17 +1124,17 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
   });
 
   it("live: postgresql / disk-full: reports a standby's full disk, and does not report the primary as down", async () => {
-    const first = await wellPrimary();
+    const first = await waitForHealthyPrimary();
     const [full = ""] = others(first);
     await lab.faults.fillDisk(full);
-    mend.push(async () => {
+    cleanUps.push(async () => {
       await lab.faults.freeDisk(full);
       await lab.attempt(full, `systemctl start ${unit}`);
       await console.change(full, {});
     });
     await console.change(full, {});
     const seen = await console.until((now) => has("linux/DiskFull")(now) && primary(now) === first, 90_000);
-    expect(own(seen)).not.toContain("critical postgresql/NoPrimary");
+    expect(listEngineFindings(seen)).not.toContain("critical postgresql/NoPrimary");
     expect(seen.level).toBe("critical");
   });
 });

@@ -1,7 +1,7 @@
 import type { AnyEngine } from "../../main/engine/engine";
-import { isWanted, openRecorder, type RecordOptions } from "../../tools/record/recorder";
+import { shouldRecordCase, openRecorder, type RecordOptions } from "../../tools/record/recorder";
 import type { Lab } from "../../tools/lab/start-lab";
-import type { Console } from "../../tools/lab/console";
+import type { LabConsole } from "../../tools/lab/console";
 
 /** Saves a lab cluster's current responses as a named test case, if `npm run record` requests that case. */
 export type RecordCase = (
@@ -12,14 +12,14 @@ export type RecordCase = (
   betweenLooks?: () => Promise<void>,
 ) => Promise<void>;
 
-export function recordCaseOf(
+export function createCaseRecorder(
   engine: AnyEngine,
   version: string,
-  seat: () => { readonly lab: Lab; readonly console: Console },
+  seat: () => { readonly lab: Lab; readonly console: LabConsole },
   purpose: RecordOptions["purpose"] = "cycle",
 ): RecordCase {
   return async (name, what, betweenLooks) => {
-    if (!isWanted(engine.id, name)) return;
+    if (!shouldRecordCase(engine.id, name)) return;
     const { lab, console } = seat();
     await openRecorder(lab.sshConfigPath).record(engine, console.cluster(), name, {
       what,

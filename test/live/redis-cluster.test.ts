@@ -4,8 +4,8 @@ import type { Assessment } from "../../contract/model/assessment";
 import type { RunRecord } from "../../contract/model/recovery";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
-import { writeMany, writeTo } from "./redis-writer";
+import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import { writeMany, startWriter } from "./redis-writer";
 import { watchTakeover } from "./why-takeover";
 
 const why = checkLabRequirements();
@@ -14,14 +14,14 @@ const all = ["r1", "r2", "r3", "r4", "r5", "r6"];
 
 describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   let lab: Lab;
-  let console: Console;
-  const mend: (() => Promise<unknown>)[] = [];
+  let console: LabConsole;
+  const cleanUps: (() => Promise<unknown>)[] = [];
   const ids = new Map<string, string>();
 
   shareCluster({
     start: async () => {
       lab = await startLab("redis-cluster");
-      console = openConsole(lab.sshConfigPath);
+      console = openLabConsole(lab.sshConfigPath);
       for (const host of all) ids.set(host, (await cli(host, "cluster myid")).trim());
       await lab.run("r1", "for i in $(seq 500); do echo set key:$i $i; done | redis-cli -c >/dev/null");
       // The slow log is read every 30 seconds. A key in another master's slots would get a MOVED reply and not count as
@@ -32,12 +32,12 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
       return { lab, console };
     },
     heal: async () => {
-      await mendAll(mend);
+      await runAllCleanups(cleanUps);
       if (console.hasCluster()) await console.until(isWell, 90_000);
     },
   });
 
-  const isWell = (seen: Assessment): boolean => verdict(seen).length === 0;
+  const isWell = (seen: Assessment): boolean => summarizeFindings(seen).length === 0;
   const has =
     (code: string) =>
     (seen: Assessment): boolean =>
@@ -61,13 +61,13 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   const copyOf = (seen: Assessment, master: string): string =>
     all.find((one) => figure(seen, one, "master") === master) ?? "";
   /** Returns a current master and its replica. */
-  async function pair(): Promise<{ master: string; replica: string; seen: Assessment }> {
+  async function findMasterAndReplica(): Promise<{ master: string; replica: string; seen: Assessment }> {
     const seen = await console.until((now) => isWell(now) && masters(now).length === 3);
     const [master = ""] = masters(seen);
     return { master, replica: copyOf(seen, master), seen };
   }
   /** Waits until the replica can be promoted. After a failover, votes are refused for twice the node timeout. */
-  const settled = (action: string, target: string): Promise<Assessment> =>
+  const waitUntilOffered = (action: string, target: string): Promise<Assessment> =>
     console.until(
       (now) =>
         now.recoveries
@@ -76,16 +76,16 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     );
   const keepFailoverOff = async (): Promise<void> => {
     await onAll("config set cluster-replica-no-failover yes");
-    mend.push(() => onAll("config set cluster-replica-no-failover no"));
+    cleanUps.push(() => onAll("config set cluster-replica-no-failover no"));
   };
   const moveSlots = (from: string, to: string, count: number): Promise<string> =>
     lab.run(
       from,
       `redis-cli --cluster reshard 127.0.0.1:6379 --cluster-from ${ids.get(from) ?? ""} --cluster-to ${ids.get(to) ?? ""} --cluster-slots ${count} --cluster-yes >/dev/null`,
     );
-  const killed = async (host: string): Promise<void> => {
+  const killAndKeepDown = async (host: string): Promise<void> => {
     await lab.faults.kill(host, redis);
-    mend.push(() => lab.faults.revive(host, redis));
+    cleanUps.push(() => lab.faults.revive(host, redis));
   };
 
   it("live: redis-cluster / A: finds all six servers, their unit and their files from one host", async () => {
@@ -149,10 +149,10 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-cluster / failover: promotes a replica without losing acknowledged writes, and refuses an immediate second failover", async () => {
-    const { master, replica } = await pair();
-    await settled("failover", replica);
-    const writer = await writeTo(lab, master);
-    expect(outcome(await console.recover("redis-cluster/failover", replica))).toBe("done");
+    const { master, replica } = await findMasterAndReplica();
+    await waitUntilOffered("failover", replica);
+    const writer = await startWriter(lab, master);
+    expect(summarizeRun(await console.recover("redis-cluster/failover", replica))).toBe("done");
     // The refusal lasts only a few seconds.
     expect(JSON.stringify(await console.plan("redis-cluster/failover", master))).toContain(
       "redis-cluster/linked-lately",
@@ -165,26 +165,26 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-cluster / leader-killed: reports the affected shard, and the other masters elect its replica", async () => {
-    const { master, replica } = await pair();
+    const { master, replica } = await findMasterAndReplica();
     await keepFailoverOff();
-    await killed(master);
+    await killAndKeepDown(master);
     const seen = await console.until(has("ShardWithoutMaster"));
-    expect(verdict(seen)).toContain("critical redis-cluster/ShardWithoutMaster");
+    expect(summarizeFindings(seen)).toContain("critical redis-cluster/ShardWithoutMaster");
     await console.until((now) => has("ShardWithoutMaster")(now) && has("PeerFailed")(now));
     expect(await console.plan("redis-cluster/takeover", replica)).toMatchObject({ state: "refused" });
-    expect(outcome(await console.recover("redis-cluster/forced-failover", replica))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-cluster/forced-failover", replica))).toBe("done");
     expect(roleOf(await console.read(), replica)).toBe("redis-cluster/role.master");
   });
 
   it("live: redis-cluster / forced-failover: a crashed master stays fenced beyond its unit's restart delay", async () => {
-    const { master, replica } = await pair();
+    const { master, replica } = await findMasterAndReplica();
     await keepFailoverOff();
     expect(await console.plan("redis-cluster/forced-failover", replica)).toMatchObject({ state: "refused" });
     const restartsAt = await lab.faults.crash(master, redis, 50);
-    mend.push(() => lab.faults.revive(master, redis));
+    cleanUps.push(() => lab.faults.revive(master, redis));
     await console.until(has("ShardWithoutMaster"));
     const run = await console.recover("redis-cluster/forced-failover", replica);
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps.map(({ step }) => step.title.code)).toEqual([
       "redis-cluster/step.keepDown",
       "redis-cluster/step.failover",
@@ -196,10 +196,10 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
 
   it("live: redis-cluster / leader-restarts: if a crashed master restarts after 0.1, 5 or 30 seconds, one master remains with all acknowledged writes", async () => {
     for (const delaySeconds of [0.1, 5, 30]) {
-      const { master, replica } = await pair();
+      const { master, replica } = await findMasterAndReplica();
       const countOn = await writeMany(lab, master);
       const restartsAt = await lab.faults.crash(master, redis, delaySeconds);
-      mend.push(() => lab.faults.revive(master, redis));
+      cleanUps.push(() => lab.faults.revive(master, redis));
       await pause(Math.max(0, restartsAt - Date.now()));
       const seen = await console.until((now) => isWell(now) && masters(now).length === 3, 120_000);
       const [leads = "", ...more] = masters(seen).filter((one) => [master, replica].includes(one));
@@ -211,7 +211,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-cluster / leader-slow: a master that has paused its clients is not reported as down or replaced", async () => {
-    const { master, replica } = await pair();
+    const { master, replica } = await findMasterAndReplica();
     await keepFailoverOff();
     // The pause blocks clients, but replication and cluster heartbeats continue. It expires automatically.
     await cli(master, "client pause 25000 all");
@@ -230,7 +230,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
    * Expects, for `forMs`, that the master is not reported as down, and that no recovery can kill it or promote its
    * replica.
    */
-  async function expectNotGivenUp(master: string, replica: string, forMs: number): Promise<void> {
+  async function expectNoFailoverOffered(master: string, replica: string, forMs: number): Promise<void> {
     for (const end = Date.now() + forMs; Date.now() < end;) {
       const seen = await console.read();
       for (const code of ["NodeHung", "NodeStopped", "ShardWithoutMaster", "ClusterDown"])
@@ -243,30 +243,30 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   }
 
   it("live: redis-cluster / leader-unseen: a master that only Evenkeel cannot reach is not reported as down or replaced", async () => {
-    const { master, replica } = await pair();
+    const { master, replica } = await findMasterAndReplica();
     await lab.faults.partition(["desktop"], [master]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     await console.until((now) => now.unknowns > 0, 60_000);
-    await expectNotGivenUp(master, replica, 25_000);
+    await expectNoFailoverOffered(master, replica, 25_000);
   });
 
   it("live: redis-cluster / leader-alone: a master that only its replica cannot reach is not reported as down or replaced", async () => {
-    const { master, replica } = await pair();
+    const { master, replica } = await findMasterAndReplica();
     await lab.faults.partition([replica], [master]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     await console.until(has("ReplicaLinkDown"), 90_000);
-    await expectNotGivenUp(master, replica, 15_000);
+    await expectNoFailoverOffered(master, replica, 15_000);
   });
 
   it("live: redis-cluster / leader-hung: a hung master is killed before its replica takes over", async () => {
-    const { master, replica } = await pair();
+    const { master, replica } = await findMasterAndReplica();
     await keepFailoverOff();
     await lab.faults.hang(master, redis);
-    mend.push(() => lab.run(master, `systemctl start ${redis}`));
+    cleanUps.push(() => lab.run(master, `systemctl start ${redis}`));
     const seen = await console.until((now) => has("NodeHung")(now) && has("PeerFailed")(now));
     expect(seen.findings.map(({ code }) => code)).not.toContain("redis-cluster/NodeStopped");
     const run = await console.recover("redis-cluster/forced-failover", replica);
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps.map(({ step }) => step.title.code)).toEqual([
       "redis-cluster/step.kill",
       "redis-cluster/step.failover",
@@ -274,10 +274,10 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-cluster / G: the logs of all servers explain which master failed and how its replica took over", async () => {
-    const { master, replica } = await pair();
+    const { master, replica } = await findMasterAndReplica();
     const before = await console.read();
-    const expectTold = await watchTakeover(lab, console, mend);
-    await killed(master);
+    const expectTold = await watchTakeover(lab, console, cleanUps);
+    await killAndKeepDown(master);
     await console.until((now) => roleOf(now, replica) === "redis-cluster/role.master", 60_000);
     await expectTold(master);
     const { lines, sources } = await console.ask("logs:read", { clusterId: before.clusterId, mostLines: 3_000 });
@@ -292,37 +292,37 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-cluster / takeover: without a majority, a replica takes over without a vote after a typed confirmation", async () => {
-    const { master, replica, seen } = await pair();
+    const { master, replica, seen } = await findMasterAndReplica();
     const [second = ""] = masters(seen).filter((one) => one !== master);
     await keepFailoverOff();
-    await Promise.all([killed(master), killed(second)]);
+    await Promise.all([killAndKeepDown(master), killAndKeepDown(second)]);
     const lost = await console.until((now) => has("ClusterDown")(now) && has("ShardWithoutMaster")(now));
     expect(lost.tolerances[0]?.tolerates).toBeLessThan(0);
     expect(await console.plan("redis-cluster/forced-failover", replica)).toMatchObject({ state: "refused" });
-    expect(outcome(await console.recover("redis-cluster/takeover", replica))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-cluster/takeover", replica))).toBe("done");
   });
 
   it("live: redis-cluster / split-view: reports two masters for the same slots within one poll", async () => {
-    const { master, replica } = await pair();
+    const { master, replica } = await findMasterAndReplica();
     await lab.faults.partition(
       [master],
       all.filter((one) => one !== master),
     );
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     await waitFor(async () => (await cli(replica, "role")).startsWith("master"), 40_000);
     const seen = await console.read();
-    expect(verdict(seen)).toContain("critical redis-cluster/SplitView");
+    expect(summarizeFindings(seen)).toContain("critical redis-cluster/SplitView");
     expect(seen.findings.find(({ code }) => code === "redis-cluster/SplitView")?.facts.members).toContain(master);
     expect(seen.consistency.maps[0]?.marks[0]?.state).toBe("contested");
   });
 
   it("live: redis-cluster / minority-partition: distinguishes an isolated member from a stopped one", async () => {
-    const { master, replica } = await pair();
+    const { master, replica } = await findMasterAndReplica();
     await lab.faults.partition(
       [replica],
       all.filter((one) => one !== replica),
     );
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until((now) => has("NodeCutOff")(now) && has("PeerFailed")(now));
     const codes = seen.findings.map(({ code }) => code);
     for (const code of ["NodeStopped", "NodeHung", "SplitView", "ClusterDown"])
@@ -331,10 +331,10 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-cluster / majority-partition: from the minority side, servers are reported as unreachable, not down", async () => {
-    const { replica } = await pair();
+    const { replica } = await findMasterAndReplica();
     const rest = all.filter((one) => one !== replica);
     await lab.faults.partition(["desktop", replica], rest);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until((now) => has("NodeCutOff")(now) && now.unknowns >= rest.length, 60_000);
     const certain = seen.findings.filter(({ level }) => level !== "unknown").map(({ code }) => code);
     for (const code of [
@@ -354,19 +354,19 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-cluster / disk-full: reports a master that cannot persist its data, until disk space is freed", async () => {
-    const { master } = await pair();
+    const { master } = await findMasterAndReplica();
     await lab.faults.fillDisk(master, "/var/lib/redis");
-    mend.push(async () => {
+    cleanUps.push(async () => {
       await lab.faults.freeDisk(master, "/var/lib/redis");
       await cli(master, "bgsave");
     });
     await lab.attempt(master, "redis-cli bgsave");
     const seen = await console.until(has("PersistenceFails"));
-    expect(verdict(seen)).toContain("critical redis-cluster/PersistenceFails");
+    expect(summarizeFindings(seen)).toContain("critical redis-cluster/PersistenceFails");
   });
 
   it("live: redis-cluster / restart-storm: reports each restart of a server that crashes repeatedly", async () => {
-    const { replica } = await pair();
+    const { replica } = await findMasterAndReplica();
     const process = (): Promise<string> =>
       lab.attempt(replica, "redis-cli info server | grep run_id").then(({ stdout }) => stdout);
     for (let count = 0; count < 2; count += 1) {
@@ -380,9 +380,9 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-cluster / replica-lag: reports a lagging replica with its lag in bytes and the backlog size", async () => {
-    const { master, replica } = await pair();
+    const { master, replica } = await findMasterAndReplica();
     await lab.faults.limitRate(replica, 300);
-    mend.push(() => lab.faults.limitNoRate(replica));
+    cleanUps.push(() => lab.faults.limitNoRate(replica));
     const script = "for i=1,2000 do redis.call('set', KEYS[1]..i, string.rep(tostring(i % 10), 1000)) end";
     await lab.run(
       master,
@@ -393,10 +393,10 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-cluster / no-auth: a server that requires a password is reported as unreadable, not down", async () => {
-    const { replica } = await pair();
+    const { replica } = await findMasterAndReplica();
     await cli(replica, "config set requirepass hidden");
     await cli(replica, "-a hidden client kill type normal skipme yes 2>/dev/null");
-    mend.push(() => cli(replica, '-a hidden config set requirepass ""'));
+    cleanUps.push(() => cli(replica, '-a hidden config set requirepass ""'));
     // An existing connection may only have its commands rejected. The next connection needs the password from the
     // start.
     const seen = await console.until((now) =>
@@ -404,26 +404,26 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
         ({ code, reason }) => code === "redis-cluster/NodeNotRead" && reason?.code === "wire/password-missing",
       ),
     );
-    expect(verdict(seen)).toContain("unknown redis-cluster/NodeNotRead");
+    expect(summarizeFindings(seen)).toContain("unknown redis-cluster/NodeNotRead");
     expect(seen.findings.map(({ code }) => code)).not.toContain("redis-cluster/NodeStopped");
   });
 
   it("live: redis-cluster / wrong-port: a server configured with a closed port is reported as unreadable, not stopped", async () => {
-    const { replica } = await pair();
+    const { replica } = await findMasterAndReplica();
     await console.change(replica, { port: 7999 });
-    mend.push(() => console.change(replica, { port: 6379 }));
+    cleanUps.push(() => console.change(replica, { port: 6379 }));
     const seen = await console.until((now) => now.unknowns > 0);
-    expect(verdict(seen)).toContain("unknown redis-cluster/NodeNotRead");
+    expect(summarizeFindings(seen)).toContain("unknown redis-cluster/NodeNotRead");
     expect(seen.findings.map(({ code }) => code)).not.toContain("redis-cluster/NodeStopped");
   });
 
   it("live: redis-cluster / move-replica: moves a spare replica to a master that has none", async () => {
-    const { master, replica, seen } = await pair();
+    const { master, replica, seen } = await findMasterAndReplica();
     const [second = ""] = masters(seen).filter((one) => one !== master);
     await onAll("config set cluster-allow-replica-migration no");
-    mend.push(() => onAll("config set cluster-allow-replica-migration yes"));
+    cleanUps.push(() => onAll("config set cluster-allow-replica-migration yes"));
     await cli(replica, `cluster replicate ${ids.get(second) ?? ""}`);
-    mend.push(() => cli(replica, `cluster replicate ${ids.get(master) ?? ""}`));
+    cleanUps.push(() => cli(replica, `cluster replicate ${ids.get(master) ?? ""}`));
     // The other master has a spare replica only after the replica has synced and the other servers have learned of it.
     await console.until(({ findings }) =>
       findings.some(
@@ -431,12 +431,12 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
           code === "redis-cluster/ShardWithoutReplica" && facts.member === master && facts.spare === second,
       ),
     );
-    expect(outcome(await console.recover("redis-cluster/move-replica", replica))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-cluster/move-replica", replica))).toBe("done");
     expect(figure(await console.read(), replica, "master")).toBe(master);
   });
 
   it("live: redis-cluster / assign-slots: reports unassigned slots, shows them on the slot map and assigns them to a master", async () => {
-    const { master, seen } = await pair();
+    const { master, seen } = await findMasterAndReplica();
     const from = seen.consistency.maps[0]?.owners.find(({ owner }) => owner === master)?.ranges[0]?.from ?? 0;
     await onAll(`cluster delslots ${from} ${from + 1}`);
     const gap = await console.until((now) => has("SlotsUnowned")(now));
@@ -444,11 +444,11 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
       `${from}-${from + 1}`,
     );
     expect(gap.consistency.maps[0]?.marks).toMatchObject([{ from, to: from + 1, state: "unowned" }]);
-    expect(outcome(await console.recover("redis-cluster/assign-slots", master))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-cluster/assign-slots", master))).toBe("done");
   });
 
   it("live: redis-cluster / finish-open-slots: completes an interrupted migration of a slot that contains keys", async () => {
-    const { seen } = await pair();
+    const { seen } = await findMasterAndReplica();
     // redis-cli runs on the host of the first serving master, which in this test receives the keys.
     const [receiver = "", sender = ""] = masters(seen);
     const keys = (await cli(sender, "--scan")).split("\n").filter((key) => key !== "");
@@ -457,26 +457,26 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     await cli(sender, `cluster setslot ${slot} migrating ${ids.get(receiver) ?? ""}`);
     const open = await console.until(has("SlotOpen"));
     expect(open.consistency.maps[0]?.marks.map(({ state }) => state).sort()).toEqual(["importing", "migrating"]);
-    expect(outcome(await console.recover("redis-cluster/finish-open-slots", "all masters"))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-cluster/finish-open-slots", "all masters"))).toBe("done");
     expect((await cli(receiver, `cluster getkeysinslot ${slot} 100`)).split("\n")).toContain(keys[0]);
     expect(masters(await console.read())).toEqual(masters(seen));
   });
 
   it("live: redis-cluster / rebalance-by-slots: slots are moved in chunks until every master has its share", async () => {
-    const { master, seen } = await pair();
+    const { master, seen } = await findMasterAndReplica();
     const [second = ""] = masters(seen).filter((one) => one !== master);
     await moveSlots(master, second, 900);
     const skewed = await console.until((now) => now.balances[0]?.verdict === "skewed");
     const plan = skewed.balances[0]?.plan;
     expect(plan?.skewAfter).toBeLessThan(plan?.skewBefore ?? 0);
     const run = await console.recover("redis-cluster/rebalance-by-slots", "all masters");
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps.length).toBeGreaterThan(1);
     expect((await console.read()).balances[0]?.verdict).toBe("balanced");
   });
 
   it("live: redis-cluster / rebalance-stopped: stopping between chunks keeps the moved slots, marks the rest as not sent and leaves no slot open", async () => {
-    const { master, seen } = await pair();
+    const { master, seen } = await findMasterAndReplica();
     const [second = ""] = masters(seen).filter((one) => one !== master);
     await moveSlots(master, second, 2_400);
     const skewed = await console.until((now) => now.balances[0]?.verdict === "skewed");
@@ -490,33 +490,33 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(after.consistency.maps[0]?.marks).toEqual([]);
     expect(after.consistency.tables.find(({ name }) => name === "redis-cluster/table.openSlots")?.rows).toEqual([]);
     expect(after.consistency.maps[0]?.owners).not.toEqual(skewed.consistency.maps[0]?.owners);
-    expect(outcome(await console.recover("redis-cluster/rebalance-by-slots", "all masters"))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-cluster/rebalance-by-slots", "all masters"))).toBe("done");
   });
 
   it("live: redis-cluster / restart-node: a replica is restarted by its unit; a master is refused", async () => {
-    const { master, replica } = await pair();
+    const { master, replica } = await findMasterAndReplica();
     expect(JSON.stringify(await console.plan("redis-cluster/restart-node", master))).toContain(
       "redis-cluster/fail-over-first",
     );
-    expect(outcome(await console.recover("redis-cluster/restart-node", replica))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-cluster/restart-node", replica))).toBe("done");
   });
 
   it("live: redis-cluster / start-node: a stopped server is started and joins again", async () => {
-    const { replica } = await pair();
-    await killed(replica);
+    const { replica } = await findMasterAndReplica();
+    await killAndKeepDown(replica);
     await console.until(has("NodeStopped"));
-    expect(outcome(await console.recover("redis-cluster/start-node", replica))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-cluster/start-node", replica))).toBe("done");
   });
 
   it("live: redis-cluster / forget-node: removes a dead replica from every server's node list", async () => {
-    const { replica } = await pair();
-    await killed(replica);
+    const { replica } = await findMasterAndReplica();
+    await killAndKeepDown(replica);
     await console.until((now) => has("PeerFailed")(now) && has("NodeStopped")(now));
-    expect(outcome(await console.recover("redis-cluster/forget-node", replica))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-cluster/forget-node", replica))).toBe("done");
     const lists = await Promise.all(all.filter((one) => one !== replica).map((host) => cli(host, "cluster nodes")));
     expect(lists.filter((list) => list.includes(ids.get(replica) ?? ""))).toEqual([]);
     const { address } = lab.host(replica);
-    mend.unshift(() =>
+    cleanUps.unshift(() =>
       waitFor(async () => {
         await Promise.all(
           all.filter((one) => one !== replica).map((host) => cli(host, `cluster meet ${address} 6379`)),
@@ -527,7 +527,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-cluster / rebalance-by-bytes: moves slots according to their data size", async () => {
-    const { master, seen } = await pair();
+    const { master, seen } = await findMasterAndReplica();
     const ranges = seen.consistency.maps[0]?.owners.find(({ owner }) => owner === master)?.ranges ?? [];
     expect(ranges.length).toBeGreaterThan(0);
     // This master owns a third of these keys, or 5 MB. That is more than an empty server holds or than earlier tests
@@ -537,16 +537,16 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     const before = Number(skewed.balances[1]?.skew.state === "known" ? skewed.balances[1].skew.value : 0);
     // Sizes vary between polls. A plan that changes before approval is refused, so it is created again.
     const balance = (): Promise<RunRecord> => console.recover("redis-cluster/rebalance-by-bytes", "all masters");
-    expect(outcome(await balance().catch(balance).catch(balance))).toBe("done");
+    expect(summarizeRun(await balance().catch(balance).catch(balance))).toBe("done");
     const { skew } = (await console.read()).balances[1]!;
     expect(skew.state === "known" ? Number(skew.value) : Infinity).toBeLessThan(before);
   });
 
   it("live: redis-cluster / give-up-lost-slots: reassigns the slots of a shard that lost all its servers, after a typed confirmation", async () => {
-    const { master, replica, seen } = await pair();
-    await Promise.all([killed(master), killed(replica)]);
+    const { master, replica, seen } = await findMasterAndReplica();
+    await Promise.all([killAndKeepDown(master), killAndKeepDown(replica)]);
     await console.until((now) => has("ShardWithoutMaster")(now) && has("PeerFailed")(now));
-    expect(outcome(await console.recover("redis-cluster/give-up-lost-slots", master))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-cluster/give-up-lost-slots", master))).toBe("done");
     // The other masters keep all their slots, and the lost slots are divided among them.
     const owned = (now: Assessment, owner: string): readonly number[] =>
       (now.consistency.maps[0]?.owners.find((one) => one.owner === owner)?.ranges ?? []).flatMap(({ from, to }) =>

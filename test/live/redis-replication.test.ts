@@ -3,8 +3,8 @@ import type { Assessment } from "../../contract/model/assessment";
 import { redisReplicationEngine } from "../../main/engine/redis-replication";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, targetsOf, verdict, type Console } from "../../tools/lab/console";
-import { recordCaseOf } from "./record-case";
+import { runAllCleanups, openLabConsole, summarizeRun, listAvailableTargets, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import { createCaseRecorder } from "./record-case";
 import { startLedger } from "./redis-ledger";
 
 const why = checkLabRequirements();
@@ -14,19 +14,19 @@ const qualify = (name: string) => `redis-replication/${name}`;
 
 describe.skipIf(why !== null)(`Redis replication on the lab ${why ?? ""}`, () => {
   let lab: Lab;
-  let console: Console;
+  let console: LabConsole;
   const cleanUps: (() => Promise<unknown>)[] = [];
-  const recordCase = recordCaseOf(redisReplicationEngine, "Redis 7.0.15", () => ({ lab, console }), "recovery");
-  const isHealthy = (assessment: Assessment) => verdict(assessment).length === 0;
+  const recordCase = createCaseRecorder(redisReplicationEngine, "Redis 7.0.15", () => ({ lab, console }), "recovery");
+  const isHealthy = (assessment: Assessment) => summarizeFindings(assessment).length === 0;
 
   shareCluster({
     start: async () => {
       lab = await startLab("redis-replication");
-      console = openConsole(lab.sshConfigPath);
+      console = openLabConsole(lab.sshConfigPath);
       return { lab, console };
     },
     heal: async () => {
-      await mendAll(cleanUps);
+      await runAllCleanups(cleanUps);
       if (console.hasCluster()) await console.until(isHealthy, 60_000);
     },
   });
@@ -35,7 +35,7 @@ describe.skipIf(why !== null)(`Redis replication on the lab ${why ?? ""}`, () =>
   const waitForFinding = (name: string) =>
     console.until(({ findings }) => findings.some(({ code }) => code.endsWith(`/${name}`)));
   const recover = async (action: string, target: string) =>
-    expect(outcome(await console.recover(qualify(action), target))).toBe("done");
+    expect(summarizeRun(await console.recover(qualify(action), target))).toBe("done");
   const plan = (action: string, target: string) => console.plan(qualify(action), target);
   const refusal = (name: string) => ({ state: "refused", objections: [{ code: qualify(name) }] });
   const listAddresses = () => hosts.map((host) => `${lab.host(host).address}:6379`);
@@ -67,11 +67,11 @@ describe.skipIf(why !== null)(`Redis replication on the lab ${why ?? ""}`, () =>
     await recordCase("healthy", "Nothing was changed.");
     await console.change("g2", { port: 22 });
     cleanUps.push(() => console.change("g2", { port: 6379, user: "" }));
-    expect(verdict(await console.read())).toContain(`unknown ${qualify("NodeNotRead")}`);
+    expect(summarizeFindings(await console.read())).toContain(`unknown ${qualify("NodeNotRead")}`);
     await recordCase("garbled", "One server is queried at the port of sshd.");
     await cli("g2", "acl setuser stranger on");
     await console.change("g2", { port: 6379, user: "stranger" });
-    expect(verdict(await console.read())).toContain(`unknown ${qualify("NodeNotRead")}`);
+    expect(summarizeFindings(await console.read())).toContain(`unknown ${qualify("NodeNotRead")}`);
     await recordCase("refused", "One server is queried as an ACL user without a password.");
   });
 
@@ -112,9 +112,9 @@ describe.skipIf(why !== null)(`Redis replication on the lab ${why ?? ""}`, () =>
     await writeKey(master, "before-crash");
     await lab.faults.kill(master, service);
     const down = await waitForFinding("NoMaster");
-    expect(verdict(down)).toEqual([`critical ${qualify("NoMaster")}`]);
+    expect(summarizeFindings(down)).toEqual([`critical ${qualify("NoMaster")}`]);
     await recordCase("leader-killed", "The master was killed.");
-    const [candidate = ""] = targetsOf(down, qualify("failover"));
+    const [candidate = ""] = listAvailableTargets(down, qualify("failover"));
     expect([first, second]).toContain(candidate);
     await recover("failover", candidate);
     expect(await cli(candidate, "get before-crash")).toBe("x\n");
@@ -143,9 +143,9 @@ describe.skipIf(why !== null)(`Redis replication on the lab ${why ?? ""}`, () =>
   it("live: redis-replication / leader-hung: kills and fences a hung master before it promotes a replica", async () => {
     const { master } = await findRoles();
     await lab.faults.hang(master, service);
-    const hung = await console.until((now) => targetsOf(now, qualify("failover")).length > 0);
+    const hung = await console.until((now) => listAvailableTargets(now, qualify("failover")).length > 0);
     await recordCase("leader-hung", "The master was stopped with SIGSTOP.", () => Promise.resolve());
-    await recover("failover", targetsOf(hung, qualify("failover"))[0] ?? "");
+    await recover("failover", listAvailableTargets(hung, qualify("failover"))[0] ?? "");
     await recover("rejoin", master);
   });
 
@@ -155,7 +155,7 @@ describe.skipIf(why !== null)(`Redis replication on the lab ${why ?? ""}`, () =>
     await cli(first, "set only-here x");
     const split = await waitForFinding("SeveralMasters");
     await recordCase("split-view", "A replica was promoted by hand while the master was running.");
-    expect(targetsOf(split, qualify("fence"))[0]).toBe(first);
+    expect(listAvailableTargets(split, qualify("fence"))[0]).toBe(first);
     await recover("fence", first);
     expect(await cli(first, "get only-here")).toBe("x\n");
     await recover("rejoin", first);
@@ -198,7 +198,7 @@ redis-server /tmp/late.conf --sentinel --daemonize yes --dir /tmp >/dev/null`,
     cleanUps.push(() => cli(first, "-p 26379 shutdown"));
     const managed = await waitForFinding("ManagedBySentinel");
     await recordCase("sentinel-added", "A sentinel was started after the cluster had been added.");
-    expect(managed.recoveries.flatMap(({ action }) => targetsOf(managed, action))).toEqual([]);
+    expect(managed.recoveries.flatMap(({ action }) => listAvailableTargets(managed, action))).toEqual([]);
   });
 
   it("live: redis-replication / rolling-restart: restarts every server and loses no write", async () => {

@@ -2,11 +2,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { redisSentinelEngine } from "../../main/engine/redis-sentinel";
-import { isWanted, openRecorder } from "../../tools/record/recorder";
+import { shouldRecordCase, openRecorder } from "../../tools/record/recorder";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
-import { writeMany, writeTo } from "./redis-writer";
+import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import { writeMany, startWriter } from "./redis-writer";
 import { watchTakeover } from "./why-takeover";
 
 const why = checkLabRequirements();
@@ -16,8 +16,8 @@ const hosts = ["s1", "s2", "s3"];
 
 describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   let lab: Lab;
-  let console: Console;
-  const mend: (() => Promise<unknown>)[] = [];
+  let console: LabConsole;
+  const cleanUps: (() => Promise<unknown>)[] = [];
   /** These maps give the data server and the sentinel on each host. */
   const data = new Map<string, string>();
   const sentinels = new Map<string, string>();
@@ -25,17 +25,17 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   shareCluster({
     start: async () => {
       lab = await startLab("redis-sentinel");
-      console = openConsole(lab.sshConfigPath);
-      await Promise.all(hosts.map(quicken));
+      console = openLabConsole(lab.sshConfigPath);
+      await Promise.all(hosts.map(speedUpSentinel));
       return { lab, console };
     },
     heal: async () => {
-      await mendAll(mend);
+      await runAllCleanups(cleanUps);
       if (console.hasCluster()) await console.until(isWell, 120_000);
     },
   });
 
-  const isWell = (seen: Assessment): boolean => verdict(seen).length === 0;
+  const isWell = (seen: Assessment): boolean => summarizeFindings(seen).length === 0;
   const has =
     (code: string) =>
     (seen: Assessment): boolean =>
@@ -55,13 +55,13 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   /**
    * Makes a sentinel poll servers every two seconds instead of ten, and keeps a busy machine from triggering TILT mode.
    */
-  const quicken = (host: string): Promise<string> =>
+  const speedUpSentinel = (host: string): Promise<string> =>
     cli(host, "-p 26379 sentinel debug info-period 2000 tilt-trigger 600000 tilt-period 10000");
-  const killed = async (host: string, service: string): Promise<void> => {
+  const killAndKeepDown = async (host: string, service: string): Promise<void> => {
     await lab.faults.kill(host, service);
-    mend.push(async () => {
+    cleanUps.push(async () => {
       await lab.faults.revive(host, service);
-      if (service === sentinel) await waitFor(() => quicken(host).then(Boolean, () => false), 30_000);
+      if (service === sentinel) await waitFor(() => speedUpSentinel(host).then(Boolean, () => false), 30_000);
     });
   };
   const offered =
@@ -76,7 +76,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   const masterHost = (seen: Assessment): string =>
     hosts.find((host) => roleOf(seen, at(data, host)) === "redis-sentinel/role.master") ?? "";
   const others = (host: string): string[] => hosts.filter((one) => one !== host);
-  async function well(): Promise<{ master: string; replica: string; seen: Assessment }> {
+  async function waitForHealthySet(): Promise<{ master: string; replica: string; seen: Assessment }> {
     const seen = await console.until(isWell, 60_000);
     const master = masterHost(seen);
     return { master, replica: others(master)[0] ?? "", seen };
@@ -85,9 +85,9 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   async function recordCase(
     name: string,
     what: string,
-    change: Partial<ReturnType<Console["cluster"]>> = {},
+    change: Partial<ReturnType<LabConsole["cluster"]>> = {},
   ): Promise<void> {
-    if (!isWanted("redis-sentinel", name)) return;
+    if (!shouldRecordCase("redis-sentinel", name)) return;
     const recorder = openRecorder(lab.sshConfigPath);
     await recorder.record(redisSentinelEngine, { ...console.cluster(), ...change }, name, {
       what,
@@ -99,7 +99,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   const asked = (
     member: string,
     settings: Readonly<Record<string, string | number>>,
-  ): Partial<ReturnType<Console["cluster"]>> => ({
+  ): Partial<ReturnType<LabConsole["cluster"]>> => ({
     members: console
       .cluster()
       .members.map((one) => (one.member === member ? { ...one, settings: { ...one.settings, ...settings } } : one)),
@@ -169,12 +169,12 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-sentinel / failover: promotes a replica, all sentinels confirm it, and no acknowledged write is lost", async () => {
-    const { master } = await well();
+    const { master } = await waitForHealthySet();
     expect(JSON.stringify(await console.plan("redis-sentinel/restart-member", at(data, master)))).toContain(
       "redis-sentinel/fail-over-first",
     );
-    const writer = await writeTo(lab, master);
-    expect(outcome(await console.recover("redis-sentinel/failover", at(data, master)))).toBe("done");
+    const writer = await startWriter(lab, master);
+    expect(summarizeRun(await console.recover("redis-sentinel/failover", at(data, master)))).toBe("done");
     const next = masterHost(await console.read());
     expect(next).not.toBe(master);
     const { acknowledged, missing } = await writer.missingOn(next);
@@ -183,7 +183,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-sentinel / failover: if the run cannot continue midway, paused writes resume immediately", async () => {
-    const { master, replica } = await well();
+    const { master, replica } = await waitForHealthySet();
     const runId = await console.begin("redis-sentinel/failover", at(data, master));
     const readHold = async () =>
       (await console.run(runId)).steps.find(({ step }) => step.title.code === "redis-sentinel/step.hold");
@@ -191,7 +191,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     while ((await readHold())?.state === "checking") await pause(10);
     // Evenkeel loses access to a promotable replica, while the sentinels are unaffected.
     await lab.faults.stopSshd(replica);
-    mend.push(() => lab.faults.startSshd(replica));
+    cleanUps.push(() => lab.faults.startSshd(replica));
     const run = await console.ended(runId);
     expect([run.state, ...run.steps.slice(-2).map(({ step, state }) => [step.title.code, state])]).toEqual([
       "undone",
@@ -202,10 +202,10 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-sentinel / leader-killed: reports the missing master immediately, and the stopped server after the sentinels fail over", async () => {
-    const { master } = await well();
-    await killed(master, redis);
+    const { master } = await waitForHealthySet();
+    await killAndKeepDown(master, redis);
     const lost = await console.read();
-    expect(verdict(lost)).toContain("critical redis-sentinel/NoMaster");
+    expect(summarizeFindings(lost)).toContain("critical redis-sentinel/NoMaster");
     const offered = lost.recoveries.find(({ action }) => action === "redis-sentinel/failover-after-loss");
     expect(offered?.objections.map(({ code }) => code)).toContain("redis-sentinel/votes-are-there");
     await recordCase("master-killed", "kill -9 of the master, before the sentinels have acted.");
@@ -214,14 +214,14 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await recordCase("after-master-killed", "kill -9 of the master, which the sentinels have replaced.");
     expect(has("SplitView")(seen)).toBe(false);
     // A plain start would bring the server back as a second master.
-    expect(outcome(await console.recover("redis-sentinel/start-member", at(data, master)))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-sentinel/start-member", at(data, master)))).toBe("done");
     expect(await cli(master, "role")).toMatch(/^slave/);
   });
 
   it("live: redis-sentinel / G: the sentinels' logs explain which of them marked the master as down and which replica was promoted", async () => {
-    const { master, seen: before } = await well();
-    const expectTold = await watchTakeover(lab, console, mend);
-    await killed(master, redis);
+    const { master, seen: before } = await waitForHealthySet();
+    const expectExplained = await watchTakeover(lab, console, cleanUps);
+    await killAndKeepDown(master, redis);
     /** Returns the events in each sentinel's log that belong to this failover and not to an earlier one. */
     const told = async (): Promise<readonly ReadonlySet<string | undefined>[]> => {
       const { lines, sources } = await console.ask("logs:read", { clusterId: before.clusterId, mostLines: 3_000 });
@@ -234,7 +234,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     const allTell = (code: string, of: Awaited<ReturnType<typeof told>>): boolean =>
       of.every((codes) => codes.has(`redis-sentinel/log.${code}`));
     await waitFor(async () => allTell("switched", await told()), 90_000);
-    await expectTold(at(data, master));
+    await expectExplained(at(data, master));
     const codes = await told();
     expect(allTell("subjectively-down", codes)).toBe(true);
     const once = new Set(codes.flatMap((of) => [...of]));
@@ -243,9 +243,9 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-sentinel / leader-hung: an unresponsive master is reported as hung, not stopped", async () => {
-    const { master } = await well();
+    const { master } = await waitForHealthySet();
     await lab.faults.hang(master, redis);
-    mend.push(() => lab.faults.resume(master, redis));
+    cleanUps.push(() => lab.faults.resume(master, redis));
     const seen = await console.until(has("NodeHung"));
     expect(has("NodeStopped")(seen)).toBe(false);
     await recordCase("master-hung", "SIGSTOP to the master.");
@@ -253,7 +253,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   });
 
   /** Expects, for `forMs`, that the master is not reported as down, and that no recovery can kill or replace it. */
-  async function expectNotGivenUp(master: string, forMs: number): Promise<void> {
+  async function expectNoFailoverOffered(master: string, forMs: number): Promise<void> {
     for (const end = Date.now() + forMs; Date.now() < end;) {
       const seen = await console.read();
       for (const code of ["NodeHung", "NodeStopped", "NoMaster", "SplitView"]) expect(has(code)(seen)).toBe(false);
@@ -264,32 +264,32 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   }
 
   it("live: redis-sentinel / leader-slow: a master that has paused its clients is not reported as down or replaced", async () => {
-    const { master } = await well();
-    const patience = (ms: number): Promise<unknown> =>
+    const { master } = await waitForHealthySet();
+    const setDownAfter = (ms: number): Promise<unknown> =>
       Promise.all(hosts.map((host) => cli(host, `-p 26379 sentinel set mymaster down-after-milliseconds ${ms}`)));
     // Otherwise the sentinels would replace the master automatically.
-    await patience(60_000);
-    mend.push(() => patience(3_000));
+    await setDownAfter(60_000);
+    cleanUps.push(() => setDownAfter(3_000));
     await cli(master, "client pause 25000 all");
     await console.until((now) => now.unknowns > 0, 20_000);
-    await expectNotGivenUp(master, 10_000);
+    await expectNoFailoverOffered(master, 10_000);
   });
 
   it("live: redis-sentinel / leader-unseen: a master that only Evenkeel cannot reach is not reported as down or replaced", async () => {
-    const { master } = await well();
+    const { master } = await waitForHealthySet();
     await lab.faults.partition(["desktop"], [master]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     await console.until((now) => now.unknowns > 0, 60_000);
-    await expectNotGivenUp(master, 25_000);
+    await expectNoFailoverOffered(master, 25_000);
   });
 
   it("live: redis-sentinel / leader-alone: a master that only its replicas cannot reach is not replaced, and the replicas catch up later", async () => {
-    const { master, replica } = await well();
+    const { master, replica } = await waitForHealthySet();
     // Breaks only the replication link: this address never responds, and the sentinel on the same host still reaches
     // the master.
     const unanswered = "192.0.2.1";
     for (const host of others(master)) {
-      mend.push(async () => {
+      cleanUps.push(async () => {
         await cli(host, "config set bind-source-addr '' repl-timeout 60");
         await lab.run(host, `ip address del ${unanswered}/32 dev lo`);
       });
@@ -299,9 +299,9 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     }
     await console.until(has("ReplicaLinkDown"));
     const countOn = await writeMany(lab, master);
-    await expectNotGivenUp(master, 15_000);
+    await expectNoFailoverOffered(master, 15_000);
     for (const host of others(master)) await cli(host, "config set bind-source-addr ''");
-    expect((await well()).master).toBe(master);
+    expect((await waitForHealthySet()).master).toBe(master);
     await expect.poll(() => countOn(replica), { timeout: 30_000 }).toBe(500);
   });
 
@@ -314,20 +314,20 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   it("live: redis-sentinel / leader-restarts: if a crashed master restarts after 0.1, 5 or 30 seconds, one master remains with all acknowledged writes", async () => {
     // Without AOF, a master that restarts before the sentinels react would lose its unsaved writes, and so would its
     // replicas.
-    const keepLog = (yesOrNo: string): Promise<unknown> =>
+    const setAppendOnly = (yesOrNo: string): Promise<unknown> =>
       Promise.all(
         hosts.map((host) => lab.run(host, `redis-cli config set appendonly ${yesOrNo} && redis-cli config rewrite`)),
       );
-    mend.push(() => keepLog("no"));
-    await keepLog("yes");
+    cleanUps.push(() => setAppendOnly("no"));
+    await setAppendOnly("yes");
     const logIsWhole = async (host: string): Promise<boolean> =>
       /aof_enabled:1[^]*aof_rewrite_in_progress:0[^]*aof_rewrite_scheduled:0/.test(await cli(host, "info persistence"));
     for (const delaySeconds of [0.1, 5, 30]) {
-      const { master } = await well();
+      const { master } = await waitForHealthySet();
       await waitFor(() => logIsWhole(master), 30_000);
       const countOn = await writeMany(lab, master);
       const restartsAt = await lab.faults.crash(master, redis, delaySeconds);
-      mend.push(() => lab.faults.revive(master, redis));
+      cleanUps.push(() => lab.faults.revive(master, redis));
       await pause(Math.max(0, restartsAt - Date.now()));
       const seen = await console.until(async (now) => isWell(now) && (await isLeftAlone()), 120_000);
       const roles = await Promise.all(hosts.map((host) => cli(host, "role")));
@@ -337,9 +337,9 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-sentinel / failover-after-loss: without a quorum, one sentinel promotes a replica once the master is confirmed down", async () => {
-    const { master } = await well();
+    const { master } = await waitForHealthySet();
     const [first = "", second = ""] = others(master);
-    await Promise.all([killed(master, sentinel), killed(first, sentinel)]);
+    await Promise.all([killAndKeepDown(master, sentinel), killAndKeepDown(first, sentinel)]);
     const seen = await console.until(has("NoQuorum"));
     expect(seen.findings.find(({ code }) => code === "redis-sentinel/NoQuorum")?.facts).toMatchObject({
       member: at(sentinels, second),
@@ -348,12 +348,12 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     });
     expect(seen.tolerances[0]).toMatchObject({ needs: 2, has: 1, tolerates: -1 });
     await recordCase("no-quorum", "Two of three sentinels were killed.");
-    await killed(master, redis);
+    await killAndKeepDown(master, redis);
     await console.until((now) => has("NoMaster")(now) && offered("failover-after-loss", at(data, master))(now));
     await recordCase("no-quorum-master-killed", "Two of three sentinels and the master were killed.");
     expect(await console.plan("redis-sentinel/failover", at(data, master))).toMatchObject({ state: "refused" });
     await lab.faults.partition(["desktop"], [master]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const unseen = await console.until(
       (now) => now.unknowns > 0 && has("SubjectivelyDown")(now) && has("ReplicaLinkDown")(now),
     );
@@ -368,7 +368,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     const restartsAt = await lab.faults.crash(master, redis, 30);
     await console.until(offered("failover-after-loss", at(data, master)), 60_000);
     const run = await console.recover("redis-sentinel/failover-after-loss", at(data, master));
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps[0]?.step.title.code).toBe("redis-sentinel/step.keepDown");
     // Without fencing, the unit would have restarted the old master by now, and two masters would accept writes.
     await pause(Math.max(0, restartsAt - Date.now()) + 2_000);
@@ -380,19 +380,19 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-sentinel / nobody-watches: reports that automatic failover is impossible when all sentinels are down, and starts one", async () => {
-    await well();
-    await Promise.all(hosts.map((host) => killed(host, sentinel)));
+    await waitForHealthySet();
+    await Promise.all(hosts.map((host) => killAndKeepDown(host, sentinel)));
     const seen = await console.until(has("NobodyWatches"));
-    expect(verdict(seen)).toContain("critical redis-sentinel/NobodyWatches");
+    expect(summarizeFindings(seen)).toContain("critical redis-sentinel/NobodyWatches");
     expect(has("NoMaster")(seen)).toBe(false);
     await recordCase("nobody-watches", "All three sentinels were killed.");
-    expect(outcome(await console.recover("redis-sentinel/start-member", at(sentinels, "s1")))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-sentinel/start-member", at(sentinels, "s1")))).toBe("done");
   });
 
   it("live: redis-sentinel / split-view: reports two masters with the same name within one poll", async () => {
-    const { master } = await well();
+    const { master } = await waitForHealthySet();
     await lab.faults.partition([master], others(master));
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     let promoted = "";
     await waitFor(async () => {
       const told = await Promise.all(others(master).map(async (host) => ({ host, role: await cli(host, "role") })));
@@ -400,11 +400,11 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
       return promoted !== "";
     }, 60_000);
     const seen = await console.read();
-    expect(verdict(seen)).toContain("critical redis-sentinel/SplitView");
+    expect(summarizeFindings(seen)).toContain("critical redis-sentinel/SplitView");
     await recordCase("split-view", "The master is cut off with its sentinel, and the others have promoted a replica.");
     await lab.faults.partition(["desktop"], [promoted]);
     const undetermined = await console.until(
-      (now) => verdict(now).includes("critical redis-sentinel/MasterUntold"),
+      (now) => summarizeFindings(now).includes("critical redis-sentinel/MasterUntold"),
       60_000,
     );
     expect(undetermined.findings.find(({ code }) => code === "redis-sentinel/MasterUntold")).toMatchObject({
@@ -417,17 +417,17 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-sentinel / minority-partition: distinguishes an isolated replica from a stopped one", async () => {
-    const { replica } = await well();
+    const { replica } = await waitForHealthySet();
     await lab.faults.partition([replica], others(replica));
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until((now) => has("NoQuorum")(now) && has("GhostCounted")(now), 60_000);
     for (const code of ["NodeStopped", "NodeHung", "SplitView", "NoMaster"]) expect(has(code)(seen)).toBe(false);
   });
 
   it("live: redis-sentinel / majority-partition: from the minority side, servers are reported as unreachable, not down", async () => {
-    const { replica } = await well();
+    const { replica } = await waitForHealthySet();
     await lab.faults.partition(["desktop", replica], others(replica));
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until(
       (now) => now.unknowns >= 4 && (has("ObjectivelyDown")(now) || has("SubjectivelyDown")(now)),
       60_000,
@@ -441,25 +441,25 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-sentinel / host-silent: an unresponsive host is reported as unreadable, not down", async () => {
-    const { replica } = await well();
+    const { replica } = await waitForHealthySet();
     lab.faults.freeze(replica);
-    mend.push(() => Promise.resolve(lab.faults.thaw(replica)));
+    cleanUps.push(() => Promise.resolve(lab.faults.thaw(replica)));
     const seen = await console.until((now) => now.unknowns >= 2);
     expect(has("NodeStopped")(seen)).toBe(false);
     await recordCase("one-node-silent", "Every process of one host is stopped: its network answers, and nobody on it.");
   });
 
   it("live: redis-sentinel / wrong-port: a server configured with a closed port is reported as unreadable, not stopped", async () => {
-    const { replica } = await well();
+    const { replica } = await waitForHealthySet();
     await console.change(at(data, replica), { port: 7999 });
-    mend.push(() => console.change(at(data, replica), { port: 6379 }));
+    cleanUps.push(() => console.change(at(data, replica), { port: 6379 }));
     const seen = await console.until((now) => now.unknowns > 0);
-    expect(verdict(seen)).toContain("unknown redis-sentinel/NodeNotRead");
+    expect(summarizeFindings(seen)).toContain("unknown redis-sentinel/NodeNotRead");
     expect(seen.findings.map(({ code }) => code)).not.toContain("redis-sentinel/NodeStopped");
   });
 
   it("live: redis-sentinel / repoint-replica: points a replica that follows another replica at the master", async () => {
-    const { master } = await well();
+    const { master } = await waitForHealthySet();
     const [first = "", second = ""] = others(master);
     const { address } = lab.host(second);
     // The sentinels are paused, because they would eventually repoint the replica themselves and mask the result.
@@ -474,24 +474,24 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
       told: at(data, master),
     });
     await recordCase("replica-astray", "A replica was told to copy another replica.");
-    expect(outcome(await console.recover("redis-sentinel/repoint-replica", at(data, first)))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-sentinel/repoint-replica", at(data, first)))).toBe("done");
   });
 
   it("live: redis-sentinel / tilt: reports TILT mode on a sentinel that was suspended for a while", async () => {
-    await well();
+    await waitForHealthySet();
     await cli("s2", "-p 26379 sentinel debug tilt-trigger 2000");
-    mend.push(() => quicken("s2"));
+    cleanUps.push(() => speedUpSentinel("s2"));
     await lab.run("s2", "kill -STOP $(pgrep -x redis-sentinel); sleep 4; kill -CONT $(pgrep -x redis-sentinel)");
     const seen = await console.until(has("Tilt"));
-    expect(verdict(seen)).toContain("degraded redis-sentinel/Tilt");
+    expect(summarizeFindings(seen)).toContain("degraded redis-sentinel/Tilt");
     await recordCase("tilt", "One sentinel was stopped for four seconds.");
   });
 
   it("live: redis-sentinel / no-good-replica: replicas that cannot be promoted do not count as failover candidates", async () => {
-    const { master } = await well();
+    const { master } = await waitForHealthySet();
     for (const host of others(master)) {
       await cli(host, "config set replica-priority 0");
-      mend.push(() => cli(host, "config set replica-priority 100"));
+      cleanUps.push(() => cli(host, "config set replica-priority 100"));
     }
     const seen = await console.until(has("NoGoodReplica"));
     expect(seen.tolerances[1]).toMatchObject({ has: 1, tolerates: 0 });
@@ -500,21 +500,21 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-sentinel / disk-full: reports a master that rejects writes because it cannot save", async () => {
-    const { master } = await well();
+    const { master } = await waitForHealthySet();
     await lab.faults.fillDisk(master, "/var/lib/redis");
-    mend.push(async () => {
+    cleanUps.push(async () => {
       await lab.faults.freeDisk(master, "/var/lib/redis");
       await cli(master, "bgsave");
     });
     await cli(master, "set some thing");
     await lab.attempt(master, "redis-cli bgsave");
     const seen = await console.until(has("PersistenceFails"));
-    expect(verdict(seen)).toContain("critical redis-sentinel/PersistenceFails");
+    expect(summarizeFindings(seen)).toContain("critical redis-sentinel/PersistenceFails");
     await recordCase("disk-full", "The data disk of the master is full and a save failed.");
   });
 
   it("live: redis-sentinel / restart-storm: reports each restart of a server that crashes repeatedly", async () => {
-    const { replica } = await well();
+    const { replica } = await waitForHealthySet();
     const process = (): Promise<string> =>
       lab.attempt(replica, "redis-cli info server | grep run_id").then(({ stdout }) => stdout);
     for (let count = 0; count < 2; count += 1) {
@@ -528,26 +528,26 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
   });
 
   it("live: redis-sentinel / restart-member: restarts a sentinel and a replica while the other sentinels keep the quorum", async () => {
-    const { replica } = await well();
-    mend.push(() => quicken(replica));
-    expect(outcome(await console.recover("redis-sentinel/restart-member", at(sentinels, replica)))).toBe("done");
-    await well();
-    expect(outcome(await console.recover("redis-sentinel/restart-member", at(data, replica)))).toBe("done");
+    const { replica } = await waitForHealthySet();
+    cleanUps.push(() => speedUpSentinel(replica));
+    expect(summarizeRun(await console.recover("redis-sentinel/restart-member", at(sentinels, replica)))).toBe("done");
+    await waitForHealthySet();
+    expect(summarizeRun(await console.recover("redis-sentinel/restart-member", at(data, replica)))).toBe("done");
   });
 
   it("live: redis-sentinel / start-member: starts a stopped replica, which resumes replication", async () => {
-    const { replica } = await well();
+    const { replica } = await waitForHealthySet();
     await lab.run(replica, `systemctl stop ${redis}`);
     await console.until(has("NodeStopped"));
     await recordCase("replica-stopped", "A replica was stopped.");
-    expect(outcome(await console.recover("redis-sentinel/start-member", at(data, replica)))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-sentinel/start-member", at(data, replica)))).toBe("done");
   });
 
   it("live: redis-sentinel / forget-dead: removes a dead sentinel from the other sentinels, one at a time", async () => {
-    const { replica } = await well();
-    await killed(replica, sentinel);
+    const { replica } = await waitForHealthySet();
+    await killAndKeepDown(replica, sentinel);
     await console.until(has("GhostCounted"), 60_000);
-    expect(outcome(await console.recover("redis-sentinel/forget-dead", "all that are dead"))).toBe("done");
+    expect(summarizeRun(await console.recover("redis-sentinel/forget-dead", "all that are dead"))).toBe("done");
     expect((await console.read()).tolerances[0]).toMatchObject({ needs: 2, has: 2, tolerates: 0 });
   });
 });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { redisTlsLogin } from "../../tools/lab/clusters/redis-tls";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { openConsole, verdict, type Console } from "../../tools/lab/console";
+import { openLabConsole, summarizeFindings, type LabConsole } from "../../tools/lab/console";
 
 const why = checkLabRequirements();
 
@@ -18,11 +18,11 @@ const sets = [
 
 describe.skipIf(why !== null).each(sets)(`$recipe on the lab, with TLS only ${why ?? ""}`, (set) => {
   let lab: Lab;
-  let console: Console;
+  let console: LabConsole;
 
   beforeAll(async () => {
     lab = await startLab(set.recipe);
-    console = openConsole(lab.sshConfigPath, redisTlsLogin.password);
+    console = openLabConsole(lab.sshConfigPath, redisTlsLogin.password);
   });
   afterAll(async () => {
     await console.close();
@@ -48,7 +48,7 @@ describe.skipIf(why !== null).each(sets)(`$recipe on the lab, with TLS only ${wh
     );
     await console.keep(cluster, "secured");
     const seen = await console.until((now) => now.members.every(({ role }) => role.state === "known"));
-    expect(verdict(seen).filter((code) => /NotRead|Unread|Refus/.test(code))).toEqual([]);
+    expect(summarizeFindings(seen).filter((code) => /NotRead|Unread|Refus/.test(code))).toEqual([]);
     const asked = console.asked.flatMap((one) => (one.kind === "engine-password" ? [one.engine] : []));
     expect([console.asked.length, asked.sort()]).toEqual([set.services.length, set.services]);
   });

@@ -13,7 +13,7 @@ export interface RedisWriter {
 const tagScript = 'for t in $(seq 99); do redis-cli set "{$t}tag" x 2>/dev/null | grep -q OK && break; done; echo $t';
 let writers = 0;
 
-export async function writeTo(lab: Lab, host: string): Promise<RedisWriter> {
+export async function startWriter(lab: Lab, host: string): Promise<RedisWriter> {
   writers += 1;
   const tag = (await lab.run(host, tagScript)).trim();
   const key = (count: string): string => `{${tag}}writer${writers}:${count}`;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
+import { openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
 
 const why = checkLabRequirements();
 const all = ["e1", "e2", "e3"];
@@ -12,7 +12,7 @@ const all = ["e1", "e2", "e3"];
  */
 describe.skipIf(why !== null)(`services that systemd does not manage ${why ?? ""}`, () => {
   let lab: Lab;
-  let console: Console;
+  let console: LabConsole;
 
   beforeAll(async () => {
     lab = await startLab("etcd");
@@ -34,7 +34,7 @@ systemd-run --unit=runit -p KillMode=mixed /usr/bin/runsvdir -P /etc/service`,
     };
     for (const host of all)
       await lab.run(host, `systemctl stop etcd; chown -R etcd: /var/lib/etcd\n${prepare[host] ?? ""}`);
-    console = openConsole(lab.sshConfigPath);
+    console = openLabConsole(lab.sshConfigPath);
     await vi.waitFor(async () => expect(await found()).toBe(all.length), { timeout: 60_000, interval: 500 });
   });
   afterAll(async () => {
@@ -55,39 +55,39 @@ systemd-run --unit=runit -p KillMode=mixed /usr/bin/runsvdir -P /etc/service`,
     if (cluster?.members.length === all.length) await console.keep(cluster, "etcd");
     return cluster?.members.length ?? 0;
   }
-  const controlOf = (host: string): unknown =>
+  const getControl = (host: string): unknown =>
     console.cluster().members.find(({ member }) => member === host)?.settings.control;
-  const isWell = (seen: Assessment): boolean => verdict(seen).every((one) => !one.includes(" etcd/"));
+  const isWell = (seen: Assessment): boolean => summarizeFindings(seen).every((one) => !one.includes(" etcd/"));
   const pidOn = (host: string): Promise<string> => lab.run(host, "pgrep -x etcd");
 
   /** Restarts the running member, then stops it and starts it through a recovery. */
   async function restart(host: string, stop: string): Promise<void> {
     await console.until(isWell, 60_000);
     const before = await pidOn(host);
-    expect(outcome(await console.recover("etcd/restart-member", host))).toBe("done");
+    expect(summarizeRun(await console.recover("etcd/restart-member", host))).toBe("done");
     expect(await pidOn(host)).not.toBe(before);
     await console.until(isWell, 60_000);
     await lab.run(host, stop);
-    await console.until((seen) => verdict(seen).includes("degraded etcd/MemberStopped"));
-    expect(outcome(await console.recover("etcd/restart-member", host))).toBe("done");
+    await console.until((seen) => summarizeFindings(seen).includes("degraded etcd/MemberStopped"));
+    expect(summarizeRun(await console.recover("etcd/restart-member", host))).toBe("done");
     await console.until(isWell, 60_000);
     expect((await pidOn(host)).trim().split("\n")).toHaveLength(1);
   }
 
   it("live: etcd / restart-under-supervisor: stops and starts a supervisor-managed member with supervisorctl", async () => {
-    expect(controlOf("e1")).toBe("supervisor:etcd");
+    expect(getControl("e1")).toBe("supervisor:etcd");
     await restart("e1", "supervisorctl stop etcd");
     expect(await lab.run("e1", "supervisorctl status etcd")).toContain("RUNNING");
   });
 
   it("live: etcd / restart-under-runit: stops and starts a runit-managed member with sv", async () => {
-    expect(controlOf("e2")).toBe("runit:/etc/sv/etcd");
+    expect(getControl("e2")).toBe("runit:/etc/sv/etcd");
     await restart("e2", "sv stop etcd");
     expect(await lab.run("e2", "sv status etcd")).toMatch(/^run: /);
   });
 
   it("live: etcd / restart-by-command: restarts an unmanaged member with its original arguments, and the process outlives the SSH session", async () => {
-    expect(controlOf("e3")).toMatch(/^plain:\["\/usr\/bin\/etcd","--name","e3",/);
+    expect(getControl("e3")).toMatch(/^plain:\["\/usr\/bin\/etcd","--name","e3",/);
     const words = await lab.run("e3", "tr '\\0' ' ' </proc/$(pgrep -x etcd)/cmdline");
     await restart("e3", "pkill -TERM -x etcd; while pgrep -x etcd; do sleep 0.1; done");
     expect(await lab.run("e3", "tr '\\0' ' ' </proc/$(pgrep -x etcd)/cmdline")).toBe(words);

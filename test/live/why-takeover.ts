@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { listFindingSpans, listTakeovers } from "../../contract/logic/story";
 import { explainTakeover } from "../../contract/logic/why-takeover";
 import type { Lab } from "../../tools/lab/start-lab";
-import { openConsole, type Console } from "../../tools/lab/console";
+import { openLabConsole, type LabConsole } from "../../tools/lab/console";
 
 const clockPlayMs = 1_500;
 
@@ -13,11 +13,11 @@ const clockPlayMs = 1_500;
  */
 export async function watchTakeover(
   lab: Lab,
-  console: Console,
+  console: LabConsole,
   mend: (() => Promise<unknown>)[],
 ): Promise<(old: string) => Promise<void>> {
   const openedAt = Date.now();
-  const desk = openConsole(lab.sshConfigPath, undefined, true);
+  const desk = openLabConsole(lab.sshConfigPath, undefined, true);
   mend.push(() => desk.close());
   const { clusterId } = await desk.keep(console.cluster(), console.name());
   await desk.until(({ members }) => members.every(({ role }) => role.state === "known"));

@@ -1,7 +1,7 @@
 import type { Lab } from "../../tools/lab/start-lab";
 
 /** The resources that a test application requests. Its containers only sleep. */
-export interface Wanted {
+export interface ApplicationRequest {
   readonly name: string;
   readonly queue: string;
   readonly containers: number;
@@ -12,7 +12,7 @@ export interface Wanted {
 const shell = "org.apache.hadoop.yarn.applications.distributedshell.ApplicationMaster";
 
 /** Submits an application to the active ResourceManager over REST, without a JVM, and returns the application ID. */
-export async function submit(lab: Lab, active: string, wanted: Wanted): Promise<string> {
+export async function submitApplication(lab: Lab, active: string, wanted: ApplicationRequest): Promise<string> {
   const { name, queue, containers, containerMb, masterMb } = wanted;
   const web = `http://${active}:8088/ws/v1/cluster`;
   const created = await lab.run(active, `curl -sf -X POST ${web}/apps/new-application`);
@@ -43,7 +43,7 @@ export async function submit(lab: Lab, active: string, wanted: Wanted): Promise<
 }
 
 /** Kills every running or pending application. */
-export async function endAll(lab: Lab, active: string): Promise<void> {
+export async function killAllApplications(lab: Lab, active: string): Promise<void> {
   const web = `http://${active}:8088/ws/v1/cluster/apps`;
   const told = await lab.run(active, `curl -sf '${web}?states=NEW,NEW_SAVING,SUBMITTED,ACCEPTED,RUNNING'`);
   const ids = [...new Set(told.match(/application_\d+_\d+/g))];

@@ -3,74 +3,74 @@ import type { Assessment } from "../../contract/model/assessment";
 import { yarn } from "../../main/engine/yarn";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, targetsOf, verdict, type Console } from "../../tools/lab/console";
-import { recordCaseOf } from "./record-case";
-import { endAll, submit } from "./yarn-application";
+import { runAllCleanups, openLabConsole, summarizeRun, listAvailableTargets, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import { createCaseRecorder } from "./record-case";
+import { killAllApplications, submitApplication } from "./yarn-application";
 
 const why = checkLabRequirements("yarn");
 
 describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000 }, () => {
   let lab: Lab;
-  let console: Console;
-  const mend: (() => Promise<unknown>)[] = [];
+  let console: LabConsole;
+  const cleanUps: (() => Promise<unknown>)[] = [];
   /** The host whose NodeManager one test decommissions and the next test recommissions. */
-  let emptied = "";
+  let decommissionedHost = "";
 
   shareCluster({
     start: async () => {
       lab = await startLab("yarn");
-      console = openConsole(lab.sshConfigPath);
+      console = openLabConsole(lab.sshConfigPath);
       return { lab, console };
     },
     heal: async () => {
-      await mendAll(mend);
+      await runAllCleanups(cleanUps);
       if (console.hasCluster()) await console.until(isWell, 120_000);
     },
   });
 
-  const isWell = (seen: Assessment): boolean => verdict(seen).length === 0;
+  const isWell = (seen: Assessment): boolean => summarizeFindings(seen).length === 0;
   const has =
     (said: string) =>
     (seen: Assessment): boolean =>
-      verdict(seen).includes(said);
+      summarizeFindings(seen).includes(said);
   /**
    * Matches an assessment with exactly these findings, so a transient finding on a busy machine causes another poll.
    */
-  const only =
+  const hasOnly =
     (...said: readonly string[]) =>
     (seen: Assessment): boolean =>
-      verdict(seen).join() === said.join();
-  const inRole = (seen: Assessment, wanted: string): readonly string[] =>
+      summarizeFindings(seen).join() === said.join();
+  const listMembersInRole = (seen: Assessment, wanted: string): readonly string[] =>
     seen.members.flatMap(({ member, role }) =>
       role.state === "known" && role.value === `yarn/role.${wanted}` ? [member] : [],
     );
   /** Returns the host of the active ResourceManager, or an empty string if there is none. */
-  const active = (seen: Assessment): string => inRole(seen, "active").join().replace(":resourcemanager", "");
-  const wellActive = async (): Promise<string> => active(await console.until(isWell));
+  const findActiveHost = (seen: Assessment): string => listMembersInRole(seen, "active").join().replace(":resourcemanager", "");
+  const waitForHealthyActive = async (): Promise<string> => findActiveHost(await console.until(isWell));
   const otherThan = (host: string): string => (host === "y1" ? "y2" : "y1");
   /** Returns the first columns of one row in a table on the consistency page. */
-  const rowOf = ({ consistency }: Assessment, table: string, subject: string): readonly unknown[] =>
+  const getTableRow = ({ consistency }: Assessment, table: string, subject: string): readonly unknown[] =>
     (consistency.tables.find(({ name }) => name === `yarn/table.${table}`)?.rows ?? [])
       .filter((row) => row.subject === subject)
       .flatMap(({ cells }) => cells.map((cell) => (cell.state === "known" ? cell.value : null)));
-  const recordCase = recordCaseOf(yarn, "3.4.3", () => ({ lab, console }));
+  const recordCase = createCaseRecorder(yarn, "3.4.3", () => ({ lab, console }));
   /** Runs the `yarn` command on a host without a ResourceManager and returns its output. */
   const tool = (words: string): Promise<string> => lab.run("y3", `runuser -u yarn -- yarn ${words} 2>&1`);
   async function kill(host: string, daemon: string): Promise<void> {
     await lab.faults.kill(host, `hadoop-yarn-${daemon}`);
-    mend.push(() => lab.faults.revive(host, `hadoop-yarn-${daemon}`));
+    cleanUps.push(() => lab.faults.revive(host, `hadoop-yarn-${daemon}`));
   }
   /** Returns a NodeManager's state as the active ResourceManager reports it. */
-  const stateOf = (seen: Assessment, host: string): unknown => rowOf(seen, "nodeManagers", `${host}:nodemanager`)[0];
+  const getNodeManagerState = (seen: Assessment, host: string): unknown => getTableRow(seen, "nodeManagers", `${host}:nodemanager`)[0];
   const containersOn = (seen: Assessment, host: string): number =>
-    Number(rowOf(seen, "nodeManagers", `${host}:nodemanager`)[2] ?? 0);
+    Number(getTableRow(seen, "nodeManagers", `${host}:nodemanager`)[2] ?? 0);
   const containersOf = (seen: Assessment): number =>
     ["y1", "y2", "y3"].reduce((sum, host) => sum + containersOn(seen, host), 0);
   /** Waits until an application is running in three containers. Several tests reuse the same application. */
-  async function running(): Promise<Assessment> {
+  async function ensureApplicationRuns(): Promise<Assessment> {
     const before = await console.until(isWell);
     if (containersOf(before) === 0)
-      await submit(lab, active(before), {
+      await submitApplication(lab, findActiveHost(before), {
         name: "nightly",
         queue: "default",
         containers: 2,
@@ -80,9 +80,9 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     return console.until((now) => containersOf(now) === 3 && isWell(now));
   }
   /** Kills every application and waits for its containers to exit. */
-  async function idle(): Promise<void> {
-    await endAll(lab, active(await console.until((now) => active(now) !== "")));
-    await console.until((now) => containersOf(now) === 0 && active(now) !== "");
+  async function stopApplications(): Promise<void> {
+    await killAllApplications(lab, findActiveHost(await console.until((now) => findActiveHost(now) !== "")));
+    await console.until((now) => containersOf(now) === 0 && findActiveHost(now) !== "");
   }
 
   it("live: yarn / A: finds every daemon from a host that has no ResourceManager", async () => {
@@ -111,14 +111,14 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     expect([seen.level, seen.unknowns]).toEqual(["ok", 0]);
     const told = await tool("rmadmin -getAllServiceState");
     for (const state of ["active", "standby"])
-      expect(inRole(seen, state).map((member) => member.replace("resourcemanager", "8033"))).toEqual(
+      expect(listMembersInRole(seen, state).map((member) => member.replace("resourcemanager", "8033"))).toEqual(
         [...told.matchAll(/^(\S+)\s+(\w+)/gm)].flatMap(([, name, says]) => (says === state ? [name] : [])),
       );
     await recordCase("healthy", "Nothing; looked at twice.");
   });
 
   it("live: yarn / C: shows the allocated memory of each NodeManager, as `yarn node` does", async () => {
-    const seen = await running();
+    const seen = await ensureApplicationRuns();
     const report = await tool("node -list -showDetails");
     for (const host of ["y1", "y2", "y3"]) {
       const used = new RegExp(`^\\s*${host}:8041[^]*?Allocated Resources : <memory:(\\d+)`, "m").exec(report)?.[1];
@@ -143,93 +143,93 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
 
   it("live: yarn / H: shows queued calls, call latency, connections and heap usage", async () => {
     const seen = await console.until(isWell);
-    const figures = seen.members.find(({ member }) => member === `${active(seen)}:resourcemanager`)?.figures ?? [];
+    const figures = seen.members.find(({ member }) => member === `${findActiveHost(seen)}:resourcemanager`)?.figures ?? [];
     const names = figures.filter(({ figure }) => figure.state === "known").map(({ name }) => name);
     for (const name of ["waiting", "queueTime", "callTime", "connections", "heap"])
       expect(names).toContain(`yarn/figure.${name}`);
   });
 
   it("live: yarn / failover: the other ResourceManager takes over, and a running application continues", async () => {
-    const old = active(await running());
-    expect(outcome(await console.recover("yarn/failover", `${old}:resourcemanager`))).toBe("done");
+    const old = findActiveHost(await ensureApplicationRuns());
+    expect(summarizeRun(await console.recover("yarn/failover", `${old}:resourcemanager`))).toBe("done");
     expect(await tool("rmadmin -getAllServiceState")).toMatch(new RegExp(`^${otherThan(old)}:8033\\s+active`, "m"));
     const seen = await console.until((now) => containersOf(now) === 3);
-    expect(inRole(seen, "standby")).toEqual([`${old}:resourcemanager`]);
-    expect(await lab.run("y3", `curl -s http://${active(seen)}:8088/ws/v1/cluster/apps?states=RUNNING`)).toContain(
+    expect(listMembersInRole(seen, "standby")).toEqual([`${old}:resourcemanager`]);
+    expect(await lab.run("y3", `curl -s http://${findActiveHost(seen)}:8088/ws/v1/cluster/apps?states=RUNNING`)).toContain(
       "nightly",
     );
   });
 
   it("live: yarn / empty-nodemanager: the NodeManager gets no new containers and exits after its last container finishes", async () => {
-    const before = await running();
-    emptied = ["y3", "y2", "y1"].find((host) => containersOn(before, host) > 0) ?? "";
-    const member = `${emptied}:nodemanager`;
+    const before = await ensureApplicationRuns();
+    decommissionedHost = ["y3", "y2", "y1"].find((host) => containersOn(before, host) > 0) ?? "";
+    const member = `${decommissionedHost}:nodemanager`;
     expect(await console.plan("yarn/restart-daemon", member)).toMatchObject({
       state: "refused",
       objections: [{ code: "yarn/runs-containers" }],
     });
-    expect(outcome(await console.recover("yarn/empty-nodemanager", member))).toBe("done");
-    await console.until(only("watch yarn/NodeManagerEmptying"));
+    expect(summarizeRun(await console.recover("yarn/empty-nodemanager", member))).toBe("done");
+    await console.until(hasOnly("watch yarn/NodeManagerEmptying"));
     await recordCase("emptying", "A NodeManager with running containers is being emptied.");
-    await idle();
-    await console.until((now) => isWell(now) && stateOf(now, emptied) === "DECOMMISSIONED");
-    expect(await tool("node -list -states DECOMMISSIONED")).toMatch(new RegExp(`${emptied}:8041\\s+DECOMMISSIONED`));
+    await stopApplications();
+    await console.until((now) => isWell(now) && getNodeManagerState(now, decommissionedHost) === "DECOMMISSIONED");
+    expect(await tool("node -list -states DECOMMISSIONED")).toMatch(new RegExp(`${decommissionedHost}:8041\\s+DECOMMISSIONED`));
     // The NodeManager exits shortly afterwards.
-    await console.until((now) => inRole(now, "stopped").includes(member));
+    await console.until((now) => listMembersInRole(now, "stopped").includes(member));
     await recordCase("after-emptying", "One of three NodeManagers was emptied.");
   });
 
   it("live: yarn / return-nodemanager: recommissions and starts a decommissioned NodeManager through the command line, as on a Kerberos cluster", async () => {
-    const member = `${await wellActive()}:resourcemanager`;
+    const member = `${await waitForHealthyActive()}:resourcemanager`;
     await console.change(member, { kerberos: true });
-    mend.push(() => console.change(member, { kerberos: false }));
-    expect(outcome(await console.recover("yarn/return-nodemanager", `${emptied}:nodemanager`))).toBe("done");
-    expect(await tool("node -list")).toMatch(new RegExp(`${emptied}:8041\\s+RUNNING`));
+    cleanUps.push(() => console.change(member, { kerberos: false }));
+    expect(summarizeRun(await console.recover("yarn/return-nodemanager", `${decommissionedHost}:nodemanager`))).toBe("done");
+    expect(await tool("node -list")).toMatch(new RegExp(`${decommissionedHost}:8041\\s+RUNNING`));
   });
 
   it("live: yarn / refresh-nodes: applies manually edited host lists, and is refused while the ResourceManagers' lists differ", async () => {
-    const member = `${await wellActive()}:resourcemanager`;
+    const member = `${await waitForHealthyActive()}:resourcemanager`;
     const exclude = (host: string) => lab.run(host, "echo y3 >/etc/hadoop/conf/yarn.exclude");
     await exclude("y1");
     expect(await console.plan("yarn/refresh-nodes", member)).toMatchObject({
       objections: [{ code: "yarn/list-differs" }],
     });
     await exclude("y2");
-    expect(outcome(await console.recover("yarn/refresh-nodes", member))).toBe("done");
+    expect(summarizeRun(await console.recover("yarn/refresh-nodes", member))).toBe("done");
     await console.until(
-      (now) => stateOf(now, "y3") === "DECOMMISSIONED" && inRole(now, "stopped").includes("y3:nodemanager"),
+      (now) => getNodeManagerState(now, "y3") === "DECOMMISSIONED" && listMembersInRole(now, "stopped").includes("y3:nodemanager"),
     );
-    expect(outcome(await console.recover("yarn/return-nodemanager", "y3:nodemanager"))).toBe("done");
+    expect(summarizeRun(await console.recover("yarn/return-nodemanager", "y3:nodemanager"))).toBe("done");
   });
 
   it("live: yarn / restart-daemon: restarts an idle NodeManager, and refuses to restart the active ResourceManager", async () => {
-    const old = await wellActive();
+    const old = await waitForHealthyActive();
     expect(await console.plan("yarn/restart-daemon", `${old}:resourcemanager`)).toMatchObject({ state: "refused" });
-    expect(outcome(await console.recover("yarn/restart-daemon", "y3:nodemanager"))).toBe("done");
+    expect(summarizeRun(await console.recover("yarn/restart-daemon", "y3:nodemanager"))).toBe("done");
   });
 
   it("live: yarn / rolling-restart: every daemon is restarted, the active ResourceManager last", async () => {
-    const old = active(await console.until((now) => targetsOf(now, "yarn/rolling-restart").length > 0));
+    const old = findActiveHost(await console.until((now) => listAvailableTargets(now, "yarn/rolling-restart").length > 0));
     const run = await console.recover("yarn/rolling-restart", "all");
-    expect([outcome(run), run.steps.length, run.steps.at(-1)?.step.turnOf]).toEqual([
+    expect([summarizeRun(run), run.steps.length, run.steps.at(-1)?.step.turnOf]).toEqual([
       "done",
       10,
       `${old}:resourcemanager`,
     ]);
-    expect(await wellActive()).toBe(otherThan(old));
+    expect(await waitForHealthyActive()).toBe(otherThan(old));
   });
 
   it("live: yarn / leader-killed: the standby takes over the running application, and the dead ResourceManager is reported and restarted as standby", async () => {
-    const old = active(await running());
+    const old = findActiveHost(await ensureApplicationRuns());
     await kill(old, "resourcemanager");
     const seen = await console.until(
       (now) =>
-        active(now) === otherThan(old) && only("degraded yarn/ResourceManagerStopped")(now) && containersOf(now) === 3,
+        findActiveHost(now) === otherThan(old) && hasOnly("degraded yarn/ResourceManagerStopped")(now) && containersOf(now) === 3,
     );
     expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
     await recordCase("leader-killed", "The active ResourceManager was killed and kept dead while an application ran.");
-    expect(outcome(await console.recover("yarn/restart-daemon", `${old}:resourcemanager`))).toBe("done");
-    expect(inRole(await console.until(isWell), "standby")).toEqual([`${old}:resourcemanager`]);
+    expect(summarizeRun(await console.recover("yarn/restart-daemon", `${old}:resourcemanager`))).toBe("done");
+    expect(listMembersInRole(await console.until(isWell), "standby")).toEqual([`${old}:resourcemanager`]);
   });
 
   it("live: yarn / G: the logs explain which ResourceManager became active", async () => {
@@ -237,25 +237,25 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
   });
 
   it("live: yarn / leader-hung: the standby replaces an unresponsive ResourceManager, which is reported as hung and can be killed and started", async () => {
-    await idle();
-    const old = await wellActive();
+    await stopApplications();
+    const old = await waitForHealthyActive();
     await lab.faults.hang(old, "hadoop-yarn-resourcemanager");
-    mend.push(() => lab.faults.resume(old, "hadoop-yarn-resourcemanager"));
-    const seen = await console.until((now) => active(now) === otherThan(old) && has("degraded yarn/DaemonHung")(now));
-    expect(inRole(seen, "hung")).toEqual([`${old}:resourcemanager`]);
-    expect(outcome(await console.recover("yarn/restart-daemon", `${old}:resourcemanager`))).toBe("done");
+    cleanUps.push(() => lab.faults.resume(old, "hadoop-yarn-resourcemanager"));
+    const seen = await console.until((now) => findActiveHost(now) === otherThan(old) && has("degraded yarn/DaemonHung")(now));
+    expect(listMembersInRole(seen, "hung")).toEqual([`${old}:resourcemanager`]);
+    expect(summarizeRun(await console.recover("yarn/restart-daemon", `${old}:resourcemanager`))).toBe("done");
   });
 
   it("live: yarn / split-view: reports two active ResourceManagers when a replaced one resumes without access to ZooKeeper", async () => {
-    const old = await wellActive();
+    const old = await waitForHealthyActive();
     await lab.faults.hang(old, "hadoop-yarn-resourcemanager");
-    mend.push(() => lab.faults.resume(old, "hadoop-yarn-resourcemanager"));
+    cleanUps.push(() => lab.faults.resume(old, "hadoop-yarn-resourcemanager"));
     await lab.faults.cutPort(old, 2181);
-    mend.push(() => lab.faults.healPorts(old));
-    await console.until((now) => active(now) === otherThan(old));
+    cleanUps.push(() => lab.faults.healPorts(old));
+    await console.until((now) => findActiveHost(now) === otherThan(old));
     await lab.faults.resume(old, "hadoop-yarn-resourcemanager");
     const seen = await console.until(has("critical yarn/TwoActiveResourceManagers"));
-    expect(inRole(seen, "active")).toEqual(["y1:resourcemanager", "y2:resourcemanager"]);
+    expect(listMembersInRole(seen, "active")).toEqual(["y1:resourcemanager", "y2:resourcemanager"]);
     expect(seen.recoveries.find(({ action }) => action === "yarn/failover")?.objections).toMatchObject([
       { code: "yarn/no-one-active" },
     ]);
@@ -267,18 +267,18 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
 
   it("live: yarn / minority-partition: an isolated NodeManager is reported as lost, not stopped, and YARN keeps running", async () => {
     await lab.faults.partition(["y3"], ["y1", "y2"]);
-    mend.push(() => lab.faults.healPartitions());
-    const seen = await console.until(only("degraded yarn/NodeManagerLost"));
-    expect(stateOf(seen, "y3")).toBe("LOST");
-    expect(inRole(seen, "running")).toContain("y3:nodemanager");
+    cleanUps.push(() => lab.faults.healPartitions());
+    const seen = await console.until(hasOnly("degraded yarn/NodeManagerLost"));
+    expect(getNodeManagerState(seen, "y3")).toBe("LOST");
+    expect(listMembersInRole(seen, "running")).toContain("y3:nodemanager");
     await recordCase("minority-partition", "The host without a ResourceManager was cut off from the two others.");
   });
 
   it("live: yarn / majority-partition: if Evenkeel reaches neither ResourceManager, it reports the state as unknown and offers no recovery for them", async () => {
     await lab.faults.partition(["desktop", "y3"], ["y1", "y2"]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("unknown yarn/NoActiveResourceManager"));
-    expect(verdict(seen).filter((said) => !said.startsWith("unknown"))).toEqual([]);
+    expect(summarizeFindings(seen).filter((said) => !said.startsWith("unknown"))).toEqual([]);
     const targets = seen.recoveries.flatMap((offer) => (offer.objections.length === 0 ? offer.targets : []));
     expect(targets.filter(({ target, objections }) => objections.length === 0 && !target.startsWith("y3:"))).toEqual(
       [],
@@ -287,17 +287,17 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
 
   it("live: yarn / restart-storm: reports a NodeManager that crashes repeatedly", async () => {
     await lab.faults.crash("y3", "hadoop-yarn-nodemanager", 0);
-    mend.push(() => lab.faults.revive("y3", "hadoop-yarn-nodemanager"));
+    cleanUps.push(() => lab.faults.revive("y3", "hadoop-yarn-nodemanager"));
     const kills = setInterval(() => void lab.attempt("y3", "systemctl kill -s KILL hadoop-yarn-nodemanager"), 1_000);
-    mend.push(() => Promise.resolve(clearInterval(kills)));
+    cleanUps.push(() => Promise.resolve(clearInterval(kills)));
     const { findings } = await console.until(has("degraded yarn/KeepsRestarting"));
     expect(findings.find(({ code }) => code === "yarn/KeepsRestarting")?.facts).toEqual({ member: "y3:nodemanager" });
   });
 
   it("live: yarn / disk-full: a NodeManager with a full disk is unhealthy, with its health report, and recovers once space is freed", async () => {
     await lab.faults.fillDisk("y3");
-    mend.push(() => console.change("y3:nodemanager", {}));
-    mend.push(() => lab.attempt("y3", "rm -f /data/1/.lab-fills-the-disk"));
+    cleanUps.push(() => console.change("y3:nodemanager", {}));
+    cleanUps.push(() => lab.attempt("y3", "rm -f /data/1/.lab-fills-the-disk"));
     const seen = await console.until(has("degraded yarn/NodeManagerUnhealthy"));
     const { facts } = seen.findings.find(({ code }) => code === "yarn/NodeManagerUnhealthy") ?? {};
     expect(facts?.["said"]).toContain("used space above threshold");
@@ -306,24 +306,24 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
 
   it("live: yarn / wrong-port: a daemon configured with a closed port is reported as unreadable, not stopped", async () => {
     await console.change("y2:nodemanager", { httpPort: 9999 });
-    mend.push(() => console.change("y2:nodemanager", { httpPort: 8042 }));
-    await console.until(only("unknown yarn/DaemonNotRead"));
+    cleanUps.push(() => console.change("y2:nodemanager", { httpPort: 8042 }));
+    await console.until(hasOnly("unknown yarn/DaemonNotRead"));
     await recordCase("refused", "The port of one NodeManager's web server is wrong.");
   });
 
   it("live: yarn / garbled: another service on the port is not mistaken for YARN", async () => {
     await console.change("y2:nodemanager", { httpPort: 22 });
-    mend.push(() => console.change("y2:nodemanager", { httpPort: 8042 }));
-    await console.until(only("unknown yarn/DaemonNotRead"));
+    cleanUps.push(() => console.change("y2:nodemanager", { httpPort: 8042 }));
+    await console.until(hasOnly("unknown yarn/DaemonNotRead"));
     await recordCase("garbled", "The port of one NodeManager's web server is that of its host's SSH service.");
   });
 
   it("live: yarn / host-gone: a host that only Evenkeel cannot reach is not reported as down, and its ResourceManager is not replaced", async () => {
-    const old = await wellActive();
+    const old = await waitForHealthyActive();
     await lab.faults.partition(["desktop"], [old]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("unknown yarn/NoActiveResourceManager"));
-    expect(verdict(seen).filter((said) => !said.startsWith("unknown"))).toEqual([]);
+    expect(summarizeFindings(seen).filter((said) => !said.startsWith("unknown"))).toEqual([]);
     expect(await console.plan("yarn/restart-daemon", `${old}:resourcemanager`)).toMatchObject({ state: "refused" });
     await recordCase("one-node-silent", "The desktop was cut off from the host of the active ResourceManager.");
   });

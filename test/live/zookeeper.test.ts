@@ -5,8 +5,8 @@ import { buildExitReasonCommand, parseExitReason } from "../../main/engine/share
 import { zookeeper } from "../../main/engine/zookeeper";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { mendAll, openConsole, outcome, verdict, type Console } from "../../tools/lab/console";
-import { recordCaseOf } from "./record-case";
+import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import { createCaseRecorder } from "./record-case";
 import { watchTakeover } from "./why-takeover";
 
 const why = checkLabRequirements();
@@ -14,33 +14,33 @@ const all = ["z1", "z2", "z3"];
 
 describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
   let lab: Lab;
-  let console: Console;
-  const mend: (() => Promise<unknown>)[] = [];
+  let console: LabConsole;
+  const cleanUps: (() => Promise<unknown>)[] = [];
 
   shareCluster({
     start: async () => {
       lab = await startLab("zookeeper");
-      console = openConsole(lab.sshConfigPath);
+      console = openLabConsole(lab.sshConfigPath);
       return { lab, console };
     },
     heal: async () => {
-      await mendAll(mend);
+      await runAllCleanups(cleanUps);
       if (console.hasCluster()) await console.until(isWell, 60_000);
     },
   });
 
-  const isWell = (seen: Assessment): boolean => verdict(seen).length === 0;
+  const isWell = (seen: Assessment): boolean => summarizeFindings(seen).length === 0;
   const leader = (seen: Assessment): string =>
     seen.members.find(({ role }) => role.state === "known" && role.value === "zookeeper/role.leader")?.member ?? "";
   const others = (name: string): string[] => all.filter((one) => one !== name);
   const has =
     (code: string) =>
     (seen: Assessment): boolean =>
-      verdict(seen).some((one) => one.endsWith(` ${code}`));
-  const wellLeader = async (): Promise<string> =>
+      summarizeFindings(seen).some((one) => one.endsWith(` ${code}`));
+  const waitForHealthyLeader = async (): Promise<string> =>
     leader(await console.until((seen) => isWell(seen) && leader(seen) !== ""));
 
-  const recordCase = recordCaseOf(zookeeper, "3.8.0", () => ({ lab, console }));
+  const recordCase = createCaseRecorder(zookeeper, "3.8.0", () => ({ lab, console }));
 
   it("live: zookeeper / A: finds all servers and their unit from one host", async () => {
     const found = await console.discover("z2");
@@ -103,40 +103,40 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
   });
 
   it("live: zookeeper / leader-killed: the other servers elect a leader, and the dead server is reported and can be started", async () => {
-    const old = await wellLeader();
-    const expectTold = await watchTakeover(lab, console, mend);
+    const old = await waitForHealthyLeader();
+    const expectExplained = await watchTakeover(lab, console, cleanUps);
     await lab.faults.kill(old, "zookeeper");
-    mend.push(() => lab.faults.revive(old, "zookeeper"));
+    cleanUps.push(() => lab.faults.revive(old, "zookeeper"));
     const seen = await console.until((now) => leader(now) !== "" && has("zookeeper/ServerStopped")(now));
-    expect(verdict(seen)).toEqual(["degraded zookeeper/FollowersNotSynced", "degraded zookeeper/ServerStopped"]);
+    expect(summarizeFindings(seen)).toEqual(["degraded zookeeper/FollowersNotSynced", "degraded zookeeper/ServerStopped"]);
     expect(seen.tolerances[0]).toMatchObject({ has: 2, tolerates: 0 });
-    await expectTold(old);
+    await expectExplained(old);
     await recordCase("leader-killed", "The leader was killed and kept dead.");
     const [follower = ""] = others(old).filter((one) => one !== leader(seen));
     expect(await console.plan("zookeeper/restart-server", follower)).toMatchObject({ state: "refused" });
     expect(await console.plan("zookeeper/resync-server", follower)).toMatchObject({ state: "refused" });
-    expect(outcome(await console.recover("zookeeper/restart-server", old))).toBe("done");
+    expect(summarizeRun(await console.recover("zookeeper/restart-server", old))).toBe("done");
   });
 
   it("live: zookeeper / by-itself: a crashed leader is started automatically if allowed, and a deliberate stop is distinguished from a crash", async () => {
-    const [stopped = ""] = others(await wellLeader());
+    const [stopped = ""] = others(await waitForHealthyLeader());
     const ended = async (host: string): Promise<string> => {
       const { argv } = buildExitReasonCommand("systemd:zookeeper.service")!;
       return parseExitReason(await lab.run(host, argv.join(" ")));
     };
-    mend.push(() => lab.run(stopped, "systemctl start zookeeper"));
+    cleanUps.push(() => lab.run(stopped, "systemctl start zookeeper"));
     await lab.run(stopped, "systemctl stop zookeeper");
     expect(await ended(stopped)).toBe("asked");
-    await mendAll(mend);
+    await runAllCleanups(cleanUps);
 
-    const old = await wellLeader();
+    const old = await waitForHealthyLeader();
     expect(await ended(old)).toBe("starting");
-    const desk = openConsole(lab.sshConfigPath, undefined, true);
-    mend.push(() => desk.close());
+    const desk = openLabConsole(lab.sshConfigPath, undefined, true);
+    cleanUps.push(() => desk.close());
     const { clusterId } = await desk.keep(console.cluster(), "zookeeper");
     await desk.ask("automatic:allow", { clusterId, kind: "start", mode: "on" });
     await lab.faults.kill(old, "zookeeper");
-    mend.push(() => lab.faults.revive(old, "zookeeper"));
+    cleanUps.push(() => lab.faults.revive(old, "zookeeper"));
     expect(await ended(old)).toBe("crashed");
     const run = await vi.waitFor(
       async () => {
@@ -146,7 +146,7 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
       },
       { timeout: 180_000, interval: 500 },
     );
-    expect([outcome(run), run.isAutomatic, run.action, run.target]).toEqual([
+    expect([summarizeRun(run), run.isAutomatic, run.action, run.target]).toEqual([
       "done",
       true,
       "zookeeper/restart-server",
@@ -157,22 +157,22 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
   });
 
   it("live: zookeeper / leader-hung: an unresponsive process is reported as hung, not down, and can be killed and started", async () => {
-    const old = await wellLeader();
+    const old = await waitForHealthyLeader();
     await lab.faults.hang(old, "zookeeper");
-    mend.push(() => lab.faults.resume(old, "zookeeper"));
+    cleanUps.push(() => lab.faults.resume(old, "zookeeper"));
     // The old leader may still be working until the others have elected a new one and two polls have seen it make no
     // progress.
     const seen = await console.until((now) => ![old, ""].includes(leader(now)) && has("zookeeper/ServerHung")(now));
-    expect(verdict(seen)).toEqual(["degraded zookeeper/FollowersNotSynced", "degraded zookeeper/ServerHung"]);
+    expect(summarizeFindings(seen)).toEqual(["degraded zookeeper/FollowersNotSynced", "degraded zookeeper/ServerHung"]);
     await recordCase("leader-hung", "The leader was stopped by SIGSTOP, and the others had elected another.", () =>
       pause(1_000),
     );
-    expect(outcome(await console.recover("zookeeper/restart-server", old))).toBe("done");
+    expect(summarizeRun(await console.recover("zookeeper/restart-server", old))).toBe("done");
   });
 
   it("live: zookeeper / leader-silent: a leader that is slow or unreachable only from Evenkeel is not reported as down, and no recovery targets it", async () => {
-    const old = await wellLeader();
-    mend.push(() => lab.attempt(old, "systemctl kill -s CONT zookeeper"));
+    const old = await waitForHealthyLeader();
+    cleanUps.push(() => lab.attempt(old, "systemctl kill -s CONT zookeeper"));
     const accused = ({ findings }: Assessment): readonly string[] =>
       findings.map(({ code }) => code).filter((code) => /Stopped|Hung/.test(code));
     const over = new AbortController();
@@ -185,37 +185,37 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
       .finally(() => over.abort());
     while (!over.signal.aborted) expect(accused(await console.read())).toEqual([]);
     await slow;
-    const cut = await wellLeader();
+    const cut = await waitForHealthyLeader();
     await lab.faults.partition(["desktop"], [cut]);
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("zookeeper/ServerNotRead"));
     expect(accused(seen)).toEqual([]);
-    expect(verdict(seen).filter((one) => one.startsWith("critical"))).toEqual([]);
+    expect(summarizeFindings(seen).filter((one) => one.startsWith("critical"))).toEqual([]);
     expect(await console.plan("zookeeper/restart-server", cut)).toMatchObject({ state: "refused" });
   });
 
   it("live: zookeeper / restart-server: restarts a follower while the other servers form a majority", async () => {
-    const [follower = ""] = others(await wellLeader());
-    expect(outcome(await console.recover("zookeeper/restart-server", follower))).toBe("done");
+    const [follower = ""] = others(await waitForHealthyLeader());
+    expect(summarizeRun(await console.recover("zookeeper/restart-server", follower))).toBe("done");
   });
 
   it("live: zookeeper / move-leadership: restarts the leader, and another server becomes the leader", async () => {
-    const old = await wellLeader();
-    expect(outcome(await console.recover("zookeeper/move-leadership", old))).toBe("done");
+    const old = await waitForHealthyLeader();
+    expect(summarizeRun(await console.recover("zookeeper/move-leadership", old))).toBe("done");
     expect(leader(await console.read())).not.toBe(old);
   });
 
   it("live: zookeeper / rolling-restart: upgrades and restarts each server, the leader last, and waits for sync between servers", async () => {
-    const old = await wellLeader();
+    const old = await waitForHealthyLeader();
     const upgrade = "pgrep -u zookeeper java && exit 9; echo new >>/root/upgraded";
     const run = await console.recover("zookeeper/rolling-restart", "all", upgrade);
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps.map(({ step }) => step.node).slice(-3)).toEqual([old, old, old]);
     for (const host of all) expect(await lab.run(host, "cat /root/upgraded")).toBe("new\n");
   });
 
   it("live: zookeeper / upgrade-fails: if the operator's custom command fails, that server is started again and the others are not touched", async () => {
-    await wellLeader();
+    await waitForHealthyLeader();
     const run = await console.recover("zookeeper/rolling-restart", "all", "echo no such package; exit 3");
     expect(run.state).toBe("failed");
     expect(run.steps.filter(({ state }) => state === "broken").map(({ output }) => output)).toEqual([
@@ -226,8 +226,8 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
   });
 
   it("live: zookeeper / resync-server: moves a follower's data aside and resyncs the follower from the leader", async () => {
-    const [follower = ""] = others(await wellLeader());
-    expect(outcome(await console.recover("zookeeper/resync-server", follower))).toBe("done");
+    const [follower = ""] = others(await waitForHealthyLeader());
+    expect(summarizeRun(await console.recover("zookeeper/resync-server", follower))).toBe("done");
     expect(await lab.run(follower, "ls /var/lib/zookeeper")).toContain("version-2.kept-epoch-");
   });
 
@@ -237,21 +237,21 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
   });
 
   it("live: zookeeper / minority-partition: reports the isolated server, and does not report the ensemble as down", async () => {
-    const [cut = ""] = others(await wellLeader());
+    const [cut = ""] = others(await waitForHealthyLeader());
     await lab.faults.partition([cut], others(cut));
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("zookeeper/ServerCutOff"));
-    expect(verdict(seen)).toContain("degraded zookeeper/ServerCutOff");
+    expect(summarizeFindings(seen)).toContain("degraded zookeeper/ServerCutOff");
     expect(seen.level).toBe("degraded");
     await recordCase("minority-partition", "One follower was cut off from the two others.");
   });
 
   it("live: zookeeper / majority-partition: from the minority side, reports the ensemble's state as unknown, not down", async () => {
-    const [near = ""] = others(await wellLeader());
+    const [near = ""] = others(await waitForHealthyLeader());
     await lab.faults.partition([near, "desktop"], others(near));
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("zookeeper/NoLeader"), 60_000);
-    expect(verdict(seen).filter((one) => one.includes("zookeeper/"))).toEqual([
+    expect(summarizeFindings(seen).filter((one) => one.includes("zookeeper/"))).toEqual([
       "unknown zookeeper/NoLeader",
       "unknown zookeeper/ServerNotRead",
       "unknown zookeeper/ServerNotRead",
@@ -262,30 +262,30 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
 
   it("live: zookeeper / split-view: reports two servers that both claim to be the leader within one poll", async () => {
     // An isolated leader keeps its role for its own syncLimit ticks, so a high syncLimit leaves time to observe it.
-    const patient = (ticks: number): Promise<string> =>
+    const setSyncLimit = (ticks: number): Promise<string> =>
       lab.run(
         "z3",
         `sed -i 's/^syncLimit=.*/syncLimit=${ticks}/' /etc/zookeeper/conf/zoo.cfg; systemctl restart zookeeper`,
       );
-    await patient(60);
-    mend.push(() => patient(5));
-    for (let old = await wellLeader(); old !== "z3"; old = await wellLeader())
+    await setSyncLimit(60);
+    cleanUps.push(() => setSyncLimit(5));
+    for (let old = await waitForHealthyLeader(); old !== "z3"; old = await waitForHealthyLeader())
       await console.recover("zookeeper/move-leadership", old);
     await lab.faults.partition(["z3"], others("z3"));
-    mend.push(() => lab.faults.healPartitions());
+    cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("zookeeper/TwoLeaders"));
-    expect(verdict(seen)).toContain("critical zookeeper/TwoLeaders");
+    expect(summarizeFindings(seen)).toContain("critical zookeeper/TwoLeaders");
     await recordCase("split-view", "The leader, with a syncLimit of 60, was cut off; the others elected another.");
   });
 
   it("live: zookeeper / quorum-lost: reports the lost quorum although the last server responds imok, and offers only to start the others", async () => {
-    const last = await wellLeader();
+    const last = await waitForHealthyLeader();
     for (const one of others(last)) {
       await lab.faults.kill(one, "zookeeper");
-      mend.push(() => lab.faults.revive(one, "zookeeper"));
+      cleanUps.push(() => lab.faults.revive(one, "zookeeper"));
     }
     const seen = await console.until(has("zookeeper/QuorumLost"));
-    expect(verdict(seen)).toEqual(["critical zookeeper/QuorumLost"]);
+    expect(summarizeFindings(seen)).toEqual(["critical zookeeper/QuorumLost"]);
     expect(seen.findings.find(({ code }) => code === "zookeeper/QuorumLost")?.facts).toMatchObject({
       stillSayOk: last,
     });
@@ -294,75 +294,75 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
       ({ objections, targets }) => objections.length === 0 && targets.some((one) => one.objections.length === 0),
     );
     expect(offered.map(({ action }) => action)).toEqual(["zookeeper/restart-server"]);
-    expect(outcome(await console.recover("zookeeper/restart-server", others(last)[0] ?? ""))).toBe("done");
+    expect(summarizeRun(await console.recover("zookeeper/restart-server", others(last)[0] ?? ""))).toBe("done");
   });
 
   it("live: zookeeper / disk-full: reports the full disk, and does not report the still-serving server as down", async () => {
     await lab.faults.fillDisk("z1");
-    mend.push(() => console.change("z1", {}));
-    mend.push(() => lab.faults.freeDisk("z1"));
+    cleanUps.push(() => console.change("z1", {}));
+    cleanUps.push(() => lab.faults.freeDisk("z1"));
     await console.change("z1", {});
     const seen = await console.until(has("linux/DiskFull"), 90_000);
-    expect(verdict(seen)).toEqual(["critical linux/DiskFull"]);
+    expect(summarizeFindings(seen)).toEqual(["critical linux/DiskFull"]);
   });
 
   it("live: zookeeper / restart-storm: reports a server that crashes repeatedly", async () => {
-    const [one = ""] = others(await wellLeader());
+    const [one = ""] = others(await waitForHealthyLeader());
     await lab.run(
       one,
       "mkdir -p /run/systemd/system/zookeeper.service.d; printf '[Unit]\\nStartLimitIntervalSec=0\\n[Service]\\nRestart=always\\nRestartSec=100ms\\n' >/run/systemd/system/zookeeper.service.d/storm.conf; systemctl daemon-reload; systemctl restart zookeeper",
     );
-    mend.push(() =>
+    cleanUps.push(() =>
       lab.run(
         one,
         "rm -r /run/systemd/system/zookeeper.service.d; systemctl daemon-reload; systemctl restart zookeeper",
       ),
     );
     const kills = setInterval(() => void lab.attempt(one, "systemctl kill -s KILL zookeeper"), 500);
-    mend.push(() => Promise.resolve(clearInterval(kills)));
+    cleanUps.push(() => Promise.resolve(clearInterval(kills)));
     const seen = await console.until(has("zookeeper/KeepsRestarting"));
-    expect(verdict(seen)).toContain("degraded zookeeper/KeepsRestarting");
+    expect(summarizeFindings(seen)).toContain("degraded zookeeper/KeepsRestarting");
     expect(seen.level).toBe("degraded");
   });
 
   it("live: zookeeper / clock-skew: reports clock skew on the host, not on the ensemble", async () => {
     await lab.faults.skewClock("z1", 120);
-    mend.push(() => console.change("z1", {}));
-    mend.push(() => lab.faults.restoreClock("z1"));
+    cleanUps.push(() => console.change("z1", {}));
+    cleanUps.push(() => lab.faults.restoreClock("z1"));
     await console.change("z1", {});
     const seen = await console.until(has("linux/ClockOff"), 90_000);
-    expect(verdict(seen)).toEqual(["degraded linux/ClockOff"]);
+    expect(summarizeFindings(seen)).toEqual(["degraded linux/ClockOff"]);
   });
 
   it("live: zookeeper / words-refused: reads the AdminServer if four-letter commands are disabled, and the ensemble is healthy", async () => {
-    const [one = ""] = others(await wellLeader());
+    const [one = ""] = others(await waitForHealthyLeader());
     const set = (words: string): Promise<string> =>
       lab.run(
         one,
         `sed -i 's/^4lw.*/4lw.commands.whitelist=${words}/' /etc/zookeeper/conf/zoo.cfg; systemctl restart zookeeper`,
       );
     await set("srvr");
-    mend.push(() => set("*"));
+    cleanUps.push(() => set("*"));
     const isRefused = ({ evidence }: Assessment): boolean =>
       evidence.some(({ id, outcome: result }) => id === `${one}/${one}/mntr` && result === "not-there");
-    expect(verdict(await console.until((now) => isRefused(now) && now.level === "ok"))).toEqual([]);
+    expect(summarizeFindings(await console.until((now) => isRefused(now) && now.level === "ok"))).toEqual([]);
     await recordCase("healthy-words-refused", "One server allows no four-letter word but srvr.");
   });
 
   it("live: zookeeper / wrong-port: a server configured with a closed port is reported as unreadable, not stopped", async () => {
     await console.change("z3", { port: 2999, adminPort: 2998 });
-    mend.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
+    cleanUps.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
     const seen = await console.read();
-    expect(verdict(seen).filter((one) => one.includes("ServerNotRead"))).toEqual(["unknown zookeeper/ServerNotRead"]);
+    expect(summarizeFindings(seen).filter((one) => one.includes("ServerNotRead"))).toEqual(["unknown zookeeper/ServerNotRead"]);
     expect(seen.findings.map(({ code }) => code)).not.toContain("zookeeper/ServerStopped");
     await recordCase("refused", "The port and the admin port of one server are wrong.");
   });
 
   it("live: zookeeper / garbled: another service on the port is not mistaken for ZooKeeper", async () => {
     await console.change("z3", { port: 22, adminPort: 22 });
-    mend.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
+    cleanUps.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
     const seen = await console.read();
-    expect(verdict(seen).filter((one) => one.includes("ServerNotRead"))).toEqual(["unknown zookeeper/ServerNotRead"]);
+    expect(summarizeFindings(seen).filter((one) => one.includes("ServerNotRead"))).toEqual(["unknown zookeeper/ServerNotRead"]);
     await recordCase("garbled", "The port of one server is that of its SSH service.");
   });
 
@@ -389,14 +389,14 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
   }
 
   it("live: zookeeper / slow-answers: detects a stall from the latency since the previous reading, regardless of the lifetime average", async () => {
-    const leading = await wellLeader();
+    const leading = await waitForHealthyLeader();
     const [follower = ""] = others(leading);
-    mend.push(() => lab.faults.resume(leading, "zookeeper"));
+    cleanUps.push(() => lab.faults.resume(leading, "zookeeper"));
     await sessions(follower, 1, 3_000);
     await console.read();
     await stall(leading, follower);
     const seen = await console.until(has("zookeeper/LatencyHigh"));
-    expect(verdict(seen)).toContain("degraded zookeeper/LatencyHigh");
+    expect(summarizeFindings(seen)).toContain("degraded zookeeper/LatencyHigh");
     const mean = seen.members
       .find(({ member }) => member === follower)
       ?.figures.find(({ name }) => name === "zookeeper/figure.latencySinceStart")?.figure;
@@ -409,7 +409,7 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
   /** Stops all servers, edits their configuration files and starts them. The files are restored after the test. */
   async function configureAll(script: string): Promise<void> {
     const onAll = (words: string): Promise<string[]> => Promise.all(all.map((host) => lab.run(host, words)));
-    mend.push(async () => {
+    cleanUps.push(async () => {
       await onAll(
         "systemctl stop zookeeper; cd /etc/zookeeper; rm -rf conf/*; cp -a conf.kept/. conf/; rm -r conf.kept",
       );
@@ -437,15 +437,15 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
         state: "refused",
         objections: [{ code: "zookeeper/majority-at-risk" }],
       });
-    expect(outcome(await console.recover("zookeeper/restart-server", "z3"))).toBe("done");
+    expect(summarizeRun(await console.recover("zookeeper/restart-server", "z3"))).toBe("done");
   });
 
   it("live: zookeeper / weights: does not derive failure tolerance from the server count if votes are weighted", async () => {
     await configureAll(
       "for file in $(grep -l ^server.1 zoo.cfg*); do printf '\\ngroup.1=1:2:3\\nweight.1=3\\nweight.2=1\\nweight.3=1\\n' >>$file; done",
     );
-    const seen = await console.until((now) => leader(now) !== "" && verdict(now).length === 1);
-    expect(verdict(seen)).toEqual(["watch zookeeper/VotesWeighed"]);
+    const seen = await console.until((now) => leader(now) !== "" && summarizeFindings(now).length === 1);
+    expect(summarizeFindings(seen)).toEqual(["watch zookeeper/VotesWeighed"]);
     expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
     const [follower = ""] = others(leader(seen));
     expect(await console.plan("zookeeper/restart-server", follower)).toMatchObject({
@@ -461,7 +461,7 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
     await inFolder(
       "sed -i.kept '/^server/d; /^dynamicConfigFile/d; /^standaloneEnabled/d' zoo.cfg; echo clientPort=2181 >>zoo.cfg",
     );
-    mend.push(() => inFolder("mv zoo.cfg.kept zoo.cfg"));
+    cleanUps.push(() => inFolder("mv zoo.cfg.kept zoo.cfg"));
     const seen = await console.until(has("zookeeper/ServesAlone"));
     expect(seen.findings.find(({ code }) => code === "zookeeper/ServesAlone")?.facts).toEqual({
       member: "z1",
@@ -472,9 +472,9 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
 
   it("live: zookeeper / lists-differ: reports a changed server list before a restart applies it", async () => {
     await lab.run("z1", "sed -i.kept '/^server.3/d' $(readlink -f /etc/zookeeper/conf)/zoo.cfg*");
-    mend.push(() => lab.run("z1", "cd $(readlink -f /etc/zookeeper/conf); for f in *.kept; do mv $f ${f%.kept}; done"));
+    cleanUps.push(() => lab.run("z1", "cd $(readlink -f /etc/zookeeper/conf); for f in *.kept; do mv $f ${f%.kept}; done"));
     const seen = await console.until(has("zookeeper/ConfigurationChanged"));
-    expect(verdict(seen)).toEqual(["degraded zookeeper/ConfigurationChanged"]);
+    expect(summarizeFindings(seen)).toEqual(["degraded zookeeper/ConfigurationChanged"]);
     expect(await console.plan("zookeeper/rolling-restart", "all")).toMatchObject({
       state: "refused",
       objections: [{ code: "zookeeper/files-differ" }],
@@ -490,9 +490,9 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
   });
 
   it("live: zookeeper / host-gone: a powered-off host is reported as unreachable, not stopped", async () => {
-    const [one = ""] = others(await wellLeader());
+    const [one = ""] = others(await waitForHealthyLeader());
     await lab.faults.switchOff(one);
-    mend.push(() => lab.faults.switchOn(one));
+    cleanUps.push(() => lab.faults.switchOn(one));
     // Waits for both the leader, which notices the loss after syncLimit, and Evenkeel, which has its own timeout.
     const seen = await console.until(
       (now) => has("zookeeper/ServerNotRead")(now) && has("zookeeper/FollowersNotSynced")(now),

@@ -2,11 +2,11 @@ import type { Assessment } from "../../contract/model/assessment";
 import { createMessage, type MessageCode } from "../../contract/i18n/message";
 import { engines } from "../../main/engine/registry";
 import type { Reading } from "../../main/probe/probe";
-import { replay, type Alter } from "../../tools/record/case";
+import { replayCase, type ResponseModifier } from "../../tools/record/case";
 import { assessCase, assessMembers } from "../../tools/record/judged";
 
 /** Assesses a recorded case of this engine after modifying its responses. */
-export function assessAltered(engineId: string, name: string, alter: Alter): Assessment {
+export function assessAltered(engineId: string, name: string, alter: ResponseModifier): Assessment {
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
   return engine.open((opened) => assessCase(opened, name, alter));
@@ -26,7 +26,7 @@ export function assessRefusing(
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
   return engine.open((opened) => {
-    const members = replay(opened, name).map((one) => {
+    const members = replayCase(opened, name).map((one) => {
       if (one.memberConfig.member !== member) return one;
       const reason = createMessage(code, { service: opened.id, node: one.memberConfig.node, problem });
       const probes = opened.probes(one.memberConfig);
@@ -41,11 +41,11 @@ export function assessRefusing(
 }
 
 /** Lists every action that can currently be planned, as `action target`. */
-export const offered = ({ recoveries }: Assessment): readonly string[] =>
+export const listOfferedActions = ({ recoveries }: Assessment): readonly string[] =>
   recoveries.flatMap(({ action, objections, targets }) =>
     objections.length > 0
       ? []
       : targets.filter((one) => one.objections.length === 0).map(({ target }) => `${action} ${target}`),
   );
 
-export const codesOf = ({ findings }: Assessment): readonly string[] => findings.map(({ code }) => code);
+export const listFindingCodes = ({ findings }: Assessment): readonly string[] => findings.map(({ code }) => code);

@@ -1,7 +1,7 @@
 /**
  * Simulates a problem that the lab cannot produce on demand, by changing one value in a recording of a real cluster.
  */
-export interface Changed {
+export interface ModifiedResponse {
   readonly finding: string;
   readonly recording: string;
   readonly probe: string;
@@ -14,53 +14,53 @@ export interface Changed {
 const slowest = (name: string, from: string): RegExp =>
   new RegExp(`^(${name}_bucket\\{le="(?:${from}|[1-9]\\.\\d+|\\+Inf)"\\}) \\d+$`, "gm");
 
-const etcd = (finding: string, probe: string, ...figure: Changed["figure"]): Changed => ({
+const etcd = (finding: string, probe: string, ...figure: ModifiedResponse["figure"]): ModifiedResponse => ({
   finding: `etcd/${finding}`,
   recording: "healthy",
   probe,
   figure,
 });
-const zookeeper = (finding: string, name: string, value: number): Changed => ({
+const zookeeper = (finding: string, name: string, value: number): ModifiedResponse => ({
   finding: `zookeeper/${finding}`,
   recording: "healthy",
   probe: "mntr",
   figure: [new RegExp(`^(zk_${name}\\t)\\d+$`, "gm"), `$1${value}`],
 });
-const linux = (finding: string, probe: string, ...figure: Changed["figure"]): Changed => ({
+const linux = (finding: string, probe: string, ...figure: ModifiedResponse["figure"]): ModifiedResponse => ({
   finding: `linux/${finding}`,
   recording: "healthy",
   probe,
   figure,
 });
-const postgresql = (finding: string, name: string, value: number): Changed => ({
+const postgresql = (finding: string, name: string, value: number): ModifiedResponse => ({
   finding: `postgresql/${finding}`,
   recording: "healthy",
   probe: "state",
   figure: [new RegExp(`"${name}":(?:null|"\\d+")`), `"${name}":"${value}"`],
 });
-const cassandra = (finding: string, probe: string, ...figure: Changed["figure"]): Changed => ({
+const cassandra = (finding: string, probe: string, ...figure: ModifiedResponse["figure"]): ModifiedResponse => ({
   finding: `cassandra/${finding}`,
   recording: "healthy",
   probe,
   figure,
 });
-const cassandraJvm = (finding: string, ...figure: Changed["figure"]): Changed => ({
+const cassandraJvm = (finding: string, ...figure: ModifiedResponse["figure"]): ModifiedResponse => ({
   ...cassandra(finding, "jvm", ...figure),
   recording: "repair-interrupted",
 });
-const kafka = (finding: string, probe: string, ...figure: Changed["figure"]): Changed => ({
+const kafka = (finding: string, probe: string, ...figure: ModifiedResponse["figure"]): ModifiedResponse => ({
   finding: `kafka/${finding}`,
   recording: "healthy",
   probe,
   figure,
 });
-const hdfs = (finding: string, ...figure: Changed["figure"]): Changed => ({
+const hdfs = (finding: string, ...figure: ModifiedResponse["figure"]): ModifiedResponse => ({
   finding: `hdfs/${finding}`,
   recording: "healthy",
   probe: "nameNode",
   figure,
 });
-const yarn = (finding: string, probe: string, ...figure: Changed["figure"]): Changed => ({
+const yarn = (finding: string, probe: string, ...figure: ModifiedResponse["figure"]): ModifiedResponse => ({
   finding: `yarn/${finding}`,
   recording: "healthy",
   probe,
@@ -68,7 +68,7 @@ const yarn = (finding: string, probe: string, ...figure: Changed["figure"]): Cha
 });
 const inBean = (name: string): RegExp => new RegExp(`("${name}" : )\\d+`, "g");
 
-export const changedAnswers: readonly Changed[] = [
+export const modifiedResponses: readonly ModifiedResponse[] = [
   etcd("FsyncSlow", "metrics", slowest("etcd_disk_wal_fsync_duration_seconds", "0\\.512"), "$1 900"),
   etcd("CommitSlow", "metrics", slowest("etcd_disk_backend_commit_duration_seconds", "0\\.512"), "$1 900"),
   etcd("ProposalsFailing", "metrics", /^(etcd_server_proposals_failed_total) 0$/m, "$1 9000"),

@@ -9,7 +9,7 @@ export interface FakeClock extends Clock {
   pause(ms: number): Promise<void>;
 }
 
-export function fakeClock(): FakeClock {
+export function createFakeClock(): FakeClock {
   let wall = 1_790_000_000_000;
   let monotonic = 1_000;
   const pass = (ms: number): void => {

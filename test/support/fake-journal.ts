@@ -4,7 +4,7 @@ import type { Journal } from "../../main/recovery/journal/journal";
 import { RecoveryError } from "../../main/recovery/recovery-error";
 
 /** Simulates `kill -9`: the simulated process runs nothing after this error is thrown. */
-export class Killed extends Error {}
+export class SimulatedCrashError extends Error {}
 
 /** An in-memory journal that survives a simulated crash. It can simulate a full disk or a crash at any write. */
 export interface FakeJournal extends Journal {
@@ -16,7 +16,7 @@ export interface FakeJournal extends Journal {
   killAt: { readonly write: number; readonly when: "before" | "after" } | null;
 }
 
-export function fakeJournal(lines: RunRecord[] = []): FakeJournal {
+export function createFakeJournal(lines: RunRecord[] = []): FakeJournal {
   let writes = 0;
   let isDead = false;
   const journal: FakeJournal = {
@@ -24,13 +24,13 @@ export function fakeJournal(lines: RunRecord[] = []): FakeJournal {
     fullFrom: Infinity,
     killAt: null,
     write: (run) => {
-      if (isDead) throw new Killed();
+      if (isDead) throw new SimulatedCrashError();
       writes += 1;
       const { killAt } = journal;
       const dies = killAt?.write === writes;
       if (dies && killAt.when === "before") {
         isDead = true;
-        throw new Killed();
+        throw new SimulatedCrashError();
       }
       if (writes >= journal.fullFrom)
         throw new RecoveryError(
@@ -41,7 +41,7 @@ export function fakeJournal(lines: RunRecord[] = []): FakeJournal {
       lines.push(JSON.parse(JSON.stringify(run)) as RunRecord);
       if (dies) {
         isDead = true;
-        throw new Killed();
+        throw new SimulatedCrashError();
       }
     },
     runs: () => [...new Map(lines.map((run) => [run.runId, run])).values()],

@@ -3,7 +3,7 @@ import type { KeyStorageState } from "../../contract/model/secrets";
 import type { KeyStorage } from "../../main/store/secrets";
 
 /** Creates a key storage for the named owner. A storage with a different owner cannot decrypt its data. */
-export function fakeKeyStorage(owner: string): KeyStorage & { is: KeyStorageState } {
+export function createFakeKeyStorage(owner: string): KeyStorage & { is: KeyStorageState } {
   const key = createHash("sha256").update(owner).digest();
   return {
     is: { kind: "real", backend: "fake" },

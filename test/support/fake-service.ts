@@ -12,10 +12,10 @@ import {
 import type { Probes } from "../../main/probe/probe";
 import type { ClusterObserver, StepOutcome, StepPerformer } from "../../main/recovery/ports";
 import type { FakeClock } from "./fake-clock";
-import { readsNothing } from "./reads-nothing";
+import { emptyEngineDefaults } from "./reads-nothing";
 
 /** The state of a fake cluster, as named boolean switches. */
-export type Switches = Record<string, boolean>;
+export type FakeClusterState = Record<string, boolean>;
 
 export interface FakeStep {
   readonly name: string;
@@ -63,19 +63,19 @@ export const fakeCluster: Cluster = {
   addedAt: 0,
 };
 
-export function isSet(name: string, value: boolean): Condition {
+export function createSwitchCondition(name: string, value: boolean): Condition {
   return createMessage("fake/is-set", { name, value });
 }
 
-const judge = createConditionEvaluator<Switches>({
+const judge = createConditionEvaluator<FakeClusterState>({
   "fake/is-set": (now, { name, value }) =>
     now[String(name)] === value ? null : createMessage("fake/other", { name: String(name), value: !value }),
 });
 
 /** Creates an engine with a single recovery that turns on one switch per step. */
-export function fakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Record<string, boolean>> = {}): AnyEngine {
+export function createFakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Record<string, boolean>> = {}): AnyEngine {
   const areSet = (switches: Readonly<Record<string, boolean>> = {}): Condition[] =>
-    Object.entries(switches).map(([name, value]) => isSet(name, value));
+    Object.entries(switches).map(([name, value]) => createSwitchCondition(name, value));
   const planned = steps.map(
     ({
       name,
@@ -102,7 +102,7 @@ export function fakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Rec
       deadlineMs: until === undefined && isLong === undefined ? 1_000 : 3_600_000,
       preconditions: areSet(needs),
       awaited: areSet(awaits),
-      postconditions: waits === undefined ? [isSet(name, true)] : areSet(until),
+      postconditions: waits === undefined ? [createSwitchCondition(name, true)] : areSet(until),
       undo:
         undo === "by"
           ? {
@@ -115,13 +115,13 @@ export function fakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Rec
               ...(back.undoAtOnce && { atOnce: areSet(back.undoAtOnce) }),
               awaited: areSet(back.undoAwaits),
               endedBy: areSet(back.undoEndedBy),
-              postconditions: isUnseen ? [] : back.undoShows ? areSet(back.undoShows) : [isSet(name, false)],
+              postconditions: isUnseen ? [] : back.undoShows ? areSet(back.undoShows) : [createSwitchCondition(name, false)],
             }
           : { kind: undo, reason: createMessage(`fake/undo-${undo}`), ...(unlessSaid !== undefined && { unlessSaid }) },
     }),
   );
-  return defineEngine<SettingFields, Probes, Switches>({
-    ...readsNothing,
+  return defineEngine<SettingFields, Probes, FakeClusterState>({
+    ...emptyEngineDefaults,
     judge,
     recoveries: [
       {
@@ -134,8 +134,8 @@ export function fakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Rec
         plan: (now) => ({
           steps: planned,
           warnings: [],
-          assumptions: [...areSet(assumptions), ...steps.map(({ name }) => isSet(name, now[name] === true))],
-          goal: steps.map(({ name }) => isSet(name, true)),
+          assumptions: [...areSet(assumptions), ...steps.map(({ name }) => createSwitchCondition(name, now[name] === true))],
+          goal: steps.map(({ name }) => createSwitchCondition(name, true)),
         }),
       },
     ],
@@ -147,7 +147,7 @@ function turn(name: string, on: boolean): StepEffect {
 }
 
 /** A fault injected into one command. `effect` states whether the node executed the command anyway. */
-export type Fault =
+export type SendFault =
   | "none"
   | "not-sent"
   | "lost-with-effect"
@@ -156,7 +156,7 @@ export type Fault =
   | "problem-without-effect"
   | "zero-without-effect"
   | "throws-with-effect";
-export const faults: readonly Fault[] = [
+export const sendFaults: readonly SendFault[] = [
   "none",
   "not-sent",
   "lost-with-effect",
@@ -169,11 +169,11 @@ export const faults: readonly Fault[] = [
 
 /** A fake cluster of switches, with a performer and an observer that fail on demand. */
 export interface FakeService {
-  readonly switches: Switches;
+  readonly switches: FakeClusterState;
   /** Every command that was sent, regardless of its outcome. */
   readonly sends: string[];
   /** The faults to inject, by command. */
-  readonly faults: Map<string, Fault>;
+  readonly faults: Map<string, SendFault>;
   /** The result that the node reports when it is queried later, by step ID. */
   readonly memories: Map<string, StepOutcome>;
   /** The node has no disk space for command records. */
@@ -190,7 +190,7 @@ export interface FakeService {
   readonly performer: StepPerformer;
 }
 
-export function fakeService(clock: FakeClock, switches: Switches): FakeService {
+export function createFakeService(clock: FakeClock, switches: FakeClusterState): FakeService {
   let looks = 0;
   const service: FakeService = {
     switches,
@@ -239,12 +239,12 @@ export function fakeService(clock: FakeClock, switches: Switches): FakeService {
   return service;
 }
 
-function executeRun(switches: Switches, line: string): void {
+function executeRun(switches: FakeClusterState, line: string): void {
   const [, on, name] = line.split(" ");
   if (name !== undefined) switches[name] = on === "on";
 }
 
-function answerOf(fault: Fault, output: string): StepOutcome {
+function answerOf(fault: SendFault, output: string): StepOutcome {
   if (fault.startsWith("lost")) return { kind: "unknown", reason: createMessage("fake/link-lost") };
   const problem = fault.startsWith("problem") ? createMessage("fake/exit-1") : null;
   return { kind: "answered", output, problem };

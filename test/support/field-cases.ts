@@ -4,27 +4,27 @@ import { createMessage } from "../../contract/i18n/message";
 import { catalogues } from "../../main/core/catalogue";
 import type { AnyEngine } from "../../main/engine/engine";
 import { parseProbeResponse } from "../../main/probe/run-probes";
-import { replay, type Alter } from "../../tools/record/case";
+import { replayCase, type ResponseModifier } from "../../tools/record/case";
 import { assessMembers } from "../../tools/record/judged";
 
 /** Parsed JSON, or the readings of an engine whose types the test does not know. */
-export type Parsed = ReturnType<typeof JSON.parse>;
+export type UntypedValue = ReturnType<typeof JSON.parse>;
 
 /**
  * Loads a recorded cluster whose members, settings and readings can be edited to simulate an installation that the lab
  * does not have.
  */
-export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) => raw) {
-  return engine.open((opened: Parsed) => {
-    let members: Parsed[] = [
-      ...replay(opened, name, (raw, ...rest) => (raw.trim() === "" ? raw : alter(raw, ...rest))),
+export function editCase(engine: AnyEngine, name: string, alter: ResponseModifier = (raw) => raw) {
+  return engine.open((opened: UntypedValue) => {
+    let members: UntypedValue[] = [
+      ...replayCase(opened, name, (raw, ...rest) => (raw.trim() === "" ? raw : alter(raw, ...rest))),
     ];
-    const change = (who: RegExp, edit: (member: Parsed) => object) => {
+    const change = (who: RegExp, edit: (member: UntypedValue) => object) => {
       members = members.map((one) => (who.test(one.memberConfig.member) ? { ...one, ...edit(one) } : one));
       return api;
     };
-    const describe = (one: Parsed, probe: string) => ({
-      ...Object.values<Parsed>(one.readings)[0].evidence,
+    const describe = (one: UntypedValue, probe: string) => ({
+      ...Object.values<UntypedValue>(one.readings)[0].evidence,
       id: `${one.memberConfig.member}/${probe}`,
     });
     const api = {
@@ -46,7 +46,7 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
             [probe]: parseProbeResponse(opened.probes(one.memberConfig)[probe], raw, () => describe(one, probe)),
           },
         })),
-      fail: (who: RegExp, probes: readonly string[], code: Parsed, facts = {}) =>
+      fail: (who: RegExp, probes: readonly string[], code: UntypedValue, facts = {}) =>
         change(who, (one) => {
           const failed = Object.fromEntries(
             probes.map((probe) => [
@@ -60,7 +60,7 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
       kill: (who: RegExp) => {
         for (const { memberConfig } of members.filter((one) => who.test(one.memberConfig.member))) {
           const own = new RegExp(`^${memberConfig.member}$`);
-          const calls = Object.entries<Parsed>(opened.probes(memberConfig)).filter(
+          const calls = Object.entries<UntypedValue>(opened.probes(memberConfig)).filter(
             ([, { ask }]) =>
               !["read", "run"].includes(ask.kind) && (ask.service !== "ZooKeeper" || engine.id === "zookeeper"),
           );
@@ -87,13 +87,13 @@ export function editCase(engine: AnyEngine, name: string, alter: Alter = (raw) =
       names: (): string[] => members.map(({ memberConfig }) => memberConfig.member),
       assess: (): Assessment => assessMembers(opened, name, members),
       plan: (action: string, target: string) =>
-        opened.recoveries.find((one: Parsed) => one.action === action).plan(opened.snapshot(members), target),
+        opened.recoveries.find((one: UntypedValue) => one.action === action).plan(opened.snapshot(members), target),
     };
     return api;
   });
 }
 
-export const listLevels = ({ findings }: Assessment): string[] => findings.map(({ level, code }) => `${level} ${code}`);
+export const listFindingLevels = ({ findings }: Assessment): string[] => findings.map(({ level, code }) => `${level} ${code}`);
 
 /** Returns the complete English text of all findings. */
 export const readAdvice = ({ findings }: Assessment): string =>
@@ -103,7 +103,7 @@ export const readAdvice = ({ findings }: Assessment): string =>
     )
     .join("\n");
 
-export const listObjections = ({ recoveries }: Assessment, action: string, target: string): string[] => {
+export const listBlockerCodes = ({ recoveries }: Assessment, action: string, target: string): string[] => {
   const offer = recoveries.find((one) => one.action === action)!;
   return [...offer.objections, ...(offer.targets.find((one) => one.target === target)?.objections ?? [])].map(
     ({ code }) => code,

@@ -1,5 +1,5 @@
 /** Defaults for a fake engine with no probes and no findings, for tests that need only its recoveries. */
-export const readsNothing = {
+export const emptyEngineDefaults = {
   id: "fake",
   settings: {},
   messages: { en: {}, "zh-CN": {} },

@@ -17,7 +17,7 @@ import { openAuditLog } from "../../main/store/audit-log";
 import { openDocument } from "../../main/store/durable-file";
 
 /** Supplies passwords by user from a list. `told` receives whether each password was accepted. */
-export function passwordsOf(
+export function createFakePasswords(
   secretOf: (login: ServiceLogin) => string | null = () => null,
   told: (user: string, isRight: boolean | null) => void = () => undefined,
 ): PasswordSource {
@@ -28,7 +28,7 @@ export function passwordsOf(
 }
 
 /** Accepts any certificate, for tests that are not about certificates. */
-export const everyCertificate: KnownCertificates = { check: () => null };
+export const trustAllCertificates: KnownCertificates = { check: () => null };
 
 /** Creates the service client as the core does for a saved cluster, backed by files that outlive the client. */
 export function openWire(

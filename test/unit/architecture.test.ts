@@ -174,7 +174,7 @@ function sources(directory: string): readonly string[] {
 }
 
 /** Returns the imports of a source file that the table does not allow. */
-function breaches(file: string, text: string): readonly string[] {
+function findForbiddenImports(file: string, text: string): readonly string[] {
   const prefix = Object.keys(mayImport)
     .filter((one) => file.startsWith(one))
     .sort((one, other) => other.length - one.length)[0];
@@ -194,14 +194,14 @@ function breaches(file: string, text: string): readonly string[] {
 }
 
 /** Returns the project files that a file imports, including type-only imports. */
-function importedBy(file: string, files: readonly string[]): readonly string[] {
+function listProjectImports(file: string, files: readonly string[]): readonly string[] {
   return [...readFileSync(join(root, file), "utf8").matchAll(/from\s+"(\.[^"]+)"/g)]
     .map((found) => posix.normalize(posix.join(dirname(file), found[1] ?? "")))
     .flatMap((to) => [`${to}.ts`, `${to}.tsx`].filter((path) => files.includes(path)));
 }
 
 /** Finds files in import cycles by repeatedly removing files that import none of the remaining files. */
-function circles(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
+function findImportCycles(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
   let left = [...imports.keys()];
   for (;;) {
     const bound = left.filter((file) => imports.get(file)?.some((to) => left.includes(to)));
@@ -214,21 +214,21 @@ describe("import rules", () => {
   it("every file imports only from the layers that it may use", () => {
     const found = ["contract", "main", "preload", "renderer"]
       .flatMap((top) => sources(join(root, top)))
-      .flatMap((file) => breaches(file, readFileSync(join(root, file), "utf8")));
+      .flatMap((file) => findForbiddenImports(file, readFileSync(join(root, file), "utf8")));
     expect(found).toEqual([]);
   });
 
   it("there are no import cycles", () => {
     const files = ["contract", "main", "preload", "renderer"].flatMap((top) => sources(join(root, top)));
-    expect(circles(new Map(files.map((file) => [file, importedBy(file, files)])))).toEqual([]);
+    expect(findImportCycles(new Map(files.map((file) => [file, listProjectImports(file, files)])))).toEqual([]);
   });
 
   it("the check detects a forbidden import", () => {
-    expect(breaches("main/engine/linux/health.ts", 'import { x } from "../postgresql/health";')).toHaveLength(1);
-    expect(breaches("main/engine/linux/health.ts", 'import { readFile } from "node:fs";')).toHaveLength(1);
-    expect(breaches("renderer/app.tsx", 'import { x } from "../../main/core/core";')).toHaveLength(1);
+    expect(findForbiddenImports("main/engine/linux/health.ts", 'import { x } from "../postgresql/health";')).toHaveLength(1);
+    expect(findForbiddenImports("main/engine/linux/health.ts", 'import { readFile } from "node:fs";')).toHaveLength(1);
+    expect(findForbiddenImports("renderer/app.tsx", 'import { x } from "../../main/core/core";')).toHaveLength(1);
     expect(
-      circles(
+      findImportCycles(
         new Map([
           ["a", ["b"]],
           ["b", ["a"]],
@@ -236,6 +236,6 @@ describe("import rules", () => {
         ]),
       ),
     ).toEqual(["a", "b"]);
-    expect(breaches("main/recovery/runner.ts", 'import { Client } from "ssh2";')).toHaveLength(1);
+    expect(findForbiddenImports("main/recovery/runner.ts", 'import { Client } from "ssh2";')).toHaveLength(1);
   });
 });

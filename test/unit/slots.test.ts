@@ -11,7 +11,7 @@ const english: Readonly<Record<string, string>> = { ...catalogues.en, ...en };
  * Matches calls that create a message from a literal code, including `new WireError("silent", { ...about })` and `new
  * SshError("closed", host)`.
  */
-const made = /\b(sentence|word|new WireError|new SshError)\(\s*"([\w/.-]+)"\s*(\)|,\s*)(?:([\w.]+)\s*(\)|,\s*))?(\{)?/g;
+const messageCallPattern = /\b(sentence|word|new WireError|new SshError)\(\s*"([\w/.-]+)"\s*(\)|,\s*)(?:([\w.]+)\s*(\)|,\s*))?(\{)?/g;
 const prefixes: Readonly<Record<string, string>> = { "new WireError": "wire/", "new SshError": "ssh/" };
 /** Parameters that are added to an SSH error later, once known: the hop that refused the connection. */
 const addedLater: readonly string[] = ["hop"];
@@ -20,7 +20,7 @@ const addedLater: readonly string[] = ["hop"];
  * Returns the keys of an object literal, or null if it spreads another object. `at` is the position of its opening
  * brace.
  */
-function namesIn(text: string, at: number): readonly string[] | null {
+function listLiteralKeys(text: string, at: number): readonly string[] | null {
   const names: string[] = [];
   let depth = 0;
   let part = "";
@@ -52,11 +52,11 @@ it("every message created from a literal supplies all the parameters that its te
     .filter((file) => /\.tsx?$/.test(file))
     .flatMap((file) => {
       const text = readFileSync(join(root, file), "utf8");
-      return [...text.matchAll(made)].flatMap((found) => {
+      return [...text.matchAll(messageCallPattern)].flatMap((found) => {
         const [whole, maker = "", name = "", after, second, afterSecond, brace] = found;
         const isOfSsh = maker === "new SshError";
         const isBare = after === ")" || (isOfSsh && afterSecond === ")");
-        const given = isBare ? [] : brace === undefined ? null : namesIn(text, found.index + whole.length - 1);
+        const given = isBare ? [] : brace === undefined ? null : listLiteralKeys(text, found.index + whole.length - 1);
         if (given === null || (!isOfSsh && second !== undefined)) return [];
         checked += 1;
         const code = `${prefixes[maker] ?? ""}${name}`;

@@ -3,7 +3,7 @@ import { hdfs } from "../../main/engine/hdfs";
 import type { HdfsProbes } from "../../main/engine/hdfs/probes";
 import type { hdfsSettings, HdfsMemberConfig } from "../../main/engine/hdfs/settings";
 import type { HdfsSnapshot } from "../../main/engine/hdfs/snapshot";
-import { readResponse, replay } from "../record/case";
+import { readResponse, replayCase } from "../record/case";
 import { measure, computeMedian } from "./measure";
 
 const dataNodeCount = 2_000;
@@ -19,7 +19,7 @@ type Members = readonly MemberReadings<typeof hdfsSettings, HdfsProbes>[];
 export async function benchHdfs(times: number): Promise<void> {
   await hdfs.open(async (opened) => {
     const engine = opened as unknown as HdfsEngine;
-    const recorded = replay(engine, "healthy");
+    const recorded = replayCase(engine, "healthy");
     const answer = buildLargeResponse();
     const probe = engine.probes(findMemberConfig(recorded, "h1:namenode")).nameNode;
     if (probe === undefined) throw new Error("a NameNode is asked for its beans");

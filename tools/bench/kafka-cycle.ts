@@ -1,5 +1,5 @@
 import { startLab, checkLabRequirements } from "../lab/start-lab";
-import { openConsole, verdict } from "../lab/console";
+import { openLabConsole, summarizeFindings } from "../lab/console";
 import { measure, computeMedian } from "./measure";
 
 /**
@@ -20,12 +20,12 @@ export async function benchKafkaCycle(cycles: number): Promise<void> {
   console.log(
     `\nKafka, three brokers and three controllers, healthy after ${Math.round((performance.now() - startedAt) / 1000)} s:`,
   );
-  const client = openConsole(lab.sshConfigPath);
+  const client = openLabConsole(lab.sshConfigPath);
   try {
     const [cluster] = (await client.discover("k1")).clusters;
     if (cluster === undefined) throw new Error("no cluster was found");
     await client.keep(cluster, "bench");
-    await client.until((seen) => verdict(seen).length === 0);
+    await client.until((seen) => summarizeFindings(seen).length === 0);
     // Warm up with the equivalent of ten minutes of monitoring. Before that, much of the time is spent in the JIT
     // compiler.
     for (let warm = 0; warm < 120; warm += 1) await client.read();

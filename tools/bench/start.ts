@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Cluster } from "../../contract/model/inventory";
-import { launchApp, type Launched } from "../../test/app/launch";
+import { launchApp, type LaunchedApp } from "../../test/app/launch";
 import { findFreePort } from "../lab/free-port";
 import { ensureDisplay } from "../setup/display";
 import { readProcessUsage } from "./real-app";
@@ -46,7 +46,7 @@ export async function benchStart(times: number): Promise<void> {
   }
 }
 
-async function withApp(directory: string, config: string, use: (launched: Launched) => Promise<void>): Promise<void> {
+async function withApp(directory: string, config: string, use: (launched: LaunchedApp) => Promise<void>): Promise<void> {
   const launched = await launchApp(directory, config);
   launched.page.setDefaultTimeout(180_000);
   try {
@@ -56,7 +56,7 @@ async function withApp(directory: string, config: string, use: (launched: Launch
   }
 }
 
-async function reportFirstPaint({ app, page }: Launched): Promise<void> {
+async function reportFirstPaint({ app, page }: LaunchedApp): Promise<void> {
   // The condition is checked on every frame.
   const shown = await page.waitForFunction(
     () => document.querySelector("main")?.textContent.includes("Last read") === true && Date.now(),

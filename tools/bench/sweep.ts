@@ -7,7 +7,7 @@ import { systemClock } from "../../main/clock";
 import { linuxProbes } from "../../main/engine/linux/probes";
 import { createProbeRunner } from "../../main/probe/run-probes";
 import { createServiceClient } from "../../main/probe/wire/wire";
-import { everyCertificate, passwordsOf } from "../../test/support/wire-parts";
+import { trustAllCertificates, createFakePasswords } from "../../test/support/wire-parts";
 import type { SshAccess } from "../../main/ssh/access";
 import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
 import { createSshAccess } from "../../main/ssh/pool";
@@ -101,7 +101,7 @@ async function measureAndReport(
   configPath: string,
   directory: string,
 ): Promise<void> {
-  const wire = createServiceClient(passwordsOf(), everyCertificate);
+  const wire = createServiceClient(createFakePasswords(), trustAllCertificates);
   const take = createProbeRunner({ clock: systemClock, wire });
   const pulse = async (name: string): Promise<void> => {
     const { pulse: taken } = await take(access.node(name), "host", { pulse: linuxProbes.pulse }, new Map());

@@ -7,7 +7,7 @@ import type { Page } from "@playwright/test";
 import type { HealthLevel } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import { getCurrentLevel } from "../../contract/logic/level";
-import { launchApp, type Launched } from "../../test/app/launch";
+import { launchApp, type LaunchedApp } from "../../test/app/launch";
 import { getRedisServerPath } from "../lab/redis-process";
 import { ensureDisplay } from "../setup/display";
 import { computeMedian } from "./measure";
@@ -64,7 +64,7 @@ export async function benchWatch(hosts: number, minutes: number): Promise<void> 
  * Hides the window and resets the priority of the app's processes. With software rendering and the priority it gets as
  * root, the window would starve the core of CPU. The window still receives every reading.
  */
-async function hideWindow({ app, page }: Launched): Promise<void> {
+async function hideWindow({ app, page }: LaunchedApp): Promise<void> {
   await page.locator(".side-foot button").dispatchEvent("click", {}, { timeout: 180_000 });
   await page.addStyleTag({ content: "body { display: none }" });
   const processes = await app.evaluate((electron) => {
@@ -78,7 +78,7 @@ async function hideWindow({ app, page }: Launched): Promise<void> {
  * Brings the clusters online gradually, because all hosts share this machine's CPUs and a login costs the server much
  * more than the client.
  */
-async function bringClustersOnline({ app, page }: Launched, clusters: readonly Cluster[]): Promise<void> {
+async function bringClustersOnline({ app, page }: LaunchedApp, clusters: readonly Cluster[]): Promise<void> {
   const startedAt = performance.now();
   console.log(`\n${clusters.length * membersPerCluster} hosts in ${clusters.length} clusters, from the start of the app:`);
   const waiting = clusters.entries();
@@ -106,7 +106,7 @@ function changeUnreachableRoutes(verb: "add" | "del", unreachable: readonly stri
 }
 
 async function monitorFleet(
-  { app, page }: Launched,
+  { app, page }: LaunchedApp,
   directory: string,
   first: readonly Cluster[],
   minutes: number,

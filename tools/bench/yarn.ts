@@ -3,7 +3,7 @@ import { yarn } from "../../main/engine/yarn";
 import type { YarnProbes } from "../../main/engine/yarn/probes";
 import type { yarnSettings } from "../../main/engine/yarn/settings";
 import type { YarnSnapshot } from "../../main/engine/yarn/snapshot";
-import { replay } from "../record/case";
+import { replayCase } from "../record/case";
 import { assessMembers } from "../record/judged";
 import { measure, computeMedian } from "./measure";
 
@@ -16,7 +16,7 @@ type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
 export async function benchYarn(times: number): Promise<void> {
   await yarn.open(async (opened) => {
     const engine = opened as unknown as YarnEngine;
-    const members = buildMembers(replay(engine, "healthy"));
+    const members = buildMembers(replayCase(engine, "healthy"));
     const assessCluster = () => assessMembers(engine, "large", members);
     if (assessCluster().level !== "ok") throw new Error("a healthy cluster has nothing to say");
     const { name, wallMs, cpuMs } = await measure("to judge it", times, () => Promise.resolve(assessCluster()));

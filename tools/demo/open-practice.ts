@@ -5,7 +5,7 @@ import type { Page } from "@playwright/test";
 import { launchApp } from "../../test/app/launch";
 import { password as postgresPassword, drillTargets } from "../drill/subjects";
 import { startLab, type Lab } from "../lab/start-lab";
-import { openConsole } from "../lab/console";
+import { openLabConsole } from "../lab/console";
 import { prepareFaultForRecovery } from "./stage";
 
 const name = "practice";
@@ -40,7 +40,7 @@ export async function withPractice(
 
 async function preparePractice(lab: Lab, engine: string, action: string, directory: string): Promise<string | null> {
   await drillTargets[engine]?.prepare(lab);
-  const client = openConsole(lab.sshConfigPath, getLabPassword(engine));
+  const client = openLabConsole(lab.sshConfigPath, getLabPassword(engine));
   try {
     await client.findAndKeep(lab.hosts[0]?.name ?? "", engine, name);
     copyFileSync(join(client.directory, "inventory.json"), join(directory, "inventory.json"));

@@ -1,11 +1,11 @@
 import type { Assessment } from "../../contract/model/assessment";
 import { parseServiceControl } from "../../main/engine/shared/service-control";
 import type { Lab } from "../lab/start-lab";
-import { targetsOf, type Console } from "../lab/console";
+import { listAvailableTargets, type LabConsole } from "../lab/console";
 
 interface PracticeContext {
   readonly lab: Lab;
-  readonly desk: Console;
+  readonly desk: LabConsole;
   readonly leader: string;
   /** A member that could take over from the leader. */
   readonly follower: string;
@@ -56,12 +56,12 @@ const faultSetups: Readonly<Record<string, FaultSetup>> = {
 /**
  * Injects the fault that the recovery requires and returns its first target, or null if the recovery is not offered.
  */
-export async function prepareFaultForRecovery(lab: Lab, desk: Console, action: string): Promise<string | null> {
+export async function prepareFaultForRecovery(lab: Lab, desk: LabConsole, action: string): Promise<string | null> {
   const faultSetup = faultSetups[action];
   if (faultSetup === undefined) {
     const deadline = Date.now() + 30_000;
-    const seen = await desk.until((now) => targetsOf(now, action).length > 0 || Date.now() > deadline);
-    return targetsOf(seen, action)[0] ?? null;
+    const seen = await desk.until((now) => listAvailableTargets(now, action).length > 0 || Date.now() > deadline);
+    return listAvailableTargets(seen, action)[0] ?? null;
   }
   const { relieves: leader = "", target: follower = "" } =
     findSwitchoverTarget(await desk.until((now) => findSwitchoverTarget(now) !== undefined)) ?? {};
@@ -81,6 +81,6 @@ function findSwitchoverTarget({ recoveries }: Assessment): Assessment["recoverie
     .find(({ relieves, objections }) => relieves !== undefined && objections.length === 0);
 }
 
-async function waitForTarget(desk: Console, action: string): Promise<string> {
-  return targetsOf(await desk.until((now) => targetsOf(now, action).length > 0, 180_000), action)[0] ?? "";
+async function waitForTarget(desk: LabConsole, action: string): Promise<string> {
+  return listAvailableTargets(await desk.until((now) => listAvailableTargets(now, action).length > 0, 180_000), action)[0] ?? "";
 }

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { autoRecoveryKinds } from "../../contract/model/automatic";
 import { computeMedian } from "../bench/measure";
 import { startLab } from "../lab/start-lab";
-import { openConsole, outcome as howItEnded } from "../lab/console";
+import { openLabConsole, summarizeRun as howItEnded } from "../lab/console";
 import { drillFaults } from "./faults";
 import { runDrillRound, type RoundOutcome, type DrillRound } from "./round";
 import { password, drillTargets, type DrillTarget } from "./subjects";
@@ -67,7 +67,7 @@ async function runRoundsOnNewLab(subject: DrillTarget): Promise<void> {
   try {
     await subject.prepare(lab);
     for (let round = pendingRounds.shift(); round !== undefined; round = pendingRounds.shift()) {
-      const client = openConsole(lab.sshConfigPath, password, true);
+      const client = openLabConsole(lab.sshConfigPath, password, true);
       try {
         const { clusters, problems } = await client.discover(subject.hosts[0]);
         const found = clusters.find((one) => one.engine === (subject.engine ?? engine));

@@ -5,7 +5,7 @@ import type { AutoRecoveryKind } from "../../contract/model/automatic";
 import { listRootFindings } from "../../contract/logic/findings";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Lab } from "../lab/start-lab";
-import { verdict, type Console } from "../lab/console";
+import { summarizeFindings, type LabConsole } from "../lab/console";
 import { drillFaults, type FaultContext } from "./faults";
 import type { DrillClient, DrillTarget } from "./subjects";
 import { analyzeWrites, type WriteAnalysis, type AcknowledgedWrite } from "./writes";
@@ -34,7 +34,7 @@ const writeIntervalMs = 200;
 let lastId = 0;
 
 /** Injects one fault into a healthy cluster monitored by `desk`, and waits until the cluster is healthy again. */
-export async function runDrillRound(lab: Lab, subject: DrillTarget, evenkeel: Console, round: DrillRound): Promise<RoundOutcome> {
+export async function runDrillRound(lab: Lab, subject: DrillTarget, evenkeel: LabConsole, round: DrillRound): Promise<RoundOutcome> {
   const before = await evenkeel.until((seen) => listProblems(seen).length === 0);
   const { clusterId } = before;
   for (const kind of round.allowed) await evenkeel.ask("automatic:allow", { clusterId, kind, mode: "on" });
@@ -67,10 +67,10 @@ export async function runDrillRound(lab: Lab, subject: DrillTarget, evenkeel: Co
  * round need not wait for that.
  */
 const listProblems = (seen: Assessment): readonly string[] =>
-  verdict(seen).filter((one) => !/^watch |linux\/Disk/.test(one));
+  summarizeFindings(seen).filter((one) => !/^watch |linux\/Disk/.test(one));
 
 /** Simulates an operator who is watching the overview page when the fault occurs. */
-async function simulateOperator(evenkeel: Console, forMs: number): Promise<void> {
+async function simulateOperator(evenkeel: LabConsole, forMs: number): Promise<void> {
   const attempted = new Set<string>();
   for (const until = performance.now() + forMs; performance.now() < until; await pause(1_000))
     await runSuggestedAction(evenkeel, await evenkeel.read(), attempted);
@@ -81,7 +81,7 @@ async function simulateOperator(evenkeel: Console, forMs: number): Promise<void>
  * the remaining problems.
  */
 async function recoverCluster(
-  evenkeel: Console,
+  evenkeel: LabConsole,
   clusterId: string,
   writes: readonly AcknowledgedWrite[],
   endCause: () => Promise<unknown>,
@@ -105,7 +105,7 @@ async function recoverCluster(
  * once.
  */
 async function runSuggestedAction(
-  evenkeel: Console,
+  evenkeel: LabConsole,
   { findings, recoveries }: Assessment,
   attempted: Set<string>,
 ): Promise<void> {

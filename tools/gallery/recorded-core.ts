@@ -20,7 +20,7 @@ import { draftPlan, type PlanningDeps } from "../../main/recovery/plan/planning"
 import type { SshAccess } from "../../main/ssh/access";
 import { buildCommandLine } from "../../main/ssh/shell/launch";
 import { extractMetricSamples } from "../../main/store/history-figures";
-import { replay } from "../record/case";
+import { replayCase } from "../record/case";
 import { getGalleryTimeMs } from "./moment";
 import { listRecordedClusterIds, buildCaseAssessment, buildCaseCluster, getCaseEngine, getCaseName } from "./recorded-fleet";
 
@@ -189,7 +189,7 @@ async function buildRecordedPlan(
     reachedAs: (_cluster, node) => Promise.resolve({ way: `ops@${node}:22`, isOpen: true }),
     observer: {
       observe: (engine) =>
-        Promise.resolve({ snapshot: engine.snapshot(replay(engine, getCaseName(clusterId))), takenAt: clock.nowMs() }),
+        Promise.resolve({ snapshot: engine.snapshot(replayCase(engine, getCaseName(clusterId))), takenAt: clock.nowMs() }),
     },
     engineOf: () => getCaseEngine(clusterId),
     clock,

@@ -3,12 +3,12 @@ import type { NodeView, Reachability } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import type { AnyEngine } from "../../main/engine/engine";
 import { engines, hostEngine } from "../../main/engine/registry";
-import { casesOf, readCase } from "../record/case";
+import { listCaseNames, readCase } from "../record/case";
 import { assessCase } from "../record/judged";
 
 /** Lists one cluster ID for each recorded case, in the form `<engine>/<case>`. */
 export function listRecordedClusterIds(): readonly string[] {
-  return engines.flatMap(({ id }) => casesOf(id).map((name) => `${id}/${name}`));
+  return engines.flatMap(({ id }) => listCaseNames(id).map((name) => `${id}/${name}`));
 }
 
 export function getCaseEngine(clusterId: string): AnyEngine {

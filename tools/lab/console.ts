@@ -11,7 +11,7 @@ import { createCore } from "../../main/core/core";
 import { noKeyStorage } from "../../main/store/secrets";
 
 /** Drives the app's core without a window against one lab cluster, as an operator would. */
-export interface Console {
+export interface LabConsole {
   readonly directory: string;
   /** The prompts shown to the user so far. */
   readonly asked: readonly UserPrompt[];
@@ -53,7 +53,7 @@ export interface Console {
  * `databasePassword` is the response to password prompts; without it, the core is non-interactive. With `watch`, the
  * core polls continuously as in the app, instead of only on request.
  */
-export function openConsole(sshConfigPath: string, databasePassword?: string, watch = false): Console {
+export function openLabConsole(sshConfigPath: string, databasePassword?: string, watch = false): LabConsole {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-live-"));
   const core = createCore({
     userDataDirectory: directory,
@@ -111,14 +111,14 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
 
   async function plan(action: string, target: string, command?: string): Promise<PlanResponse> {
     const planRequest = { clusterId, action, target, ...(command !== undefined && { command }) };
-    return againAfterStandstill(() => ask("recovery:plan", planRequest));
+    return retryAfterProcessStall(() => ask("recovery:plan", planRequest));
   }
 
   /**
    * On a busy machine this process can stall for seconds, and the core then refuses the request. Retries, because the
    * app would poll again automatically.
    */
-  function againAfterStandstill<T>(asking: () => Promise<T>): Promise<T> {
+  function retryAfterProcessStall<T>(asking: () => Promise<T>): Promise<T> {
     return asking().catch(async (error: unknown) => {
       if (!String(error).includes("recovery/tilt.stood-still")) throw error;
       await read();
@@ -127,7 +127,7 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
   }
 
   async function begin(action: string, target: string, command?: string): Promise<string> {
-    return againAfterStandstill(async () => approve(await plan(action, target, command)));
+    return retryAfterProcessStall(async () => approve(await plan(action, target, command)));
   }
 
   async function approve(answer: PlanResponse): Promise<string> {
@@ -208,7 +208,7 @@ export function openConsole(sshConfigPath: string, databasePassword?: string, wa
  * Runs a scenario's cleanup functions in reverse order and empties the list. A failing cleanup does not prevent the
  * others from running.
  */
-export async function mendAll(mends: (() => Promise<unknown>)[]): Promise<void> {
+export async function runAllCleanups(mends: (() => Promise<unknown>)[]): Promise<void> {
   const failures: unknown[] = [];
   for (const mend of mends.splice(0).reverse()) await mend().catch((error: unknown) => failures.push(error));
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join("\n"));
@@ -218,7 +218,7 @@ export async function mendAll(mends: (() => Promise<unknown>)[]): Promise<void> 
  * Returns the level and code of each finding that is not nested under another. A member that is unreadable because its
  * host is unreachable is included anyway, because either may be detected first.
  */
-export function verdict(assessment: Assessment): readonly string[] {
+export function summarizeFindings(assessment: Assessment): readonly string[] {
   return (
     assessment.findings
       .filter(({ explainedBy }) => explainedBy === null || explainedBy.startsWith("linux/"))
@@ -230,13 +230,13 @@ export function verdict(assessment: Assessment): readonly string[] {
 }
 
 /** Returns the targets that the action can currently be run on. */
-export function targetsOf({ recoveries }: Assessment, action: string): readonly string[] {
+export function listAvailableTargets({ recoveries }: Assessment, action: string): readonly string[] {
   const offer = recoveries.find((one) => one.action === action && one.objections.length === 0);
   return (offer?.targets ?? []).filter(({ objections }) => objections.length === 0).map(({ target }) => target);
 }
 
 /** Returns a run's state and, if it did not succeed, where it stopped. */
-export function outcome(run: RunRecord): unknown {
+export function summarizeRun(run: RunRecord): unknown {
   if (run.state === "done") return "done";
   return {
     state: run.state,

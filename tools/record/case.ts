@@ -49,7 +49,7 @@ export interface RecordedPoll {
 /** The sections of the earlier poll, from which rates are computed, start with this. */
 const previousPrefix = "previous ";
 
-export function casesOf(engine: string): readonly string[] {
+export function listCaseNames(engine: string): readonly string[] {
   const directory = join(casesRoot, engine);
   if (!existsSync(directory)) return [];
   return readdirSync(directory)
@@ -87,7 +87,7 @@ export function writeExpected(engine: string, name: string, expected: unknown): 
 
 /** Replaces the recording and keeps the expectation, so that the new recording is checked against it. */
 export function writeCase(engine: string, name: string, poll: RecordedPoll, previous?: RecordedPoll): void {
-  const neutral = neutralizer();
+  const neutral = createRecordingSanitizer();
   const sections = new Map([...readSections(engine, name)].filter(([section]) => section === "expected"));
   const addPoll = (prefix: string, { recorded, responses }: RecordedPoll): void => {
     sections.set(`${prefix}case`, neutral(JSON.stringify(recorded, null, 2)));
@@ -99,28 +99,28 @@ export function writeCase(engine: string, name: string, poll: RecordedPoll, prev
 }
 
 /** Returns a function that removes the checkout path and this machine's addresses from a recorded response. */
-function neutralizer(): (text: string) => string {
+function createRecordingSanitizer(): (text: string) => string {
   const own = new Set(execFileSync("/bin/sh", ["-c", addressesScript], { encoding: "utf8" }).split("\n"));
   return (text) =>
     text
-      .replaceAll(process.cwd(), neutralRoot)
+      .replaceAll(process.cwd(), recordingRootPlaceholder)
       .replace(/^address .*\n?/gm, (line) => (own.has(line.trimEnd()) ? "" : line));
 }
 
 /** Replaces the checkout path in recordings. */
-export const neutralRoot = "/opt/evenkeel";
+export const recordingRootPlaceholder = "/opt/evenkeel";
 
 /** Modifies a raw response, to simulate output that the lab clusters cannot produce. */
-export type Alter = (raw: string, probe: string, member: string) => string;
+export type ResponseModifier = (raw: string, probe: string, member: string) => string;
 
-const asRecorded: Alter = (raw) => raw;
+const asRecorded: ResponseModifier = (raw) => raw;
 
 /** Parses the raw responses of a case and returns the readings as the monitor would pass them to the engine. */
-export function replay<F extends SettingFields, P extends Probes>(
+export function replayCase<F extends SettingFields, P extends Probes>(
   engine: Engine<F, P, unknown>,
   name: string,
   /** Applies only to the current poll, not to the previous one. */
-  alter: Alter = asRecorded,
+  alter: ResponseModifier = asRecorded,
 ): readonly MemberReadings<F, P>[] {
   const hasPrevious = readSections(engine.id, name).has(`${previousPrefix}case`);
   const before = hasPrevious ? replayPoll(engine, name, previousPrefix, asRecorded) : [];
@@ -134,14 +134,14 @@ function replayPoll<F extends SettingFields, P extends Probes>(
   engine: Engine<F, P, unknown>,
   caseName: string,
   prefix: string,
-  alter: Alter,
+  alter: ResponseModifier,
 ): readonly MemberReadings<F, P>[] {
   const recorded = readCase(engine.id, caseName, prefix);
   return recorded.members.map(({ member, reachability, probes }) => {
     const memberConfig = buildMemberConfig(engine, member);
     const readings = Object.entries(engine.probes(memberConfig)).map(([name, probe]): readonly [string, Reading<unknown>] => {
       const taken = probes[name];
-      if (taken === undefined) return [name, notAsked(member.node, member.member, name)];
+      if (taken === undefined) return [name, createUnrecordedReading(member.node, member.member, name)];
       const raw =
         taken.reason === undefined
           ? alter(readResponse(engine.id, caseName, member.member, name, prefix), name, member.member)
@@ -170,7 +170,7 @@ function replayPoll<F extends SettingFields, P extends Probes>(
  * Returns a failed reading for a probe that was added after the case was recorded. Like a timeout, it has a reason and
  * no value.
  */
-function notAsked(node: string, member: string, probe: string): Reading<unknown> {
+function createUnrecordedReading(node: string, member: string, probe: string): Reading<unknown> {
   const id = buildEvidenceId(node, member, probe);
   return {
     kind: "failed",

@@ -5,10 +5,10 @@ import { buildAssessment } from "../../main/assess/assess";
 import type { MaintenanceByHost } from "../../main/assess/maintenance";
 import { hostEngine } from "../../main/engine/registry";
 import type { Probes } from "../../main/probe/probe";
-import { replay, type Alter } from "./case";
+import { replayCase, type ResponseModifier } from "./case";
 
 /** An engine's result for a recorded case, without the data that only repeats the recording. */
-export interface Judged {
+export interface CaseResult {
   readonly level: string;
   readonly roles: Readonly<Record<string, string>>;
   readonly findings: readonly {
@@ -37,9 +37,9 @@ const codes = (sentences: readonly Message[]): readonly string[] => sentences.ma
 export function assessCase<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   name: string,
-  alter?: Alter,
+  alter?: ResponseModifier,
 ): Assessment {
-  return assessMembers(engine, name, replay(engine, name, alter));
+  return assessMembers(engine, name, replayCase(engine, name, alter));
 }
 
 export function assessMembers<F extends SettingFields, P extends Probes, S>(
@@ -74,7 +74,7 @@ export function assessMembers<F extends SettingFields, P extends Probes, S>(
   );
 }
 
-export function judge<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>, name: string): Judged {
+export function evaluateCase<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>, name: string): CaseResult {
   const assessment = assessCase(engine, name);
   return {
     level: assessment.level,

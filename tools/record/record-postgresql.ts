@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Cluster, Member } from "../../contract/model/inventory";
 import { postgresql } from "../../main/engine/postgresql";
-import { openCore } from "../../test/integration/core/open-core";
+import { openTestCore } from "../../test/integration/core/open-core";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../lab/embedded/embedded-cluster";
 import { openRecorder, type RecordOptions } from "./recorder";
 
@@ -26,7 +26,7 @@ const wanted = process.argv.slice(2);
 async function onCluster(names: readonly string[], record: (bench: Bench) => Promise<void>): Promise<void> {
   if (wanted.length > 0 && !names.some((name) => wanted.includes(name))) return;
   const lab = await startEmbeddedCluster({ names: ["pg-1", "pg-2", "pg-3"] });
-  const core = openCore(lab.sshConfigPath);
+  const core = openTestCore(lab.sshConfigPath);
   const recorder = openRecorder(lab.sshConfigPath);
   try {
     const cluster = await core.add("pg-1", "postgresql", "recorded");

@@ -10,7 +10,7 @@ import { findFreePort } from "../lab/free-port";
 import { startRedis } from "../lab/redis-process";
 import { startSshd } from "../lab/sshd";
 import { startLab, type Lab } from "../lab/start-lab";
-import { openConsole, type Console } from "../lab/console";
+import { openLabConsole, type LabConsole } from "../lab/console";
 import { openRecorder } from "./recorder";
 
 /**
@@ -24,7 +24,7 @@ type Part = Pick<DiscoveredCluster, "nodes" | "members">;
 
 interface Bench {
   readonly cluster: DiscoveredCluster;
-  readonly console: Console;
+  readonly console: LabConsole;
   keep(name: string, what: string, change?: Partial<Part> & { readonly withPrevious?: boolean }): Promise<void>;
 }
 
@@ -34,7 +34,7 @@ async function onCluster(
   about: { readonly version: string; readonly origin: string },
   record: (bench: Bench) => Promise<void>,
 ): Promise<void> {
-  const seat = openConsole(sshConfigPath);
+  const seat = openLabConsole(sshConfigPath);
   const recorder = openRecorder(sshConfigPath);
   try {
     const cluster = (await seat.discover(seed)).clusters.find(({ engine }) => engine === "redis-cluster");

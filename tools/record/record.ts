@@ -5,8 +5,8 @@ import { engines, hostEngine } from "../../main/engine/registry";
 import { computeEngineCoverage, renderCoveragePage, mergeWithCommittedPage } from "../setup/depth/depth-table";
 import { readRecordedCoverage } from "../setup/depth/recordings";
 import { writeRecordings } from "../setup/depth/recordings-file";
-import { casesOf } from "./case";
-import { scenariosIn, type Scenario } from "./scenarios";
+import { listCaseNames } from "./case";
+import { parseScenarios, type Scenario } from "./scenarios";
 
 /**
  * `npm run record ENGINE [CASE...]` records cases from the scenarios in `test/live/ENGINE.test.ts` and, for another
@@ -22,9 +22,9 @@ const script = `tools/record/record-${id}.ts`;
 const files = readdirSync("test/live")
   .filter((name) => new RegExp(`^${id}(-\\d+)?\\.test\\.ts$`).test(name))
   .map((name) => join("test/live", name))
-  .map((file) => ({ file, scenarios: scenariosIn(readFileSync(file, "utf8")) }));
+  .map((file) => ({ file, scenarios: parseScenarios(readFileSync(file, "utf8")) }));
 const known = files.flatMap(({ scenarios }) => scenarios.flatMap(({ cases }) => cases));
-const wanted = named.length > 0 ? named : known.filter((name) => !casesOf(id).includes(name));
+const wanted = named.length > 0 ? named : known.filter((name) => !listCaseNames(id).includes(name));
 if (wanted.length === 0) fail(`every case of ${id} is recorded; name the one to be recorded anew: ${known.join(", ")}`);
 
 const byScript = wanted.filter((name) => !known.includes(name));

@@ -8,21 +8,21 @@ import type { Reading } from "../../main/probe/probe";
 import { gatherReadings } from "../../main/monitor/gather";
 import { createProbeRunner, type ProbePurpose, type ProbeRunner } from "../../main/probe/run-probes";
 import { createServiceClient } from "../../main/probe/wire/wire";
-import { everyCertificate, passwordsOf } from "../../test/support/wire-parts";
+import { trustAllCertificates, createFakePasswords } from "../../test/support/wire-parts";
 import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
 import type { SshAccess } from "../../main/ssh/access";
 import { createSshAccess } from "../../main/ssh/pool";
 import { resolveLogin } from "../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../main/ssh/config/ssh-config";
-import { casesOf, writeCase, type RecordedCase, type RecordedPoll } from "./case";
+import { listCaseNames, writeCase, type RecordedCase, type RecordedPoll } from "./case";
 
 /**
  * Returns whether this run should record the case. `npm run record` requests either the named cases or all missing
  * ones.
  */
-export function isWanted(engine: string, name: string): boolean {
+export function shouldRecordCase(engine: string, name: string): boolean {
   const wanted = process.env.EVENKEEL_RECORD ?? "";
-  return wanted === "missing" ? !casesOf(engine).includes(name) : wanted.split(",").includes(name);
+  return wanted === "missing" ? !listCaseNames(engine).includes(name) : wanted.split(",").includes(name);
 }
 
 export interface RecordOptions extends Pick<RecordedCase, "what" | "version" | "origin"> {
@@ -51,7 +51,7 @@ export interface Recorder {
 export function openRecorder(sshConfigPath: string, databasePassword: string | null = null): Recorder {
   return {
     record: async (engine, cluster, name, { withPrevious, betweenLooks, ...about }) => {
-      const eyes = openEyes(sshConfigPath, databasePassword);
+      const eyes = openProbeClient(sshConfigPath, databasePassword);
       try {
         const first = await look(eyes, engine, cluster, about);
         if (withPrevious !== true) return writeCase(engine.id, name, first);
@@ -64,13 +64,13 @@ export function openRecorder(sshConfigPath: string, databasePassword: string | n
   };
 }
 
-interface Eyes {
+interface ProbeClient {
   readonly access: SshAccess;
   readonly take: ProbeRunner;
   close(): Promise<void>;
 }
 
-function openEyes(sshConfigPath: string, databasePassword: string | null): Eyes {
+function openProbeClient(sshConfigPath: string, databasePassword: string | null): ProbeClient {
   const clock = systemClock;
   const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
   const access = createSshAccess({
@@ -82,8 +82,8 @@ function openEyes(sshConfigPath: string, databasePassword: string | null): Eyes 
     resolve: async (login) => resolveLogin(await readSshConfig(sshConfigPath, desktop), login),
   });
   const wire = createServiceClient(
-    passwordsOf(() => databasePassword),
-    everyCertificate,
+    createFakePasswords(() => databasePassword),
+    trustAllCertificates,
   );
   return {
     access,
@@ -96,7 +96,7 @@ function openEyes(sshConfigPath: string, databasePassword: string | null): Eyes 
 }
 
 async function look(
-  { access, take }: Eyes,
+  { access, take }: ProbeClient,
   engine: AnyEngine,
   { nodes, members }: Pick<Cluster, "nodes" | "members">,
   { purpose, ...about }: Omit<RecordOptions, "withPrevious" | "betweenLooks">,

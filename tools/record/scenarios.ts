@@ -5,7 +5,7 @@ export interface Scenario {
 }
 
 /** Parses the scenarios from a test file's source, so that a case can be found by name without running any test. */
-export function scenariosIn(source: string): readonly Scenario[] {
+export function parseScenarios(source: string): readonly Scenario[] {
   return source
     .split(/^ {2}it\(\s*(?=")/m)
     .slice(1)

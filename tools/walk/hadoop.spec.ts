@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
-import { launchApp, picture, type Launched } from "../../test/app/launch";
+import { launchApp, saveScreenshot, type LaunchedApp } from "../../test/app/launch";
 import { startLab, checkLabRequirements, type Lab } from "../lab/start-lab";
 
 const why = checkLabRequirements("hadoop");
@@ -12,7 +12,7 @@ test.describe.configure({ mode: "serial" });
 test.skip(why !== null, why ?? "");
 
 let lab: Lab;
-let launched: Launched;
+let launched: LaunchedApp;
 let directory: string;
 
 test.beforeAll(async () => {
@@ -23,7 +23,7 @@ test.beforeAll(async () => {
 });
 
 test.afterAll(async () => {
-  await picture(launched.page, "hadoop-end");
+  await saveScreenshot(launched.page, "hadoop-end");
   await launched.app.close();
   await lab.stop();
   rmSync(directory, { recursive: true, force: true });
@@ -36,11 +36,11 @@ test("HDFS, YARN and ZooKeeper are found from one host", async () => {
   await page.getByRole("button", { name: "Find the cluster" }).click();
   const keep = page.getByRole("button", { name: "Keep all 3" });
   await expect(keep).toBeVisible();
-  await picture(page, "hadoop-1-found");
+  await saveScreenshot(page, "hadoop-1-found");
   await keep.click();
   await page.getByRole("navigation").getByRole("button", { name }).click();
   await expect(page.getByRole("row", { name: /n1:namenode active/ })).toBeVisible();
-  await picture(page, "hadoop-2-healthy");
+  await saveScreenshot(page, "hadoop-2-healthy");
 });
 
 test("after the active NameNode is killed, shows which NameNode took over and why", async () => {
@@ -48,13 +48,13 @@ test("after the active NameNode is killed, shows which NameNode took over and wh
   await lab.faults.kill("n1", "hadoop-hdfs-namenode");
   await expect(page.getByRole("row", { name: /n2:namenode active/ })).toBeVisible();
   await expect(page.getByRole("heading", { name: /^n1:namenode is not running. n2:namenode is active/ })).toBeVisible();
-  await picture(page, "hadoop-3-killed");
+  await saveScreenshot(page, "hadoop-3-killed");
   await page.getByRole("tab", { name: "Logs" }).click();
   await expect(page.getByRole("log")).toBeVisible();
-  await picture(page, "hadoop-4-logs");
+  await saveScreenshot(page, "hadoop-4-logs");
   await page.getByLabel("Only lines that are explained").check();
   await expect(page.getByText(/^A takeover begins/)).toBeVisible();
-  await picture(page, "hadoop-4-why");
+  await saveScreenshot(page, "hadoop-4-why");
 });
 
 test("the finding's recovery button restarts the killed NameNode as the standby", async () => {
@@ -68,13 +68,13 @@ test("the finding's recovery button restarts the killed NameNode as the standby"
 test("a DataNode is decommissioned", async () => {
   const { page } = launched;
   await page.getByRole("tab", { name: "Recoveries" }).click();
-  await picture(page, "hadoop-6-offers");
+  await saveScreenshot(page, "hadoop-6-offers");
   await page.locator('[data-action="hdfs/empty-datanode"] input:visible').fill("n3");
   await page.getByRole("option", { name: "n3:datanode" }).click();
   await recover(page, "Empty n3:datanode", "7-empty");
   await page.getByRole("tab", { name: "Health" }).click();
   await expect(page.getByRole("row", { name: /n3:datanode emptied/ })).toBeVisible();
-  await picture(page, "hadoop-8-emptied");
+  await saveScreenshot(page, "hadoop-8-emptied");
 });
 
 test("the report includes all of these events", async () => {
@@ -95,9 +95,9 @@ async function recover(page: Page, title: string, pictureName: string): Promise<
   await expect(page.getByText("Checked before it starts")).toBeVisible();
   const confirmation = page.getByLabel("Confirmation");
   if (await confirmation.isVisible()) await confirmation.pressSequentially(name);
-  await picture(page, `hadoop-${pictureName}-plan`);
+  await saveScreenshot(page, `hadoop-${pictureName}-plan`);
   await page.getByRole("button", { name: title, exact: true }).click();
   await page.getByLabel("What was seen").fill("as planned", { timeout: 120_000 });
-  await picture(page, `hadoop-${pictureName}-done`);
+  await saveScreenshot(page, `hadoop-${pictureName}-done`);
   await page.getByRole("button", { name: "Acknowledge" }).click();
 }

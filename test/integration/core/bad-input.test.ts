@@ -12,7 +12,7 @@ import { createCore } from "../../../main/core/core";
 import { postgresql } from "../../../main/engine/postgresql";
 import { buildMemberConfig } from "../../../main/monitor/gather";
 import { createSecretVault } from "../../../main/store/secrets";
-import { fakeKeyStorage } from "../../support/fake-key-storage";
+import { createFakeKeyStorage } from "../../support/fake-key-storage";
 import {
   startEmbeddedCluster,
   describeMissingPrerequisite,
@@ -21,12 +21,12 @@ import {
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath } from "../../../tools/lab/sshd";
 import { makeAccount } from "../ssh/accounts";
-import { makeTrouble, victim, type Trouble } from "./trouble";
+import { createFaultInjector, faultyNodeName, type FaultInjector } from "./trouble";
 
 const cannotRun = (describeMissingPrerequisite() !== null || getSshdPath() === null) && process.env.CI !== "true";
 
 /** How one fault is expected to be reported, in both languages and in the data sent to the UI. */
-interface Told {
+interface ExpectedReport {
   readonly en: RegExp;
   readonly zh: RegExp;
   /** The code of the reason, or of the finding if the fault is confirmed. */
@@ -44,13 +44,13 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   let lab: EmbeddedCluster;
   let directory: string;
   let data: string;
-  let trouble: Trouble;
+  let trouble: FaultInjector;
 
   beforeAll(async () => {
     lab = await startEmbeddedCluster();
     directory = mkdtempSync(join(tmpdir(), "evenkeel-bad-"));
     data = join(directory, "data");
-    trouble = makeTrouble(lab, directory);
+    trouble = createFaultInjector(lab, directory);
     expect(await evenkeel("add", "keel-1", "--name", "demo")).toMatchObject({ code: 0 });
   });
   afterAll(async () => {
@@ -81,26 +81,26 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   /** Expects the other nodes to be read completely, and the unreadable node to show no healthy level and no values. */
   function expectRestReadable(assessment: Assessment, isHostRead: boolean): void {
     for (const { node, reachability, figures } of assessment.nodes) {
-      const isRead = node !== victim || isHostRead;
+      const isRead = node !== faultyNodeName || isHostRead;
       expect([node, reachability.state === "reachable"]).toEqual([node, isRead]);
       if (isRead) expect(figures.some(({ figure }) => figure.state === "known")).toBe(true);
       else expect(figures.filter(({ figure }) => figure.state === "known")).toEqual([]);
     }
     for (const { node, level, role, figures } of assessment.members) {
-      if (node !== victim) {
+      if (node !== faultyNodeName) {
         expect([node, role.state]).toEqual([node, "known"]);
         continue;
       }
       expect(level).not.toBe("ok");
       // Values that other members report about the node are allowed; values attributed to the node itself are not.
-      const own = figures.filter(({ figure }) => figure.state === "known" && figure.evidence.startsWith(`${victim}/`));
+      const own = figures.filter(({ figure }) => figure.state === "known" && figure.evidence.startsWith(`${faultyNodeName}/`));
       if (!isHostRead) expect(own).toEqual([]);
       expect(figures.some(({ figure }) => figure.state === "missing")).toBe(true);
     }
     expect(assessment.level).not.toBe("ok");
   }
 
-  async function expectTold(told: Told): Promise<void> {
+  async function expectReported(told: ExpectedReport): Promise<void> {
     const { code, said } = await evenkeel("check", "demo");
     const assessment = await seen();
     expectSeen(assessment, told);
@@ -125,20 +125,20 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
 
   function expectSeen(
     assessment: Assessment,
-    { code, level, isHostRead }: Pick<Told, "code" | "level" | "isHostRead">,
+    { code, level, isHostRead }: Pick<ExpectedReport, "code" | "level" | "isHostRead">,
   ): void {
     const own = assessment.findings.filter(
       ({ subject }) =>
-        (subject.kind === "member" && subject.member === victim) ||
-        (subject.kind === "node" && subject.node === victim),
+        (subject.kind === "member" && subject.member === faultyNodeName) ||
+        (subject.kind === "node" && subject.node === faultyNodeName),
     );
     expect(own.filter((one) => one.level === level).map((one) => one.reason?.code ?? one.code)).toContain(code);
     // An unreachable host counts as one problem, not as one for the host and another for its member.
     const doubts = own.filter(({ reason, explainedBy }) => reason !== undefined && explainedBy === null);
     if (!isHostRead) expect(doubts.map(({ subject }) => subject.kind)).toEqual(["node"]);
-    const reachability = assessment.nodes.find(({ node }) => node === victim)?.reachability;
+    const reachability = assessment.nodes.find(({ node }) => node === faultyNodeName)?.reachability;
     expect(reachability).toMatchObject(
-      isHostRead ? { state: "reachable" } : { state: "unreachable", reason: { code, facts: { node: victim } } },
+      isHostRead ? { state: "reachable" } : { state: "unreachable", reason: { code, facts: { node: faultyNodeName } } },
     );
     expectRestReadable(assessment, isHostRead);
   }
@@ -154,7 +154,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   async function seenWithAnswers(
     secret: string,
   ): Promise<{ readonly assessment: Assessment; readonly kept: readonly SecretName[] }> {
-    const storage = fakeKeyStorage("me");
+    const storage = createFakeKeyStorage("me");
     const core = createCore({
       userDataDirectory: data,
       version: "0.0.0",
@@ -193,7 +193,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
 
   it("reports a host that refuses the connection", async () => {
     trouble.configure("Port 1");
-    await expectTold({
+    await expectReported({
       en: /127\.0\.0\.\d+ answers, but refuses connections on port 1\. Check that sshd runs on keel-3/,
       zh: /拒绝端口 1 上的连接。请检查 keel-3 上的 sshd/,
       code: "ssh/connection-refused",
@@ -223,7 +223,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
 
   it("reports a host name that does not resolve", async () => {
     trouble.configure("HostName keel-3.invalid");
-    await expectTold({
+    await expectReported({
       en: /The name keel-3\.invalid of keel-3 cannot be resolved.*Check HostName/,
       zh: /无法解析 keel-3 的名称 keel-3\.invalid。请检查/,
       code: "ssh/unresolvable",
@@ -234,7 +234,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
 
   it("reports an SSH key that the host rejects", async () => {
     trouble.useKey(trouble.strangerKey());
-    await expectTold({
+    await expectReported({
       en: /keel-3 refused every login of \S+ that was tried; it takes: publickey.*Check the user, the keys/,
       zh: /keel-3 拒绝了 \S+ 的所有登录尝试；它接受：publickey.*请检查/,
       code: "ssh/login-refused",
@@ -245,7 +245,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
 
   it("reports a missing or wrong passphrase for an SSH key", async () => {
     trouble.useKey(trouble.lockedKey());
-    await expectTold({
+    await expectReported({
       en: /locked needs its passphrase and none was given\. keel-3 was not logged in to\. Choose Ask again .* or load the key/,
       zh: /locked 需要口令，但没有提供，未登录 keel-3。请在/,
       code: "ssh/passphrase-missing",
@@ -272,7 +272,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     const known = join(directory, "known_by_password");
     writeFileSync(known, `[${address}]:${sshd.port} ${sshd.hostKeys[0] ?? ""}\n`);
     trouble.configure(`Port ${sshd.port}`, `User ${account.name}`, `UserKnownHostsFile ${known}`);
-    await expectTold({
+    await expectReported({
       en: /The login of \S+ on keel-3 was given up because a question was not answered/,
       zh: /由于问题未得到回答，已放弃以 \S+ 登录 keel-3/,
       code: "ssh/login-cancelled",
@@ -286,7 +286,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
 
   it("reports a changed host key", async () => {
     const { key, knownHosts } = trouble.changeHostKey();
-    await expectTold({
+    await expectReported({
       en: /The host key of keel-3 has changed\..*No connection is made\. Find out why on the host itself/,
       zh: /keel-3 的主机密钥已改变。.*不会建立连接。请在主机本身查明原因/,
       code: "ssh/host-key-changed",
@@ -305,7 +305,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   it("reports a PostgreSQL server that rejects the login", async () => {
     trouble.useHostRules("local all all reject\nhost all all all reject\n");
     await untilSaid(/keel-3 refuses the login/);
-    await expectTold({
+    await expectReported({
       en: /PostgreSQL on keel-3 refuses the login of \S+: pg_hba\.conf rejects .*\. Check the user, its password and whom/,
       zh: /keel-3 上的 PostgreSQL 拒绝 \S+ 登录：pg_hba\.conf rejects .*请检查该用户/,
       code: "wire/login-refused",
@@ -317,7 +317,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   it("reports a missing or wrong PostgreSQL password", async () => {
     trouble.useHostRules("local all all scram-sha-256\nhost all all all scram-sha-256\n");
     await untilSaid(/PostgreSQL on keel-3 wants a password/);
-    await expectTold({
+    await expectReported({
       en: /PostgreSQL on keel-3 wants a password of \S+ and there is none to try.*Choose Ask again/,
       zh: /keel-3 上的 PostgreSQL 要求 \S+ 的密码，但没有可尝试的.*请在/,
       code: "wire/password-missing",
@@ -326,8 +326,8 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     });
     expectSeen(await seenWithWrongAnswers(), { code: "wire/login-refused", level: "unknown", isHostRead: true });
     const { assessment, kept } = await seenWithAnswers(await passwordOfReader());
-    expect(assessment.members.find(({ node }) => node === victim)?.role.state).toBe("known");
-    expect(kept).toMatchObject([{ kind: "engine-password", node: victim }]);
+    expect(assessment.members.find(({ node }) => node === faultyNodeName)?.role.state).toBe("known");
+    expect(kept).toMatchObject([{ kind: "engine-password", node: faultyNodeName }]);
   });
 
   /** Sets a password for the monitoring account until the fault is reverted. */
@@ -338,7 +338,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     await lab.psql(primary, `ALTER ROLE ${name} PASSWORD 'right'`);
     trouble.later(async () => void (await lab.psql(primary, `ALTER ROLE ${name} PASSWORD NULL`)));
     const isThere = `SELECT rolpassword IS NOT NULL AS is FROM pg_authid WHERE rolname = '${String(row?.rolname)}'`;
-    await expect.poll(() => lab.psql(victim, isThere)).toEqual([{ is: true }]);
+    await expect.poll(() => lab.psql(faultyNodeName, isThere)).toEqual([{ is: true }]);
     return "right";
   }
 
@@ -372,7 +372,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
 
   it("polls a server frozen by SIGSTOP a second time before reporting it as hung", async () => {
     trouble.hang();
-    await expectTold({
+    await expectReported({
       en: /The server on keel-3 is running \(PID \d+\) but does nothing at all\./,
       zh: /keel-3 上的服务器在运行（PID \d+），但完全没有动作。/,
       code: "postgresql/ServerHung",
@@ -411,8 +411,8 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
 
     it("reports a shell whose startup file prints endlessly", async () => {
       trouble.useShell("/bin/bash");
-      trouble.write(".bashrc", `[ "$(hostname)" = ${victim} ] && yes a start file that prints and prints\n`);
-      await expectTold({
+      trouble.write(".bashrc", `[ "$(hostname)" = ${faultyNodeName} ] && yes a start file that prints and prints\n`);
+      await expectReported({
         en: /The login shell of keel-3 printed \S+ MiB and went on .* Look for what prints without end/,
         zh: /keel-3 的登录 shell .*输出了 \S+ MiB 且仍未停止.*请检查/,
         code: "ssh/shell-floods",
@@ -422,19 +422,19 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     });
 
     it.for([
-      ["bash, by exit", "/bin/bash", ".bashrc", `[ "$(hostname)" = ${victim} ] && exit 0\n`],
+      ["bash, by exit", "/bin/bash", ".bashrc", `[ "$(hostname)" = ${faultyNodeName} ] && exit 0\n`],
       [
         "fish, by exec",
         "/usr/bin/fish",
         ".config/fish/config.fish",
-        `if test (hostname) = ${victim}\n  exec /bin/false\nend\n`,
+        `if test (hostname) = ${faultyNodeName}\n  exec /bin/false\nend\n`,
       ],
-      ["tcsh, by exec", "/usr/bin/tcsh", ".tcshrc", `if (\`hostname\` == ${victim}) exec /bin/false\n`],
+      ["tcsh, by exec", "/usr/bin/tcsh", ".tcshrc", `if (\`hostname\` == ${faultyNodeName}) exec /bin/false\n`],
     ] as const)("reports a shell that exits in its startup file: %s", async ([, shell, file, text], { skip }) => {
       skip(isMissing(shell), `${shell} is not installed`);
       trouble.useShell(shell);
       trouble.write(file, text);
-      await expectTold({
+      await expectReported({
         en: /The login shell of keel-3 ended before \/bin\/sh could start: it said nothing\. .*look for exit or exec in/,
         zh: /keel-3 的登录 shell 在 \/bin\/sh 启动之前就结束了：它什么也没有说。.*请检查/,
         code: "ssh/shell-unusable",

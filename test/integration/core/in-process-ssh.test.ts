@@ -7,20 +7,20 @@ import {
   describeMissingPrerequisite,
   type EmbeddedCluster,
 } from "../../../tools/lab/embedded/embedded-cluster";
-import { openCore, type OpenCore } from "./open-core";
+import { openTestCore, type TestCore } from "./open-core";
 
 const cannotRun = describeMissingPrerequisite() !== null && process.env.CI !== "true";
 
 /** Simulates a machine without OpenSSH's sshd. The cluster is still real; only the SSH servers are replaced. */
 describe.skipIf(cannotRun)("the embedded cluster with in-process SSH servers", () => {
   let lab: EmbeddedCluster;
-  let core: OpenCore;
+  let core: TestCore;
   let clusterId: string;
   const said: string[] = [];
 
   beforeAll(async () => {
     lab = await startEmbeddedCluster({ sshServers: "in-process", say: (line) => said.push(line) });
-    core = openCore(lab.sshConfigPath);
+    core = openTestCore(lab.sshConfigPath);
   });
   afterAll(async () => {
     await core.close();

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import type * as Pace from "../../../main/monitor/pace";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
-import { openCore, type OpenCore } from "./open-core";
+import { openTestCore, type TestCore } from "./open-core";
 
 // Simulates thousands of other hosts, which delay the polling of a healthy cluster.
 vi.mock("../../../main/monitor/pace", async (real) => ({
@@ -10,11 +10,11 @@ vi.mock("../../../main/monitor/pace", async (real) => ({
 }));
 
 let lab: EmbeddedCluster;
-let core: OpenCore;
+let core: TestCore;
 
 beforeEach(async () => {
   lab = await startEmbeddedCluster();
-  core = openCore(lab.sshConfigPath, { watch: true });
+  core = openTestCore(lab.sshConfigPath, { watch: true });
 });
 afterEach(async () => {
   await core.close();

@@ -10,7 +10,7 @@ import { createCore } from "../../../main/core/core";
 import { noKeyStorage } from "../../../main/store/secrets";
 
 /** The complete core without a window, for tests. It exposes every UI request and helpers for common workflows. */
-export interface OpenCore {
+export interface TestCore {
   readonly directory: string;
   /** The path where reports are saved. */
   readonly reportPath: string;
@@ -25,7 +25,7 @@ export interface OpenCore {
   close(): Promise<void>;
 }
 
-export function openCore(sshConfigPath: string, { watch = false } = {}): OpenCore {
+export function openTestCore(sshConfigPath: string, { watch = false } = {}): TestCore {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-core-"));
   const reportPath = join(directory, "report.html");
   const core = createCore({

@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
-import { openCore, type OpenCore } from "./open-core";
+import { openTestCore, type TestCore } from "./open-core";
 
 let lab: EmbeddedCluster;
-let core: OpenCore;
+let core: TestCore;
 
 beforeAll(async () => {
   lab = await startEmbeddedCluster();
-  core = openCore(lab.sshConfigPath);
+  core = openTestCore(lab.sshConfigPath);
 });
 afterAll(async () => {
   await core.close();

@@ -4,10 +4,10 @@ import { dirname, join } from "node:path";
 import type { EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
 import { findServerProcesses } from "../../../tools/lab/embedded/postmaster";
 
-export const victim = "keel-3";
+export const faultyNodeName = "keel-3";
 
 /** Injects faults into one node of a real cluster and reverts them. */
-export interface Trouble {
+export interface FaultInjector {
   /** The path of a separate ssh_config that contains the injected connection faults. */
   readonly config: string;
   /** Adds ssh_config lines for the faulty node, which override its normal settings. */
@@ -35,7 +35,7 @@ export interface Trouble {
   takeBack(): Promise<void>;
 }
 
-export function makeTrouble(lab: EmbeddedCluster, directory: string): Trouble {
+export function createFaultInjector(lab: EmbeddedCluster, directory: string): FaultInjector {
   const config = join(directory, "ssh_config");
   const own = lab.nodes[2];
   const undo: (() => void | Promise<void>)[] = [];
@@ -44,7 +44,7 @@ export function makeTrouble(lab: EmbeddedCluster, directory: string): Trouble {
 
   function configure(...lines: string[]): void {
     const text = readFileSync(config, "utf8");
-    writeFileSync(config, `Host ${victim}\n${lines.map((line) => `  ${line}\n`).join("")}\n${text}`);
+    writeFileSync(config, `Host ${faultyNodeName}\n${lines.map((line) => `  ${line}\n`).join("")}\n${text}`);
   }
 
   function makeKey(name: string): string {
@@ -61,7 +61,7 @@ export function makeTrouble(lab: EmbeddedCluster, directory: string): Trouble {
       // IdentityFile entries in ssh_config accumulate, so remove the valid key from the faulty node's block, which is
       // the last one.
       const text = readFileSync(config, "utf8");
-      const from = text.lastIndexOf(`Host ${victim}\n`);
+      const from = text.lastIndexOf(`Host ${faultyNodeName}\n`);
       const block = text.slice(from).replace(`IdentityFile ${lab.identityFile}\n`, `IdentityFile ${path}\n`);
       writeFileSync(config, text.slice(0, from) + block);
     },
@@ -97,8 +97,8 @@ export function makeTrouble(lab: EmbeddedCluster, directory: string): Trouble {
       undo.push(() => put(before));
     },
     hang: () => {
-      lab.hang(victim);
-      undo.push(() => lab.resume(victim));
+      lab.hang(faultyNodeName);
+      undo.push(() => lab.resume(faultyNodeName));
     },
     useShell: (shell) => {
       const passwd = join(lab.directory, "passwd");

@@ -9,14 +9,14 @@ import {
   describeMissingPrerequisite,
   type EmbeddedCluster,
 } from "../../../tools/lab/embedded/embedded-cluster";
-import { openCore, type OpenCore } from "./open-core";
+import { openTestCore, type TestCore } from "./open-core";
 
 const missing = process.env.CI === "true" ? null : describeMissingPrerequisite();
 const restarts = 17;
 const failovers = 3;
 
 interface Desk {
-  readonly core: OpenCore;
+  readonly core: TestCore;
   readonly cluster: Cluster;
 }
 
@@ -28,7 +28,7 @@ describe.skipIf(missing !== null)(`two Evenkeel instances on one real cluster ${
   beforeAll(async () => {
     lab = await startEmbeddedCluster();
     const open = async (host: string): Promise<Desk> => {
-      const core = openCore(lab.sshConfigPath);
+      const core = openTestCore(lab.sshConfigPath);
       return { core, cluster: await core.add(host, "postgresql", `from ${host}`) };
     };
     desks = [await open("keel-1"), await open("keel-2")];
@@ -115,7 +115,7 @@ describe.skipIf(missing !== null)(`two Evenkeel instances on one real cluster ${
   };
 
   it("an instance that is closed right after its run leaves no lease behind", async () => {
-    const leaving = openCore(lab.sshConfigPath);
+    const leaving = openTestCore(lab.sshConfigPath);
     const { clusterId } = await leaving.add("keel-1", "postgresql", "left at once");
     expect((await leaving.recover(clusterId, "postgresql/restart-server", "keel-2")).state).toBe("done");
     await leaving.close();

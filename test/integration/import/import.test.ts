@@ -9,7 +9,7 @@ import { systemClock } from "../../../main/clock";
 import { readHosts } from "../../../main/import/read-hosts";
 import type { ParsedHosts } from "../../../main/import/found";
 import { openJournal } from "../../../main/recovery/journal/journal";
-import { world } from "../../unit/recovery/world";
+import { createRunnerHarness } from "../../unit/recovery/world";
 
 let directory: string;
 beforeEach(() => {
@@ -380,7 +380,7 @@ describe("evenkeel import", () => {
   });
 
   it("changes nothing while a recovery is running, and names the cluster", async () => {
-    const here = world([{ name: "a", undo: "by" }]);
+    const here = createRunnerHarness([{ name: "a", undo: "by" }]);
     await here.run();
     const journal = openJournal(join(directory, "data", "journal.log"), systemClock);
     const cluster: Cluster = {

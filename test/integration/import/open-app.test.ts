@@ -3,15 +3,15 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
 import { runCommand } from "../../../main/cli/command";
-import { openCore, type OpenCore } from "../core/open-core";
+import { openTestCore, type TestCore } from "../core/open-core";
 import { findFreePort } from "../../../tools/lab/free-port";
-import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
+import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
 
-describe.skipIf(cannotRun)("importing hosts while the app is running", () => {
-  let ssh: RealSsh;
-  let core: OpenCore;
+describe.skipIf(isSshdMissing)("importing hosts while the app is running", () => {
+  let ssh: SshFixture;
+  let core: TestCore;
   beforeAll(async () => {
-    ssh = realSsh();
+    ssh = createSshFixture();
     const config = join(ssh.directory, "config");
     writeFileSync(
       config,
@@ -24,7 +24,7 @@ Host db1
   Port ${String(await findFreePort(["127.0.0.1"]))}
 `,
     );
-    core = openCore(config);
+    core = openTestCore(config);
   });
   afterAll(async () => {
     await core.close();

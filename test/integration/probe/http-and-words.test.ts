@@ -12,7 +12,7 @@ import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
 import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
 import type { NodeAccess } from "../../../main/ssh/access";
 import { SshError } from "../../../main/ssh/ssh-error";
-import { everyCertificate, passwordsOf } from "../../support/wire-parts";
+import { trustAllCertificates, createFakePasswords } from "../../support/wire-parts";
 
 /**
  * These fake services misbehave on demand, unlike real ones. Each listens on a real socket that is dialled as it would
@@ -56,7 +56,7 @@ describe("HTTP calls and four-letter commands to misbehaving services", () => {
 
   async function listen(server: Server): Promise<number> {
     uncaught = [];
-    wire = createServiceClient(passwordsOf(), everyCertificate);
+    wire = createServiceClient(createFakePasswords(), trustAllCertificates);
     servers.push(server);
     for (const event of ["connection", "secureConnection"])
       server.on(event, (socket: Socket) => {

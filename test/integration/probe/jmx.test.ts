@@ -6,19 +6,19 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { readJmxBeans } from "../../../main/probe/wire/jmx";
 import type { NodeAccess } from "../../../main/ssh/access";
 import { findFreePort } from "../../../tools/lab/free-port";
-import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
+import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
 
 const hasJava = spawnSync("java", ["-version"]).status === 0;
 
-describe.skipIf(cannotRun || !hasJava)("JMX of a real JVM, behind a real sshd (needs java)", () => {
+describe.skipIf(isSshdMissing || !hasJava)("JMX of a real JVM, behind a real sshd (needs java)", () => {
   const started: ChildProcess[] = [];
   let directory: string;
-  let ssh: RealSsh;
+  let ssh: SshFixture;
   let node: NodeAccess;
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "evenkeel-jmx-"));
-    ssh = realSsh();
+    ssh = createSshFixture();
     node = ssh.node(ssh.login((await ssh.sshd()).port));
     await node.ready();
   });
@@ -32,7 +32,7 @@ describe.skipIf(cannotRun || !hasJava)("JMX of a real JVM, behind a real sshd (n
    * Starts a JVM and reads it over JMX. The JVM runs keytool, which ships with every Java and waits for input, and it
    * advertises an unreachable host name.
    */
-  async function toldWith(...settings: readonly string[]): Promise<unknown> {
+  async function readJmxWith(...settings: readonly string[]): Promise<unknown> {
     const target = { kind: "tcp", host: "127.0.0.1", port: await findFreePort(["127.0.0.1"]) } as const;
     const jmx = [`host=${target.host}`, `port=${target.port}`, "ssl=false", "authenticate=false", ...settings];
     const options = [
@@ -56,7 +56,7 @@ describe.skipIf(cannotRun || !hasJava)("JMX of a real JVM, behind a real sshd (n
   }
 
   it("reads numeric and composite attributes of beans, by name and by pattern", async () => {
-    expect(await toldWith()).toMatchObject({
+    expect(await readJmxWith()).toMatchObject({
       beans: [
         { name: "java.lang:type=Memory", HeapMemoryUsage: { max: 64 << 20 } },
         {
@@ -70,9 +70,9 @@ describe.skipIf(cannotRun || !hasJava)("JMX of a real JVM, behind a real sshd (n
   it("reports that the JVM requires a login or TLS", async () => {
     const file = join(directory, "passwords");
     writeFileSync(file, "monitorRole secret\n", { mode: 0o600 });
-    expect(JSON.stringify(await toldWith("authenticate=true", `password.file=${file}`))).toMatch(
+    expect(JSON.stringify(await readJmxWith("authenticate=true", `password.file=${file}`))).toMatch(
       /^\{"error":.*Credentials required/,
     );
-    expect(await toldWith("ssl=true")).toEqual({ error: "javax.rmi.ssl.SslRMIClientSocketFactory" });
+    expect(await readJmxWith("ssl=true")).toEqual({ error: "javax.rmi.ssl.SslRMIClientSocketFactory" });
   });
 });

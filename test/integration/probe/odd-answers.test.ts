@@ -6,8 +6,8 @@ import { createProbeRunner } from "../../../main/probe/run-probes";
 import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
 import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
 import type { NodeAccess } from "../../../main/ssh/access";
-import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
-import { everyCertificate, passwordsOf } from "../../support/wire-parts";
+import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
+import { trustAllCertificates, createFakePasswords } from "../../support/wire-parts";
 
 /** Builds a PostgreSQL server message: type, length and body. */
 const message = (type: string, body: Buffer): Buffer => {
@@ -60,7 +60,7 @@ const jmx = (port: number): ForwardedCall => ({
 });
 const welcome = "N\0\0\0\0\0\0";
 /** Builds the return message of a Java RMI call from a hex-encoded value. */
-const returned = (value: string): Buffer => Buffer.from(`51aced0005770f01${"00".repeat(14)}${value}`, "hex");
+const buildRmiReturn = (value: string): Buffer => Buffer.from(`51aced0005770f01${"00".repeat(14)}${value}`, "hex");
 /** Builds a response frame for the request with this ID. `length` is the length declared in the header. */
 const frame = (id: number, opcode: number, body: Buffer, length = body.length): Buffer => {
   const head = Buffer.from([0x84, 0, 0, id, opcode, 0, 0, 0, 0]);
@@ -71,7 +71,7 @@ const ready = frame(1, 2, Buffer.alloc(0));
 const flood = Buffer.alloc(3 << 20, "A");
 
 /** Each case has the call, the fake service's first and later responses, and the expected outcome. */
-const odd: readonly (readonly [string, (port: number) => ForwardedCall, string | Buffer, string | Buffer, string])[] = [
+const malformedCases: readonly (readonly [string, (port: number) => ForwardedCall, string | Buffer, string | Buffer, string])[] = [
   ["PostgreSQL that wants GSSAPI", postgres, wants(7), "", "login-unsupported"],
   ["PostgreSQL that wants SSPI", postgres, wants(9), "", "login-unsupported"],
   ["PostgreSQL with a row of nothing", postgres, letIn, message("D", Buffer.alloc(0)), "unknown: garbled"],
@@ -110,13 +110,13 @@ const odd: readonly (readonly [string, (port: number) => ForwardedCall, string |
     "garbled",
   ],
   ["JMX that is none", jmx, "SSH-2.0-OpenSSH_9.2\r\n", "", "garbled"],
-  ["JMX with objects 60,000 deep", jmx, welcome, returned("73".repeat(60_000)), "garbled"],
-  ["JMX with a reference to nothing", jmx, welcome, returned("71007e0009"), "garbled"],
+  ["JMX with objects 60,000 deep", jmx, welcome, buildRmiReturn("73".repeat(60_000)), "garbled"],
+  ["JMX with a reference to nothing", jmx, welcome, buildRmiReturn("71007e0009"), "garbled"],
   [
     "JMX with an array that wants all memory",
     jmx,
     welcome,
-    returned(`757200025b4a${"00".repeat(11)}78707fffffff`),
+    buildRmiReturn(`757200025b4a${"00".repeat(11)}78707fffffff`),
     "silent",
   ],
   ["HTTP that is none", http, "SSH-2.0-OpenSSH_9.2\r\n\r\n", "", "unknown: garbled"],
@@ -132,17 +132,17 @@ const odd: readonly (readonly [string, (port: number) => ForwardedCall, string |
   ["a word with too long an answer", words, flood, "", "too-large"],
 ];
 
-describe.skipIf(cannotRun)("services that send malformed responses, behind a real sshd", () => {
+describe.skipIf(isSshdMissing)("services that send malformed responses, behind a real sshd", () => {
   const servers: Server[] = [];
-  let ssh: RealSsh;
+  let ssh: SshFixture;
   let node: NodeAccess;
   let wire: ServiceClient;
 
   beforeAll(async () => {
-    ssh = realSsh();
+    ssh = createSshFixture();
     node = ssh.node(ssh.login((await ssh.sshd()).port));
     await node.ready();
-    wire = createServiceClient(passwordsOf(), everyCertificate);
+    wire = createServiceClient(createFakePasswords(), trustAllCertificates);
   });
   afterAll(async () => {
     wire.close();
@@ -161,7 +161,7 @@ describe.skipIf(cannotRun)("services that send malformed responses, behind a rea
     return (server.address() as AddressInfo).port;
   }
 
-  it.each(odd)("%s affects only that call", async (_what, call, first, later, outcome) => {
+  it.each(malformedCases)("%s affects only that call", async (_what, call, first, later, outcome) => {
     const before = node.state();
     // A second call shares the SSH connection and gets its response after the malformed call has finished.
     const asking: Socket[] = [];

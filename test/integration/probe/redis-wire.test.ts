@@ -15,7 +15,7 @@ import { createSshAccess } from "../../../main/ssh/pool";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { everyCertificate, passwordsOf } from "../../support/wire-parts";
+import { trustAllCertificates, createFakePasswords } from "../../support/wire-parts";
 
 const missing = process.env.CI === "true" ? null : getRedisServerPath() === null || getSshdPath() === null;
 
@@ -77,13 +77,13 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     node = access.node("node");
     await node.ready();
     wire = createServiceClient(
-      passwordsOf(
+      createFakePasswords(
         ({ user }) => passwords.get(user) ?? null,
         (user, isRight) => {
           if (isRight !== null) (isRight ? accepted : refused).push(user);
         },
       ),
-      everyCertificate,
+      trustAllCertificates,
     );
   });
 
@@ -124,7 +124,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
   it("detects that a server died without sending a command", async () => {
     const doomed = await startRedis(join(directory, "doomed"), await findFreePort(["127.0.0.1"]));
     const hungUp: string[] = [];
-    const own = createServiceClient(passwordsOf(), everyCertificate, (name) => hungUp.push(name));
+    const own = createServiceClient(createFakePasswords(), trustAllCertificates, (name) => hungUp.push(name));
     try {
       const login = { target: { kind: "tcp", host: "127.0.0.1", port: doomed.port }, user: "" } as const;
       await own.call(node, { kind: "redis", login, command: ["PING"] }, 30_000);
@@ -195,7 +195,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
   });
 
   it("reports an unknown outcome if the connection drops before the reply", async () => {
-    const { relay, port, cut } = await cutAfter(open.port);
+    const { relay, port, cut } = await startCuttableRelay(open.port);
     await call(port, ["PING"]);
     const sent = call(port, ["BLPOP", "nothing", "1"]).catch((problem: unknown) => problem);
     await new Promise((resolve) => setTimeout(resolve, 100));
@@ -226,14 +226,14 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
   });
 
   it("rejects a service that does not speak RESP", async () => {
-    const { server, port } = await babbler("SSH-2.0-OpenSSH_9.2\r\n");
+    const { server, port } = await startNonRedisServer("SSH-2.0-OpenSSH_9.2\r\n");
     await expect(call(port, ["PING"])).rejects.toMatchObject({ kind: "garbled" });
     server.close();
   });
 });
 
 /** Starts a relay whose connections can be dropped, to simulate a network failure between the node and the server. */
-async function cutAfter(to: number): Promise<{ relay: Server; port: number; cut: () => void }> {
+async function startCuttableRelay(to: number): Promise<{ relay: Server; port: number; cut: () => void }> {
   const sockets: Socket[] = [];
   const relay = createServer((socket) => {
     const onward = connect(to, "127.0.0.1");
@@ -246,7 +246,7 @@ async function cutAfter(to: number): Promise<{ relay: Server; port: number; cut:
 }
 
 /** Starts a fake service that is not Redis. Any other protocol would do. */
-async function babbler(says: string): Promise<{ server: Server; port: number }> {
+async function startNonRedisServer(says: string): Promise<{ server: Server; port: number }> {
   const server = createServer((socket) => {
     socket.on("error", () => undefined);
     socket.write(says);

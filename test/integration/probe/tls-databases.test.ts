@@ -17,32 +17,32 @@ import { findPostgresBinaries } from "../../../tools/lab/embedded/binaries";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { ensureRootFileSystem } from "../../../tools/lab/hosts/root-filesystem";
 import { checkLabRequirements } from "../../../tools/lab/why-no-lab";
-import { createPerson, secret, type Person } from "../ssh/person";
-import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
+import { createFakeUser, createSecretAnswer, type FakeUser } from "../ssh/person";
+import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
 import { openWire } from "../../support/wire-parts";
 
 const cluster: Cluster = { clusterId: "1", name: "orders", engine: "etcd", nodes: [], members: [], addedAt: 0 };
 /** PostgreSQL refuses to run as root, so the tests use an unprivileged account. */
 const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
-describe.skipIf(cannotRun)("databases that require TLS, behind a real sshd", () => {
-  let ssh: RealSsh;
+describe.skipIf(isSshdMissing)("databases that require TLS, behind a real sshd", () => {
+  let ssh: SshFixture;
   let node: NodeAccess;
   let issue: ReturnType<typeof createCertificateAuthority>;
   let files: CertificateFiles;
   let wire: ServiceClient;
-  let person: Person;
-  let answer: PromptResponse = secret("right");
+  let person: FakeUser;
+  let answer: PromptResponse = createSecretAnswer("right");
   const started: ChildProcess[] = [];
 
   beforeAll(async () => {
-    ssh = realSsh();
+    ssh = createSshFixture();
     chmodSync(ssh.directory, 0o755);
     node = ssh.node(ssh.login((await ssh.sshd()).port));
     await node.ready();
     issue = createCertificateAuthority(join(ssh.directory, "tls"));
     files = issue("database");
-    person = createPerson(() => answer);
+    person = createFakeUser(() => answer);
     ({ wire } = openWire(join(ssh.directory, "kept"), person, cluster));
   });
   afterAll(async () => {
@@ -191,7 +191,7 @@ describe.skipIf(cannotRun)("databases that require TLS, behind a real sshd", () 
       await expect(ask("/v3/kv/range", key, { ...root, user: "other" }, files)).rejects.toMatchObject({
         kind: "client-certificate-refused",
       });
-      answer = secret("wrong");
+      answer = createSecretAnswer("wrong");
       await expect(ask("/v3/kv/range", key, { ...root, user: "guest" })).rejects.toMatchObject({
         kind: "login-refused",
       });

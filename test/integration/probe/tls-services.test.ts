@@ -19,14 +19,14 @@ import type { SshAccess, NodeAccess } from "../../../main/ssh/access";
 import { createCertificateAuthority, type CertificateFiles } from "../../../tools/lab/certificates";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
-import { createPerson, secret, type Person } from "../ssh/person";
-import { cannotRun, realSsh, type RealSsh } from "../ssh/real-node";
+import { createFakeUser, createSecretAnswer, type FakeUser } from "../ssh/person";
+import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
 import { openWire } from "../../support/wire-parts";
 
 const lacksRedis = getRedisServerPath() === null && process.env.CI !== "true";
 
-describe.skipIf(cannotRun || lacksRedis)("servers that require TLS, behind a real sshd", () => {
-  let ssh: RealSsh;
+describe.skipIf(isSshdMissing || lacksRedis)("servers that require TLS, behind a real sshd", () => {
+  let ssh: SshFixture;
   let node: NodeAccess;
   let issue: (name: string, days?: number) => CertificateFiles;
   let files: CertificateFiles;
@@ -34,11 +34,11 @@ describe.skipIf(cannotRun || lacksRedis)("servers that require TLS, behind a rea
   let wire: ServiceClient;
   let desk: CertificateStore;
   let passwords: PasswordCache;
-  let person: Person;
-  let answer: PromptResponse = secret("right");
+  let person: FakeUser;
+  let answer: PromptResponse = createSecretAnswer("right");
 
   beforeAll(async () => {
-    ssh = realSsh();
+    ssh = createSshFixture();
     node = ssh.node(ssh.login((await ssh.sshd()).port));
     await node.ready();
     issue = createCertificateAuthority(join(ssh.directory, "tls"));
@@ -61,7 +61,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that require TLS, behind a rea
   });
 
   function open(): void {
-    person = createPerson(() => answer);
+    person = createFakeUser(() => answer);
     ({ desk, passwords, wire } = openWire(join(ssh.directory, "kept"), person, cluster));
   }
   const cluster: Cluster = {
@@ -126,7 +126,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that require TLS, behind a rea
   });
 
   it("tries a wrong password on only one server, and prompts once for all three", async () => {
-    answer = secret("wrong");
+    answer = createSecretAnswer("wrong");
     const before = failedLogins();
     const all = (): Promise<readonly PromiseSettledResult<string>[]> =>
       Promise.allSettled(servers.map((one) => wire.call(node, call(one), 10_000)));
@@ -135,7 +135,7 @@ describe.skipIf(cannotRun || lacksRedis)("servers that require TLS, behind a rea
     expect([person.asked.length, failedLogins() - before]).toEqual([2, 2]);
     await all();
     expect([person.asked.length, failedLogins() - before]).toEqual([2, 2]);
-    answer = secret("right");
+    answer = createSecretAnswer("right");
     passwords.askAgain();
     expect((await all()).map(({ status }) => status)).toEqual(["fulfilled", "fulfilled", "fulfilled"]);
     expect([person.asked.length, failedLogins() - before]).toEqual([3, 2]);

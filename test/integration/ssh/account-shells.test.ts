@@ -6,22 +6,22 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import type { PrompterResult } from "../../../main/ssh/prompter";
 import type { SshdProcess } from "../../../tools/lab/sshd";
-import { canMakeAccounts, makeAccount, type Account } from "./accounts";
-import { cannotRun, realSsh, type RealSsh } from "./real-node";
+import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
+import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";
 
 const hasSudo = existsSync("/usr/bin/sudo") && canMakeAccounts;
 const password = "correct horse";
 const asRoot = { deadlineMs: 30_000, maxBytes: 4_096, runAs: "root" };
 const identify = `[ -w /etc/passwd ] && echo "root $$"`;
 
-describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("reading as another account", () => {
-  let ssh: RealSsh;
+describe.skipIf((isSshdMissing || !hasSudo) && process.env.CI !== "true")("reading as another account", () => {
+  let ssh: SshFixture;
   let sshd: SshdProcess;
-  let account: Account;
+  let account: TestAccount;
   const findRules = (): string => `/etc/sudoers.d/evenkeel-test-${account.name}`;
 
   beforeAll(async () => {
-    ssh = realSsh();
+    ssh = createSshFixture();
     chmodSync(ssh.directory, 0o755);
     sshd = await ssh.sshd();
     chmodSync(sshd.directory, 0o755);

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
 /** A real local account that a test running as root creates and removes. */
-export interface Account {
+export interface TestAccount {
   readonly name: string;
   readonly home: string;
   write(file: string, text: string): void;
@@ -15,12 +15,12 @@ export const canMakeAccounts = process.getuid?.() === 0;
 
 let made = 0;
 
-export async function makeAccount(shell: string, password: string | null = null): Promise<Account> {
+export async function makeAccount(shell: string, password: string | null = null): Promise<TestAccount> {
   made += 1;
   const name = `evk-${process.pid}-${made}`;
   const home = `/home/${name}`;
   // `*` matches no password. `!` would lock the account, and sshd refuses locked accounts.
-  await insist("useradd", ["-m", "-d", home, "-s", shell, "-p", "*", name]);
+  await runWithRetries("useradd", ["-m", "-d", home, "-s", shell, "-p", "*", name]);
   if (password !== null) execFileSync("chpasswd", { input: `${name}:${password}\n` });
   return {
     name,
@@ -33,7 +33,7 @@ export async function makeAccount(shell: string, password: string | null = null)
     },
     remove: async () => {
       // The account's shells may still be exiting, and userdel refuses while any of them is running.
-      await insist("userdel", ["-f", name]);
+      await runWithRetries("userdel", ["-f", name]);
       rmSync(home, { recursive: true, force: true });
     },
   };
@@ -42,7 +42,7 @@ export async function makeAccount(shell: string, password: string | null = null)
 /**
  * Retries the command, because other tests also change the account files and only one process can lock them at a time.
  */
-async function insist(program: string, args: readonly string[]): Promise<void> {
+async function runWithRetries(program: string, args: readonly string[]): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       execFileSync(program, args, { stdio: ["ignore", "ignore", "pipe"], encoding: "utf8" });

@@ -8,7 +8,7 @@ import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdOptions } from "../../../tools/lab/sshd";
-import { connectTo, loginTo, refusalOf } from "./person";
+import { connectWithLogin, buildLoopbackLogin, getConnectError } from "./person";
 
 interface Profile {
   readonly title: string;
@@ -85,13 +85,13 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("algorithm 
         config,
         ...(hostKeyTypes && { hostKeyTypes }),
       });
-      const login = loginTo(sshd.port, {
+      const login = buildLoopbackLogin(sshd.port, {
         identityFiles: [join(directory, "id")],
         userKnownHostsFiles: [join(directory, "known_hosts")],
       });
       try {
-        if (refused === undefined) return (await connectTo(login)).close();
-        const { kind, facts } = await refusalOf(login);
+        if (refused === undefined) return (await connectWithLogin(login)).close();
+        const { kind, facts } = await getConnectError(login);
         const theirs = String(facts.theirs).replace(/,?kex-strict-s-v00@openssh\.com/, "");
         expect([kind, facts.what, theirs]).toEqual(["no-common-algorithm", refused.what, refused.theirs]);
         expect(String(facts.ours).length).toBeGreaterThan(10);
@@ -110,13 +110,13 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("algorithm 
     });
     const known = { userKnownHostsFiles: [join(directory, "known_hosts")] };
     try {
-      const bastion = loginTo(sshd.port, { host: "bastion", ...known });
-      const error = await refusalOf(loginTo(sshd.port, { jumps: [bastion], ...known }));
+      const bastion = buildLoopbackLogin(sshd.port, { host: "bastion", ...known });
+      const error = await getConnectError(buildLoopbackLogin(sshd.port, { jumps: [bastion], ...known }));
       expect([error.kind, error.node, error.facts.hop]).toEqual(["no-common-algorithm", "node", "bastion"]);
       const said = formatMessage(catalogues.en, "en", error.sentence);
       expect(said).toMatch(/^bastion and Evenkeel have no key exchange in common\. bastion offers: /);
       expect(said).toMatch(/in the sshd_config of bastion, or choose the system's ssh for node under Reached by/);
-      const own = await refusalOf(bastion);
+      const own = await getConnectError(bastion);
       expect([own.node, own.facts.hop]).toEqual(["bastion", "bastion"]);
     } finally {
       await sshd.stop();

@@ -2,19 +2,19 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createLoginLimiter } from "../../../main/ssh/login-limiter";
 import { createChannelLimiter } from "../../../main/ssh/shell/channel-limiter";
-import { cannotRun, kindOf, realSsh, type RealSsh } from "./real-node";
+import { isSshdMissing, getErrorKind, createSshFixture, type SshFixture } from "./real-node";
 
 const limits = { deadlineMs: 40_000, maxBytes: 10_000 };
 const storm = Number(process.env.EVENKEEL_STORM ?? 200);
 
-describe.skipIf(cannotRun)("session and login limits", () => {
-  let ssh: RealSsh;
+describe.skipIf(isSshdMissing)("session and login limits", () => {
+  let ssh: SshFixture;
   beforeAll(() => {
-    ssh = realSsh();
+    ssh = createSshFixture();
   });
   afterAll(() => ssh.close());
 
-  async function askMuchOf(mostSessions: number): Promise<string> {
+  async function runManyRequests(mostSessions: number): Promise<string> {
     const sshd = await ssh.sshd([`MaxSessions ${mostSessions}`]);
     const node = ssh.node(ssh.login(sshd.port));
     const asked = Array.from({ length: 24 }, (_, index) =>
@@ -26,10 +26,10 @@ describe.skipIf(cannotRun)("session and login limits", () => {
     return sshd.log();
   }
 
-  it("works at MaxSessions 1", async () => void (await askMuchOf(1)));
-  it("works at MaxSessions 2", async () => void (await askMuchOf(2)));
+  it("works at MaxSessions 1", async () => void (await runManyRequests(1)));
+  it("works at MaxSessions 2", async () => void (await runManyRequests(2)));
   it("works at MaxSessions 10 without any refused session", async () => {
-    expect(await askMuchOf(10)).not.toMatch(/no more sessions/);
+    expect(await runManyRequests(10)).not.toMatch(/no more sessions/);
   });
 
   it("streams do not count against the session limit", async () => {
@@ -47,12 +47,12 @@ describe.skipIf(cannotRun)("session and login limits", () => {
     const names = Array.from({ length: storm }, (_, index) => `node-${index}`);
     const { access } = ssh.access(ssh.login(sshd.port, { strictHostKeyChecking: "accept-new" }), undefined, names);
     const startedAt = performance.now();
-    const outcomes = await Promise.all(names.map((name) => kindOf(access.node(name).ready())));
+    const outcomes = await Promise.all(names.map((name) => getErrorKind(access.node(name).ready())));
     console.log(
-      `storm of ${storm} direct: ${Math.round(performance.now() - startedAt)} ms, dropped ${dropsIn(sshd.log())}`,
+      `storm of ${storm} direct: ${Math.round(performance.now() - startedAt)} ms, dropped ${countDroppedLogins(sshd.log())}`,
     );
     expect(outcomes.filter((kind) => kind !== "no error")).toEqual([]);
-    expect(dropsIn(sshd.log())).toBe(0);
+    expect(countDroppedLogins(sshd.log())).toBe(0);
     await access.close();
   }, 180_000);
 
@@ -63,8 +63,8 @@ describe.skipIf(cannotRun)("session and login limits", () => {
     const jumps = [ssh.login(bastion.port, { host: "bastion" })];
     const { access } = ssh.access(ssh.login(sshd.port, { jumps }), undefined, names);
     const startedAt = performance.now();
-    const outcomes = await Promise.all(names.map((name) => kindOf(access.node(name).ready())));
-    const dropped = dropsIn(sshd.log()) + dropsIn(bastion.log());
+    const outcomes = await Promise.all(names.map((name) => getErrorKind(access.node(name).ready())));
+    const dropped = countDroppedLogins(sshd.log()) + countDroppedLogins(bastion.log());
     console.log(
       `storm of ${storm} through a bastion: ${Math.round(performance.now() - startedAt)} ms, dropped ${dropped}`,
     );
@@ -77,38 +77,38 @@ describe.skipIf(cannotRun)("session and login limits", () => {
     const sshd = await ssh.sshd(["PerSourceMaxStartups 2"]);
     const names = Array.from({ length: 30 }, (_, index) => `node-${index}`);
     const { access } = ssh.access(ssh.login(sshd.port), undefined, names);
-    const outcomes = await Promise.all(names.map((name) => kindOf(access.node(name).ready())));
-    console.log(`PerSourceMaxStartups 2: dropped ${dropsIn(sshd.log())} before the pace was found`);
+    const outcomes = await Promise.all(names.map((name) => getErrorKind(access.node(name).ready())));
+    console.log(`PerSourceMaxStartups 2: dropped ${countDroppedLogins(sshd.log())} before the pace was found`);
     expect(outcomes.filter((kind) => kind !== "no error")).toEqual([]);
     await access.close();
   }, 120_000);
 
   it("the channel limiter admits waiters in order up to its limit, and drops cancelled waiters", async () => {
-    const room = createChannelLimiter(2);
+    const channelLimiter = createChannelLimiter(2);
     const never = new AbortController().signal;
-    const [one, two] = [await room.enter(never), await room.enter(never)];
+    const [one, two] = [await channelLimiter.enter(never), await channelLimiter.enter(never)];
     const gone = new AbortController();
     const order: string[] = [];
-    const left = room.enter(gone.signal).then(
+    const left = channelLimiter.enter(gone.signal).then(
       () => order.push("left"),
       () => order.push("gave up"),
     );
-    const third = room.enter(never).then((leave) => (order.push("third"), leave));
+    const third = channelLimiter.enter(never).then((leave) => (order.push("third"), leave));
     gone.abort(new Error("no longer"));
     await left;
     one();
     one();
     const leaveThird = await third;
-    expect([order, room.taken, room.waiting]).toEqual([["gave up", "third"], 2, 0]);
-    room.shrink();
+    expect([order, channelLimiter.taken, channelLimiter.waiting]).toEqual([["gave up", "third"], 2, 0]);
+    channelLimiter.shrink();
     two();
-    expect([room.places, room.taken]).toEqual([1, 1]);
+    expect([channelLimiter.places, channelLimiter.taken]).toEqual([1, 1]);
     leaveThird();
-    expect(room.taken).toBe(0);
+    expect(channelLimiter.taken).toBe(0);
   });
 
   it("the login limiter enforces its limit, also after the limit is lowered", async () => {
-    const gate = createLoginLimiter(4);
+    const loginLimiter = createLoginLimiter(4);
     let inside = 0;
     let most = 0;
     const work = async (): Promise<void> => {
@@ -117,13 +117,13 @@ describe.skipIf(cannotRun)("session and login limits", () => {
       await pause(5);
       inside -= 1;
     };
-    await Promise.all(Array.from({ length: 20 }, () => gate.through(work)));
+    await Promise.all(Array.from({ length: 20 }, () => loginLimiter.through(work)));
     expect(most).toBe(4);
-    gate.narrow();
-    gate.narrow();
+    loginLimiter.narrow();
+    loginLimiter.narrow();
     most = 0;
-    await Promise.all(Array.from({ length: 10 }, () => gate.through(work)));
-    expect([most, gate.places]).toEqual([1, 1]);
+    await Promise.all(Array.from({ length: 10 }, () => loginLimiter.through(work)));
+    expect([most, loginLimiter.places]).toEqual([1, 1]);
   });
 });
 
@@ -134,6 +134,6 @@ describe.skipIf(cannotRun)("session and login limits", () => {
  * beginning MaxStartups throttling
  * ```
  */
-function dropsIn(log: string): number {
+function countDroppedLogins(log: string): number {
   return log.match(/^(?:error: )?(?:drop connection|.*Not allowed at this time)/gm)?.length ?? 0;
 }

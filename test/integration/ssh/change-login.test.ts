@@ -7,18 +7,18 @@ import { runCommand } from "../../../main/cli/command";
 import { systemClock } from "../../../main/clock";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { findFreePort } from "../../../tools/lab/free-port";
-import { world } from "../../unit/recovery/world";
-import { cannotRun, realSsh, type RealSsh } from "./real-node";
-import { openCore, type OpenCore } from "../core/open-core";
+import { createRunnerHarness } from "../../unit/recovery/world";
+import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";
+import { openTestCore, type TestCore } from "../core/open-core";
 
-describe.skipIf(cannotRun)("the login of a saved host", () => {
-  let ssh: RealSsh;
-  let core: OpenCore;
+describe.skipIf(isSshdMissing)("the login of a saved host", () => {
+  let ssh: SshFixture;
+  let core: TestCore;
   let rightPort: number;
   let wrongPort: number;
 
   beforeAll(async () => {
-    ssh = realSsh();
+    ssh = createSshFixture();
     wrongPort = await findFreePort(["127.0.0.1"]);
     writeFileSync(
       join(ssh.directory, "config"),
@@ -31,7 +31,7 @@ Host db1 db2
   Port ${wrongPort}
 `,
     );
-    core = openCore(join(ssh.directory, "config"));
+    core = openTestCore(join(ssh.directory, "config"));
     rightPort = (await ssh.sshd()).port;
     writeFileSync(join(core.directory, "inventory.json"), JSON.stringify(clusters));
     await core.ask("fleet:read", undefined);
@@ -132,21 +132,21 @@ Host db1 db2
   });
 
   it("cannot be changed during a recovery, and the refusal names the cluster", async () => {
-    const here = world([{ name: "a", undo: "by" }]);
-    await here.run();
+    const harness = createRunnerHarness([{ name: "a", undo: "by" }]);
+    await harness.run();
     const data = join(ssh.directory, "data");
-    const under = { ...clusters[1], clusterId: here.last().clusterId, name: "busy" };
+    const under = { ...clusters[1], clusterId: harness.last().clusterId, name: "busy" };
     mkdirSync(data);
     writeFileSync(join(data, "inventory.json"), JSON.stringify([clusters[0], under]));
     const journal = openJournal(join(data, "journal.log"), systemClock);
-    for (const run of here.journal.lines.filter(({ state }) => state === "running")) journal.write(run);
+    for (const run of harness.journal.lines.filter(({ state }) => state === "running")) journal.write(run);
     const [code, lines] = await evenkeel(data, "login", "orders-1", "--user", "ops");
     expect([code, lines[0]]).toEqual([
       3,
       expect.stringContaining("A recovery is under way on busy. Nothing was changed"),
     ]);
     expect(JSON.parse(readFileSync(join(data, "inventory.json"), "utf8"))).toEqual([clusters[0], under]);
-    for (const run of here.journal.lines) journal.write(run);
+    for (const run of harness.journal.lines) journal.write(run);
     journal.close();
     expect((await evenkeel(data, "login", "orders-1", "--user", "ops"))[0]).toBe(0);
   });

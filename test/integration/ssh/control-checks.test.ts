@@ -8,21 +8,21 @@ import { verifyEffects } from "../../../main/engine/shared/control/verify";
 import { createStartEffect, createStopEffect } from "../../../main/engine/shared/service";
 import type { ServiceControl } from "../../../main/engine/shared/service-control";
 import type { SshdProcess } from "../../../tools/lab/sshd";
-import { canMakeAccounts, makeAccount, type Account } from "./accounts";
-import { cannotRun, realSsh, type RealSsh } from "./real-node";
+import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
+import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";
 
 const hasSudo = existsSync("/usr/bin/sudo") && canMakeAccounts;
 const password = "correct horse";
 const limits = { deadlineMs: 30_000, maxBytes: 64 << 10 };
 
-describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("preflight checks for stopping and starting a service", () => {
-  let ssh: RealSsh;
+describe.skipIf((isSshdMissing || !hasSudo) && process.env.CI !== "true")("preflight checks for stopping and starting a service", () => {
+  let ssh: SshFixture;
   let sshd: SshdProcess;
-  let account: Account;
+  let account: TestAccount;
   let rules: string;
 
   beforeAll(async () => {
-    ssh = realSsh();
+    ssh = createSshFixture();
     chmodSync(ssh.directory, 0o755);
     sshd = await ssh.sshd();
     chmodSync(sshd.directory, 0o755);

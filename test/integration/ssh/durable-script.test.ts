@@ -64,7 +64,7 @@ describe("the script that runs a command once", () => {
     let ran = 0;
     for (const [at] of lines.entries()) {
       const owner = lines.slice(0, at).findLast((line) => /^ek_\w+\(\) \{$/.test(line)) ?? "";
-      if (!bodies.includes(owner) || lines[at] === "}" || isBeside(lines, at)) continue;
+      if (!bodies.includes(owner) || lines[at] === "}" || isInBackgroundBlock(lines, at)) continue;
       const killed = [...lines.slice(0, at), "kill -9 $$", ...lines.slice(at)].join("\n");
       // A kill cannot be inserted in the middle of a statement, so such lines are skipped.
       if (spawnSync("/bin/sh", ["-n"], { input: killed }).status !== 0) continue;
@@ -173,7 +173,7 @@ describe("the script that runs a command once", () => {
  * Returns true if the line is in a background block of ek_keep. There `$$` is the supervising process's PID, which may
  * have been reused by the time of the kill.
  */
-function isBeside(lines: readonly string[], at: number): boolean {
+function isInBackgroundBlock(lines: readonly string[], at: number): boolean {
   const opened = lines.slice(0, at).lastIndexOf("  {");
   return opened >= 0 && lines.findIndex((line, index) => index > opened && /^ {2}\} .*&$/.test(line)) >= at;
 }

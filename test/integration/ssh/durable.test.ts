@@ -9,7 +9,7 @@ import { performDurably, fetchCommandOutcome } from "../../../main/recovery/exec
 import type { SshAccess, Command } from "../../../main/ssh/access";
 import { durableScriptSha256 } from "../../../main/ssh/shell/durable-run";
 import { listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
-import { cannotRun, realSsh, type RealSsh } from "./real-node";
+import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";
 import { startRelay } from "./relay";
 
 const limits = { deadlineMs: 20_000, maxBytes: 64 << 10 };
@@ -47,8 +47,8 @@ function tableText(table: ReadonlyMap<Moment, CutRow>): string {
   return [`link cuts: ${cuts}`, `${"moment".padEnd(34)} ${head}`, ...lines].join("\n");
 }
 
-describe.skipIf(cannotRun)("a command that changes a node", () => {
-  let ssh: RealSsh;
+describe.skipIf(isSshdMissing)("a command that changes a node", () => {
+  let ssh: SshFixture;
   let sshd: SshdProcess;
   const ids: string[] = [];
   const newId = (): string => {
@@ -57,7 +57,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     return id;
   };
   /** Builds a command that appends one line to a file each time it runs. */
-  const leave = (name: string, then = ":"): Command => ({
+  const buildMarkerCommand = (name: string, then = ":"): Command => ({
     argv: ["/bin/sh", "-c", `echo ran >> "$1"; ${then}`, "sh", join(ssh.directory, name)],
   });
   const effects = (name: string): number => {
@@ -71,7 +71,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
   });
 
   beforeAll(async () => {
-    ssh = realSsh();
+    ssh = createSshFixture();
     sshd = await ssh.sshd();
   });
   afterAll(async () => {
@@ -82,7 +82,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
   it("runs once per ID, however often it is requested, and its output is saved on the node", async () => {
     const node = ssh.node(ssh.login(sshd.port));
     const id = newId();
-    const command = leave("once", "echo out; echo err >&2; exit 7");
+    const command = buildMarkerCommand("once", "echo out; echo err >&2; exit 7");
     const first = await node.runDurably(id, command, limits);
     expect(first).toEqual({
       kind: "done",
@@ -115,7 +115,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     await Promise.all(nodes.map((node) => node.ready()));
     for (let round = 0; round < 10; round += 1) {
       const id = newId();
-      const states = await Promise.all(nodes.map((node) => node.runDurably(id, leave(`race-${round}`), limits)));
+      const states = await Promise.all(nodes.map((node) => node.runDurably(id, buildMarkerCommand(`race-${round}`), limits)));
       expect(states.some((state) => state.kind === "done")).toBe(true);
       expect(effects(`race-${round}`)).toBe(1);
     }
@@ -124,12 +124,12 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
   it("is refused while another change runs on the node, and the refusal names that change", async () => {
     const nodes = [ssh.node(ssh.login(sshd.port)), ssh.node(ssh.login(sshd.port))] as const;
     const [holding, late] = [newId(), newId()];
-    const running = nodes[0].runDurably(holding, leave("holding", "sleep 3"), limits);
+    const running = nodes[0].runDurably(holding, buildMarkerCommand("holding", "sleep 3"), limits);
     while (effects("holding") === 0) await pause(50);
-    const refused = await nodes[1].runDurably(late, leave("late"), limits);
+    const refused = await nodes[1].runDurably(late, buildMarkerCommand("late"), limits);
     expect(refused).toMatchObject({ kind: "refused", error: { kind: "node-busy", facts: { holder: holding } } });
     expect((await running).kind).toBe("done");
-    expect(await nodes[1].runDurably(late, leave("late"), limits)).toMatchObject({ kind: "refused" });
+    expect(await nodes[1].runDurably(late, buildMarkerCommand("late"), limits)).toMatchObject({ kind: "refused" });
     expect(effects("late")).toBe(0);
   });
 
@@ -139,7 +139,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     const go = join(ssh.directory, "cut-may-end");
     const running = access
       .node("node")
-      .runDurably(id, leave("cut", `until [ -e ${go} ]; do sleep 0.05; done; exit 3`), limits);
+      .runDurably(id, buildMarkerCommand("cut", `until [ -e ${go} ]; do sleep 0.05; done; exit 3`), limits);
     while (effects("cut") === 0) await pause(20);
     for (const pid of listDescendantPids(sshd.pid)) {
       const name = readFileSync(`/proc/${pid}/comm`, "utf8").trim();
@@ -162,7 +162,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     await access.node("node").ready();
     let hurries = 0;
     const counted = { ...parts(access), retryNow: () => void ((hurries += 1), access.retryNow(["node"])) };
-    const working = performDurably(counted, newId(), leave("away", "sleep 1; exit 5"), 20_000);
+    const working = performDurably(counted, newId(), buildMarkerCommand("away", "sleep 1; exit 5"), 20_000);
     while (effects("away") === 0) await pause(20);
     relay.fail("reset");
     await pause(3_000);
@@ -183,7 +183,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
       const relay = await startRelay(sshd.port);
       const { access } = ssh.access(ssh.login(relay.port));
       const startedAt = performance.now();
-      await performDurably(parts(access), newId(), leave("uncut", "sleep 0.05; exit 5"), 20_000);
+      await performDurably(parts(access), newId(), buildMarkerCommand("uncut", "sleep 0.05; exit 5"), 20_000);
       const wholeMs = performance.now() - startedAt;
       let busy = 0;
       for (let at = 0; at < cuts + busy; at += 1) {
@@ -191,7 +191,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
         await access.node("node").ready();
         const id = newId();
         const state = { isRead: false };
-        const working = performDurably(parts(access), id, leave(`cut-${at}`, "sleep 0.05; exit 5"), 20_000).finally(
+        const working = performDurably(parts(access), id, buildMarkerCommand(`cut-${at}`, "sleep 0.05; exit 5"), 20_000).finally(
           () => (state.isRead = true),
         );
         const now = (): Moment => (state.isRead ? "after it was read" : momentOf(join(base, id)));
@@ -236,10 +236,10 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     const id = newId();
     expect(await node.reattach(id)).toEqual({ kind: "none" });
     expect(await node.withdraw(id)).toMatchObject({ kind: "refused", error: { kind: "withdrawn" } });
-    expect(await node.runDurably(id, leave("withdrawn"), limits)).toMatchObject({ kind: "refused" });
+    expect(await node.runDurably(id, buildMarkerCommand("withdrawn"), limits)).toMatchObject({ kind: "refused" });
     expect(effects("withdrawn")).toBe(0);
     const ran = newId();
-    await node.runDurably(ran, leave("ran"), limits);
+    await node.runDurably(ran, buildMarkerCommand("ran"), limits);
     expect(await node.withdraw(ran)).toMatchObject({ kind: "done" });
   });
 
@@ -248,27 +248,27 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
     // Connects first, because a login on a busy machine could use up the command's one-second deadline.
     await node.ready();
     const stubborn = `(trap '' TERM; echo $$ > "$1.pid"; while :; do sleep 1; done) & trap '' TERM; wait`;
-    const state = await node.runDurably(newId(), leave("late-one", stubborn), { ...limits, deadlineMs: 1_000 });
+    const state = await node.runDurably(newId(), buildMarkerCommand("late-one", stubborn), { ...limits, deadlineMs: 1_000 });
     expect(state).toMatchObject({ kind: "done", by: "deadline" });
-    expect(processesWith(join(ssh.directory, "late-one"))).toBe("");
+    expect(findProcesses(join(ssh.directory, "late-one"))).toBe("");
   });
 
   it("is reported as cancelled only after all its processes have exited", async () => {
     const { access } = ssh.access(ssh.login(sshd.port));
     const [one, other] = [access.node("node"), ssh.node(ssh.login(sshd.port))];
     const id = newId();
-    const running = one.runDurably(id, leave("cancel", `(trap '' TERM; sleep 300) & sleep 300`), limits);
+    const running = one.runDurably(id, buildMarkerCommand("cancel", `(trap '' TERM; sleep 300) & sleep 300`), limits);
     while (effects("cancel") === 0) await pause(20);
     expect(await other.cancel(id)).toMatchObject({ kind: "done", by: "cancel" });
     expect(await running).toMatchObject({ kind: "done", by: "cancel" });
-    expect(processesWith(join(ssh.directory, "cancel"))).toBe("");
+    expect(findProcesses(join(ssh.directory, "cancel"))).toBe("");
   });
 
   it("neither waits for a daemon that it started nor holds the node's lock for that daemon", async () => {
     const node = ssh.node(ssh.login(sshd.port));
-    const state = await node.runDurably(newId(), leave("daemon", "setsid sleep 4 & echo up"), limits);
+    const state = await node.runDurably(newId(), buildMarkerCommand("daemon", "setsid sleep 4 & echo up"), limits);
     expect(state).toMatchObject({ kind: "done", ending: { code: 0 }, output: "up\n", droppedBytes: null });
-    expect(await node.runDurably(newId(), leave("after"), limits)).toMatchObject({ kind: "done" });
+    expect(await node.runDurably(newId(), buildMarkerCommand("after"), limits)).toMatchObject({ kind: "done" });
   });
 
   it("saves its output up to a limit, counts the remaining bytes and runs to completion", async () => {
@@ -281,12 +281,12 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
   it("is reported as dead, never as finished, after the node reboots", async () => {
     const node = ssh.node(ssh.login(sshd.port));
     const id = newId();
-    await node.runDurably(id, leave("reboot"), limits);
+    await node.runDurably(id, buildMarkerCommand("reboot"), limits);
     // The test cannot reboot the machine, so it edits the record to look as it would after a reboot during the command.
     rmSync(join(base, id, "rc"));
     writeFileSync(join(base, id, "started"), "1 1 00000000-0000-0000-0000-000000000000\n");
     expect(await node.reattach(id)).toMatchObject({ kind: "dead", isRebooted: true });
-    expect(await node.runDurably(id, leave("reboot"), limits)).toMatchObject({ kind: "dead" });
+    expect(await node.runDurably(id, buildMarkerCommand("reboot"), limits)).toMatchObject({ kind: "dead" });
     expect(effects("reboot")).toBe(1);
     const { access } = ssh.access(ssh.login(sshd.port));
     expect(await fetchCommandOutcome(parts(access), id, 60_000)).toMatchObject({ kind: "unknown" });
@@ -294,7 +294,7 @@ describe.skipIf(cannotRun)("a command that changes a node", () => {
 });
 
 /** Lists the processes whose command line contains the text, excluding the search itself. */
-function processesWith(text: string): string {
+function findProcesses(text: string): string {
   const lines = execFileSync("ps", ["-eo", "pid,args"], { encoding: "utf8" }).split("\n");
   return lines.filter((line) => line.includes(text) && !line.includes("ps -eo")).join("\n");
 }

@@ -3,8 +3,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { readFileSync } from "node:fs";
 import type { SshAccess, Command, NodeAccess } from "../../../main/ssh/access";
 import { listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
-import { cannotRun, kindOf, realSsh, type RealSsh } from "./real-node";
-import { startRelay, type Fault } from "./relay";
+import { isSshdMissing, getErrorKind, createSshFixture, type SshFixture } from "./real-node";
+import { startRelay, type RelayFault } from "./relay";
 
 const limits = { deadlineMs: 60_000, maxBytes: 100_000 };
 /** Every request must complete or fail within this time, however the connection fails. */
@@ -13,15 +13,15 @@ const settledWithinMs = 25_000;
  * Offsets in the server's byte stream that fall in its banner, algorithm list, key exchange, login and shell startup.
  */
 const points = [0, 10, 300, 1_300, 1_900, 2_600] as const;
-const faults: readonly Fault[] = ["freeze", "one-way", "cut", "reset", "dribble"];
+const faults: readonly RelayFault[] = ["freeze", "one-way", "cut", "reset", "dribble"];
 
-describe.skipIf(cannotRun)("a failing connection", () => {
-  let ssh: RealSsh;
+describe.skipIf(isSshdMissing)("a failing connection", () => {
+  let ssh: SshFixture;
   let sshd: SshdProcess;
   let bastion: SshdProcess;
 
   beforeAll(async () => {
-    ssh = realSsh();
+    ssh = createSshFixture();
     // Logins that a fault interrupts count against MaxStartups for two minutes. The limit is raised because it is not
     // under test here.
     sshd = await ssh.sshd(["MaxStartups 500"]);
@@ -38,12 +38,12 @@ describe.skipIf(cannotRun)("a failing connection", () => {
   }
 
   /** Makes every kind of request at once and returns the outcome of each. */
-  const askAll = (node: NodeAccess): Promise<readonly string[]> =>
+  const requestAll = (node: NodeAccess): Promise<readonly string[]> =>
     Promise.all([
-      kindOf(node.read("echo x", limits)),
+      getErrorKind(node.read("echo x", limits)),
       node.run({ argv: ["sleep", "40"] }, limits).then(({ ending }) => ending.kind, kindOfError),
       node.runDurably(`test-never-${process.pid}`, { argv: ["true"] }, limits).then(({ kind }) => kind, kindOfError),
-      kindOf(node.dial({ kind: "tcp", host: "127.0.0.1", port: sshd.port }, limits)),
+      getErrorKind(node.dial({ kind: "tcp", host: "127.0.0.1", port: sshd.port }, limits)),
       node
         .dial({ kind: "tcp", host: "127.0.0.1", port: sshd.port }, limits)
         .then(
@@ -71,7 +71,7 @@ describe.skipIf(cannotRun)("a failing connection", () => {
         await pause(index * 60);
         const relay = await startRelay(sshd.port, cell);
         const access = accessTo(relay.port, cell.behindJump);
-        const { result, tookMs } = await within(() => kindOf(access.node("node").ready()));
+        const { result, tookMs } = await within(() => getErrorKind(access.node("node").ready()));
         await access.close();
         relay.close();
         return { ...cell, result, tookMs };
@@ -100,7 +100,7 @@ describe.skipIf(cannotRun)("a failing connection", () => {
         const closed = new Promise<string>((resolve) => stream.once("close", () => resolve("closed")));
         await pause(300);
         relay.fail(cell.fault);
-        const { result, tookMs } = await within(async () => [...(await askAll(node)), await running, await closed]);
+        const { result, tookMs } = await within(async () => [...(await requestAll(node)), await running, await closed]);
         const state = node.state().state;
         await access.close();
         relay.close();
@@ -149,7 +149,7 @@ describe.skipIf(cannotRun)("a failing connection", () => {
     }
     expect(timers()).toBeLessThanOrEqual(before + 1);
     await access.close();
-    await expect.poll(() => sessionsOf(bastion), { timeout: 10_000 }).toBe(1);
+    await expect.poll(() => countSessions(bastion), { timeout: 10_000 }).toBe(1);
     relay.close();
   }, 120_000);
 
@@ -158,11 +158,11 @@ describe.skipIf(cannotRun)("a failing connection", () => {
     relay.fail("cut");
     const { access } = ssh.access(ssh.login(relay.port, { hostKeyAlias: "target" }));
     const node = access.node("node");
-    const first = await kindOf(node.ready());
+    const first = await getErrorKind(node.ready());
     expect(first).not.toBe("no error");
     relay.heal();
     // During the backoff, the last error is returned immediately and no connection is attempted.
-    expect(await kindOf(node.ready())).toBe(first);
+    expect(await getErrorKind(node.ready())).toBe(first);
     expect(relay.open()).toBe(0);
     access.retryNow(["node"]);
     await node.ready();
@@ -221,6 +221,6 @@ function nameOf(pid: number): string {
 }
 
 /** Counts the connections that a server still has open. */
-function sessionsOf(sshd: SshdProcess): number {
+function countSessions(sshd: SshdProcess): number {
   return listDescendantPids(sshd.pid).filter((pid) => nameOf(pid) === "sshd").length;
 }

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { getSshdPath } from "../../../tools/lab/sshd";
-import { hostLines, makeWorld, type Transport, type World } from "./transport-world";
+import { buildHostConfig, createTransportFixture, type Transport, type TransportFixture } from "./transport-world";
 
 const limits = { deadlineMs: 120_000, maxBytes: 100_000 };
 const floodBytes = Number(process.env.EVENKEEL_FLOOD_BYTES ?? 256_000_000);
@@ -29,11 +29,11 @@ const service = `
   }).listen(path, () => console.log("listening"));`;
 
 describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node that sends excessive output", () => {
-  let world: World;
+  let world: TransportFixture;
   const services: ChildProcess[] = [];
 
   beforeAll(async () => {
-    world = await makeWorld();
+    world = await createTransportFixture();
   });
   afterAll(async () => {
     for (const one of services) one.kill();
@@ -51,7 +51,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node tha
   }
 
   /** Runs the work and returns its result with the peak memory growth of this process. */
-  async function grown<T>(work: () => Promise<T>): Promise<{ result: T; grownBytes: number }> {
+  async function measureMemoryGrowth<T>(work: () => Promise<T>): Promise<{ result: T; grownBytes: number }> {
     const before = process.memoryUsage.rss();
     let most = before;
     const watch = setInterval(() => (most = Math.max(most, process.memoryUsage.rss())), 10);
@@ -64,7 +64,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node tha
   }
 
   const size = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
-  const reach = (transport: Transport) => world.reach(transport, hostLines(world, "plain")).node;
+  const reach = (transport: Transport) => world.reach(transport, buildHostConfig(world, "plain")).node;
 
   it("is stopped when stdout, stderr or both far exceed the limit, with bounded memory use", async () => {
     const floods = {
@@ -76,7 +76,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node tha
       const node = reach(transport);
       await node.ready();
       for (const [name, script] of Object.entries(floods)) {
-        const { result, grownBytes } = await grown(() => node.run({ argv: ["sh", "-c", script] }, limits));
+        const { result, grownBytes } = await measureMemoryGrowth(() => node.run({ argv: ["sh", "-c", script] }, limits));
         console.log(`flood of ${size(floodBytes)} on ${name}, ${transport}: ${size(grownBytes)} of memory`);
         expect([transport, name, result.ending.kind]).toEqual([transport, name, "truncated"]);
         expect(result.stdout.length + result.stderr.length).toBeLessThanOrEqual(2 * limits.maxBytes);
@@ -92,7 +92,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node tha
       const stream = await reach(transport).dial({ kind: "socket", path }, limits);
       let bytes = 0;
       const startedAt = performance.now();
-      const { grownBytes } = await grown(async () => {
+      const { grownBytes } = await measureMemoryGrowth(async () => {
         for await (const piece of stream) bytes += (piece as Buffer).length;
       });
       const tookMs = Math.round(performance.now() - startedAt);
@@ -107,7 +107,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node tha
     const drip = "dd if=/dev/zero bs=1 count=100000 2>/dev/null";
     for (const transport of transports) {
       const node = reach(transport);
-      const { result, grownBytes } = await grown(async () => {
+      const { result, grownBytes } = await measureMemoryGrowth(async () => {
         const stream = await node.dial({ kind: "socket", path }, limits);
         let bytes = 0;
         const reading = (async () => {

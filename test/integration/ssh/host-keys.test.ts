@@ -10,7 +10,7 @@ import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import type { SshError } from "../../../main/ssh/ssh-error";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { connectTo, createPerson, kindsOf, loginTo, outcomeOf, refusalOf } from "./person";
+import { connectWithLogin, createFakeUser, listPromptKinds, buildLoopbackLogin, tryConnect, getConnectError } from "./person";
 
 describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key verification, compared with OpenSSH", () => {
   let directory: string;
@@ -62,11 +62,11 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
   }
 
   function login(server: SshdProcess, file: string, said: Partial<ResolvedLogin> = {}): ResolvedLogin {
-    return loginTo(server.port, { identityFiles, userKnownHostsFiles: [file], strictHostKeyChecking: "yes", ...said });
+    return buildLoopbackLogin(server.port, { identityFiles, userKnownHostsFiles: [file], strictHostKeyChecking: "yes", ...said });
   }
 
   /** Returns whether the OpenSSH client connects with the same files in BatchMode, which never prompts. */
-  function realSsh(server: SshdProcess, file: string, mode: string): Promise<boolean> {
+  function connectsWithOpenSsh(server: SshdProcess, file: string, mode: string): Promise<boolean> {
     const options = [
       ["UserKnownHostsFile", file],
       ["GlobalKnownHostsFile", "/dev/null"],
@@ -102,10 +102,10 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
             revoked: [own, `@revoked * ${keyOf(sshd, "ssh-ed25519")}`],
             "other type": [`${host} ${strangers.rsa}`],
           }[state];
-          const theirs = await realSsh(sshd, knownHosts(...lines), mode);
-          const person = createPerson();
+          const theirs = await connectsWithOpenSsh(sshd, knownHosts(...lines), mode);
+          const person = createFakeUser();
           const strictHostKeyChecking = mode === "no" ? "ask" : mode;
-          const ours = await outcomeOf(login(sshd, knownHosts(...lines), { strictHostKeyChecking }), {
+          const ours = await tryConnect(login(sshd, knownHosts(...lines), { strictHostKeyChecking }), {
             prompter: person,
           });
           const isStricter = stricter.has(`${mode} ${state}`);
@@ -118,7 +118,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
             "other type": "host-key-changed",
           };
           if (ours !== "connected") expect(ours).toBe(refused[state]);
-          expect(kindsOf(person)).toEqual(
+          expect(listPromptKinds(person)).toEqual(
             state === "new" && strictHostKeyChecking === "ask" ? ["host-key-unknown"] : [],
           );
         });
@@ -145,13 +145,13 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
     for (const [name, verify] of verdicts)
       it(`refuses the connection: ${name}`, async () => {
         const hostKeys = { offerOrder: hostKeyCheck.offerOrder, verify } as unknown as HostKeyCheck;
-        expect(await outcomeOf(login(sshd, knownHosts()), { hostKeys })).toMatch(/^host-key-/);
+        expect(await tryConnect(login(sshd, knownHosts()), { hostKeys })).toMatch(/^host-key-/);
       });
 
     it("refuses the connection if the check never completes", async () => {
       const hostKeys: HostKeyCheck = { ...hostKeyCheck, verify: () => new Promise(() => undefined) };
       const hasty = login(sshd, knownHosts(), { connectTimeoutMs: -14_500 });
-      expect(await outcomeOf(hasty, { hostKeys })).toBe("silent");
+      expect(await tryConnect(hasty, { hostKeys })).toBe("silent");
     });
 
     it("calls back once, with exactly true or false", async () => {
@@ -161,7 +161,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
         { kind: "unknown", fingerprint: "", keyType: "" },
       ] as HostKeyVerdict[]) {
         const check: HostKeyCheck = { ...hostKeyCheck, verify: () => Promise.resolve(verdict) };
-        const verifier = createHostVerifier(login(sshd, ""), check, createPerson(), () => undefined);
+        const verifier = createHostVerifier(login(sshd, ""), check, createFakeUser(), () => undefined);
         expect(await new Promise((resolve) => answers.push(verifier(Buffer.from("key"), resolve)))).toBe(
           verdict.kind === "match",
         );
@@ -172,7 +172,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
     it("refuses a different host key during a rekey", async () => {
       const check: HostKeyCheck = { ...hostKeyCheck, verify: () => Promise.resolve({ kind: "match" }) };
       const refusals: SshError[] = [];
-      const verifier = createHostVerifier(login(sshd, ""), check, createPerson(), (error) => refusals.push(error));
+      const verifier = createHostVerifier(login(sshd, ""), check, createFakeUser(), (error) => refusals.push(error));
       await new Promise((resolve) => verifier(Buffer.from("key"), resolve));
       let accepted: boolean | null = null;
       verifier(Buffer.from("other"), (answer) => (accepted = answer));
@@ -189,9 +189,9 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
         return hostKeyCheck.verify(...asked);
       },
     };
-    const person = createPerson(() => ({ kind: "accept" }));
+    const person = createFakeUser(() => ({ kind: "accept" }));
     const asking = login(sshd, knownHosts(), { strictHostKeyChecking: "ask" });
-    const connection = await connectTo(asking, { prompter: person, hostKeys });
+    const connection = await connectWithLogin(asking, { prompter: person, hostKeys });
     const exchangedBefore = exchangesOf(sshd);
     const shell = await connection.openShell();
     const bytes = await new Promise<number>((resolve) => {
@@ -200,14 +200,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
       shell.end("exec head -c 20000000 /dev/zero\n");
     });
     connection.close();
-    expect([bytes, checks, kindsOf(person)]).toEqual([20_000_000, 1, ["host-key-unknown"]]);
+    expect([bytes, checks, listPromptKinds(person)]).toEqual([20_000_000, 1, ["host-key-unknown"]]);
     expect(exchangesOf(sshd) - exchangedBefore).toBeGreaterThan(10);
   });
 
   it("connects without a prompt if any of the host's key types is known", async () => {
     for (const type of ["ssh-ed25519", "ecdsa-sha2-nistp256", "ssh-rsa"]) {
       const file = knownHosts(`[127.0.0.1]:${twin.port} ${keyOf(twin, type)}`);
-      expect([type, await outcomeOf(login(twin, file)), await realSsh(twin, file, "yes")]).toEqual([
+      expect([type, await tryConnect(login(twin, file)), await connectsWithOpenSsh(twin, file, "yes")]).toEqual([
         type,
         "connected",
         true,
@@ -229,7 +229,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
       `[127.0.0.1]:${other.port} ${keyOf(twin, "ssh-ed25519")}`,
     ];
     const outcomes = async (lines: readonly string[]): Promise<readonly string[]> =>
-      Promise.all([twin, other].map((server) => outcomeOf(login(server, knownHosts(...lines), { jumps: [bastion] }))));
+      Promise.all([twin, other].map((server) => tryConnect(login(server, knownHosts(...lines), { jumps: [bastion] }))));
     expect(await outcomes(own)).toEqual(["connected", "connected"]);
     expect(await outcomes(swapped)).toEqual(["host-key-changed", "host-key-changed"]);
     await other.stop();
@@ -238,8 +238,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
   it("saves a host key under HostKeyAlias if set, and under [name]:port otherwise", async () => {
     const file = knownHosts();
     const said = { strictHostKeyChecking: "accept-new" } as const;
-    await outcomeOf(login(sshd, file, said));
-    await outcomeOf(login(sshd, file, { ...said, hostKeyAlias: "Db-1" }));
+    await tryConnect(login(sshd, file, said));
+    await tryConnect(login(sshd, file, { ...said, hostKeyAlias: "Db-1" }));
     const key = keyOf(sshd, "ssh-ed25519");
     expect(readFileSync(file, "utf8")).toBe(`[127.0.0.1]:${sshd.port} ${key}\ndb-1 ${key}\n`);
   });
@@ -247,8 +247,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
   it("accepts a matching key that is saved without the port, as ssh does, and no other key", async () => {
     const same = knownHosts(`127.0.0.1 ${keyOf(sshd, "ssh-ed25519")}`);
     const other = knownHosts(`127.0.0.1 ${strangers.ed25519}`);
-    expect([await outcomeOf(login(sshd, same)), await realSsh(sshd, same, "yes")]).toEqual(["connected", true]);
-    expect([await outcomeOf(login(sshd, other)), await realSsh(sshd, other, "yes")]).toEqual([
+    expect([await tryConnect(login(sshd, same)), await connectsWithOpenSsh(sshd, same, "yes")]).toEqual(["connected", true]);
+    expect([await tryConnect(login(sshd, other)), await connectsWithOpenSsh(sshd, other, "yes")]).toEqual([
       "host-key-unknown",
       false,
     ]);
@@ -258,7 +258,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
     const own = `[127.0.0.1]:${sshd.port} ${keyOf(sshd, "ssh-ed25519")}`;
     const revoked = `@revoked * ${keyOf(sshd, "ssh-ed25519")}`;
     const outcome = (user: string, global: string): Promise<string> =>
-      outcomeOf(login(sshd, user, { globalKnownHostsFiles: [global] }));
+      tryConnect(login(sshd, user, { globalKnownHostsFiles: [global] }));
     expect(await outcome(knownHosts(), knownHosts(own))).toBe("connected");
     expect(await outcome(knownHosts(own), knownHosts(revoked))).toBe("host-key-revoked");
     expect(await outcome(knownHosts(revoked), knownHosts(own))).toBe("host-key-revoked");
@@ -267,8 +267,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
   it("never treats a @cert-authority line as a host's own key", async () => {
     const file = knownHosts(`@cert-authority * ${keyOf(sshd, "ssh-ed25519")}`);
     for (const strictHostKeyChecking of ["yes", "ask", "accept-new"] as const)
-      expect(await outcomeOf(login(sshd, file, { strictHostKeyChecking }))).toBe("host-certificate-needed");
-    expect(await realSsh(sshd, file, "yes")).toBe(false);
+      expect(await tryConnect(login(sshd, file, { strictHostKeyChecking }))).toBe("host-certificate-needed");
+    expect(await connectsWithOpenSsh(sshd, file, "yes")).toBe(false);
   });
 
   it("suggests the system ssh if a host presents only certificates", async () => {
@@ -279,7 +279,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
       authorizedKeys: [],
       config: certificateOnly(join(directory, "certified")),
     });
-    const error = await refusalOf(login(certified, knownHosts()));
+    const error = await getConnectError(login(certified, knownHosts()));
     await certified.stop();
     expect([error.kind, error.facts.hop]).toEqual(["host-certificate-needed", error.node]);
   });
@@ -296,7 +296,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
   it("refuses to connect if known_hosts cannot be read", async () => {
     const closed = join(directory, "a-directory");
     mkdirSync(closed);
-    const error = await refusalOf(login(sshd, closed));
+    const error = await getConnectError(login(sshd, closed));
     expect([error.kind, error.facts.file]).toEqual(["known-hosts-unusable", closed]);
   });
 
@@ -305,13 +305,13 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("host key v
     writeFileSync(closed, "");
     chmodSync(closed, 0o400);
     const missing = join(closed, "known_hosts");
-    const error = await refusalOf(login(sshd, missing, { strictHostKeyChecking: "accept-new" }));
+    const error = await getConnectError(login(sshd, missing, { strictHostKeyChecking: "accept-new" }));
     expect(error.kind).toBe("known-hosts-unusable");
   });
 
   it("reports both fingerprints and the location of the saved key when a host key has changed", async () => {
     const file = knownHosts("# mine", `[127.0.0.1]:${sshd.port} ${strangers.ed25519}`);
-    const { facts } = await refusalOf(login(sshd, file));
+    const { facts } = await getConnectError(login(sshd, file));
     const fingerprints = (line: string): string =>
       execFileSync("ssh-keygen", ["-l", "-f", "-"], { input: `${line}\n`, encoding: "utf8" }).split(" ")[1] ?? "";
     expect(facts).toEqual({

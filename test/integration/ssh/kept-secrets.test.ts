@@ -7,11 +7,11 @@ import type { Cluster, UserPrompt, Transport } from "../../../contract/model/inv
 import type { SecretName } from "../../../contract/model/secrets";
 import { createCore } from "../../../main/core/core";
 import { createSecretVault } from "../../../main/store/secrets";
-import { fakeKeyStorage } from "../../support/fake-key-storage";
+import { createFakeKeyStorage } from "../../support/fake-key-storage";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { canMakeAccounts, makeAccount, type Account } from "./accounts";
+import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
 
 const cannotRun = (getSshdPath() === null || getRedisServerPath() === null || !canMakeAccounts) && process.env.CI !== "true";
 const right = "correct horse";
@@ -24,8 +24,8 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
     let directory: string;
     let bastion: SshdProcess;
     let target: SshdProcess;
-    let account: Account;
-    let other: Account;
+    let account: TestAccount;
+    let other: TestAccount;
     let redis: RedisProcess;
 
     beforeAll(async () => {
@@ -64,7 +64,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
 
     const host = (alias: string, sshd: SshdProcess, ...lines: readonly string[]): string =>
       [`Host ${alias}`, "HostName 127.0.0.1", `Port ${sshd.port}`, ...lines].join("\n  ");
-    const byPassword = (who: Account): readonly string[] => [`User ${who.name}`, "PubkeyAuthentication no"];
+    const byPassword = (who: TestAccount): readonly string[] => [`User ${who.name}`, "PubkeyAuthentication no"];
     const byKey = (key: string): readonly string[] => [
       `User ${userInfo().username}`,
       `IdentityFile ${join(directory, key)}`,
@@ -75,7 +75,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
      * Polls the nodes once, answers each prompt with `type` and asks to save the answer. Returns the decrypted contents
      * of the secrets file.
      */
-    async function keptAfter(
+    async function listSavedAfterLogin(
       hosts: readonly string[],
       type: (question: UserPrompt) => string | null,
       data = mkdtempSync(join(directory, "data-")),
@@ -90,13 +90,13 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
         "IdentitiesOnly yes",
       ];
       writeFileSync(config, `${[...hosts, standard.join("\n  ")].join("\n")}\n`);
-      writeFileSync(join(data, "inventory.json"), JSON.stringify([clusterOf(hosts, transport)]));
+      writeFileSync(join(data, "inventory.json"), JSON.stringify([buildCluster(hosts, transport)]));
       const core = createCore({
         userDataDirectory: data,
         version: "0.0.0",
         electron: "none",
         shell: {
-          keyStorage: fakeKeyStorage("me"),
+          keyStorage: createFakeKeyStorage("me"),
           chooseSavePath: () => Promise.resolve(null),
           chooseOpenPath: () => Promise.resolve(null),
           printPdf: null,
@@ -120,11 +120,11 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       await core.handle("fleet:read", undefined);
       expect(await core.handle("cluster:refresh", { clusterId: "one" })).toMatchObject({ ok: true });
       await core.close();
-      return { asked, kept: await keptIn(data), data };
+      return { asked, kept: await listSavedSecrets(data), data };
     }
 
     /** Builds a cluster from the hosts whose names start with `db-`. */
-    function clusterOf(hosts: readonly string[], by: Transport): Cluster {
+    function buildCluster(hosts: readonly string[], by: Transport): Cluster {
       const names = hosts.flatMap((text) => /^Host (db-\S+)/.exec(text)?.[1] ?? []);
       const nodes = names.map((node) => ({ node, login: { host: node, transport: by } }));
       const settings = { host: "127.0.0.1", port: redis.port };
@@ -133,10 +133,10 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
     }
 
     const vaultIn = (data: string): ReturnType<typeof createSecretVault> =>
-      createSecretVault({ path: join(data, "secrets.json"), storage: fakeKeyStorage("me"), nowMs: () => 1 });
+      createSecretVault({ path: join(data, "secrets.json"), storage: createFakeKeyStorage("me"), nowMs: () => 1 });
 
     /** Lists the saved secrets in the form `password db-1: correct horse`. */
-    async function keptIn(data: string): Promise<readonly string[]> {
+    async function listSavedSecrets(data: string): Promise<readonly string[]> {
       const vault = vaultIn(data);
       const { kept } = await vault.read();
       return Promise.all(
@@ -151,17 +151,17 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
      * Answers prompts of one kind for one node with these answers in order, repeating the last. All other prompts are
      * refused.
      */
-    function inTurn(kind: UserPrompt["kind"], ...answers: readonly string[]): (question: UserPrompt) => string | null {
+    function answerInOrder(kind: UserPrompt["kind"], ...answers: readonly string[]): (question: UserPrompt) => string | null {
       let next = 0;
       return (question) => (question.kind === kind ? (answers[Math.min(next++, answers.length - 1)] ?? null) : null);
     }
 
     it("saves a login password that the server accepted, and none that it rejected", async () => {
       const hosts = [host("db-1", target, ...byPassword(account))];
-      const second = await keptAfter(hosts, inTurn("password", "wrong", right));
+      const second = await listSavedAfterLogin(hosts, answerInOrder("password", "wrong", right));
       expect(second.asked.slice(0, 2)).toEqual(["password db-1", "password db-1"]);
       expect(second.kept).toEqual([`password db-1: ${right}`]);
-      expect((await keptAfter(hosts, inTurn("password", "wrong", "wrong too"))).kept).toEqual([]);
+      expect((await listSavedAfterLogin(hosts, answerInOrder("password", "wrong", "wrong too"))).kept).toEqual([]);
     });
 
     it("saves a password that the jump host accepted, even if the target host rejects its own password", async () => {
@@ -171,41 +171,41 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       ];
       const typed = (question: UserPrompt): string | null =>
         question.kind === "password" ? (question.node === "bastion" ? right : "wrong") : null;
-      const refused = await keptAfter(hosts, typed);
+      const refused = await listSavedAfterLogin(hosts, typed);
       expect(refused.asked).toEqual(["password bastion", "password db-1", "password db-1"]);
       expect(refused.kept).toEqual([`password bastion: ${right}`]);
       const sameName = [
         host("db-1", target, ...byPassword(account), "ProxyJump bastion"),
         host("bastion", bastion, ...byPassword(account)),
       ];
-      const both = await keptAfter(sameName, inTurn("password", right));
+      const both = await listSavedAfterLogin(sameName, answerInOrder("password", right));
       expect([...both.kept].sort()).toEqual([`password bastion: ${right}`, `password db-1: ${right}`]);
     });
 
     it("saves a passphrase only if it decrypted the key", async () => {
       const hosts = [host("db-1", target, ...byKey("locked"))];
-      const second = await keptAfter(hosts, inTurn("passphrase", "wrong", passphrase));
+      const second = await listSavedAfterLogin(hosts, answerInOrder("passphrase", "wrong", passphrase));
       expect(second.kept).toEqual([`passphrase: ${passphrase}`]);
-      expect((await keptAfter(hosts, inTurn("passphrase", "wrong", "wrong too"))).kept).toEqual([]);
+      expect((await listSavedAfterLogin(hosts, answerInOrder("passphrase", "wrong", "wrong too"))).kept).toEqual([]);
     });
 
     it("does not save a wrong passphrase, even if the login succeeds by another method", async () => {
       const hosts = [host("db-1", target, ...byKey("locked"), `IdentityFile ${join(directory, "id")}`)];
-      const { asked, kept } = await keptAfter(hosts, inTurn("passphrase", "wrong"));
+      const { asked, kept } = await listSavedAfterLogin(hosts, answerInOrder("passphrase", "wrong"));
       expect([asked.slice(0, 2), kept]).toEqual([["passphrase db-1", "passphrase db-1"], []]);
     });
 
     it("saves a service password that the service accepted, and none that it rejected", async () => {
       const hosts = [host("db-1", target, ...byKey("id"))];
-      const { kept, data } = await keptAfter(hosts, inTurn("engine-password", right));
+      const { kept, data } = await listSavedAfterLogin(hosts, answerInOrder("engine-password", right));
       expect(kept).toEqual([`engine-password db-1: ${right}`]);
-      expect((await keptAfter(hosts, () => null, data)).asked).toEqual([]);
-      expect((await keptAfter(hosts, inTurn("engine-password", "wrong"))).kept).toEqual([]);
+      expect((await listSavedAfterLogin(hosts, () => null, data)).asked).toEqual([]);
+      expect((await listSavedAfterLogin(hosts, answerInOrder("engine-password", "wrong"))).kept).toEqual([]);
     });
 
     it("does not send a password to other hosts just because it is saved", async () => {
       const hosts = [host("db-1", target, ...byPassword(account)), host("db-2", bastion, ...byPassword(account))];
-      const { asked, kept } = await keptAfter(hosts, inTurn("password", right));
+      const { asked, kept } = await listSavedAfterLogin(hosts, answerInOrder("password", right));
       const each = [`password db-1`, `password db-2`];
       expect([asked.filter((one) => one.startsWith("password")).sort(), [...kept].sort()]).toEqual([
         each,
@@ -218,7 +218,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)(
       const data = mkdtempSync(join(directory, "data-"));
       const name: SecretName = { kind: "password", user: account.name, node: "db-1" };
       await vaultIn(data).keep(name, Buffer.from("of last year"));
-      const { asked, kept } = await keptAfter(hosts, () => null, data);
+      const { asked, kept } = await listSavedAfterLogin(hosts, () => null, data);
       expect([asked.slice(0, 1), kept]).toEqual([["password db-1"], []]);
     });
   },

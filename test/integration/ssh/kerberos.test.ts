@@ -4,17 +4,17 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { hasKerberos, startKerberos, type KerberosRealm } from "../../../tools/lab/kerberos";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { hostLines, kindOf, makeWorld, type Transport, type World } from "./transport-world";
+import { buildHostConfig, getErrorKind, createTransportFixture, type Transport, type TransportFixture } from "./transport-world";
 
 const cannotRun = getSshdPath() === null || !hasKerberos();
 
 describe.skipIf(cannotRun && process.env.CI !== "true")("Kerberos logins with a real sshd and a real realm", () => {
-  let world: World;
+  let world: TransportFixture;
   let kerberos: KerberosRealm;
   let sshd: SshdProcess;
 
   beforeAll(async () => {
-    world = await makeWorld();
+    world = await createTransportFixture();
     kerberos = await startKerberos(join(world.scratch(), "realm"), userInfo().username);
     sshd = await startSshd({
       directory: join(world.scratch(), "server"),
@@ -39,7 +39,7 @@ describe.skipIf(cannotRun && process.env.CI !== "true")("Kerberos logins with a 
   ): Promise<readonly unknown[]> => {
     const config = ["Host node", "  HostName 127.0.0.1", `  Port ${sshd.port}`, ...lines.map((line) => `  ${line}`)];
     const { node, asked } = world.reach(transport, config, { environment });
-    const kind = await kindOf(node.ready());
+    const kind = await getErrorKind(node.ready());
     expect(asked).toEqual([]);
     const { code, facts } = node.transport()?.how ?? { code: "none", facts: {} };
     return [kind, code, facts.why];
@@ -90,12 +90,12 @@ describe.skipIf(cannotRun && process.env.CI !== "true")("Kerberos logins with a 
       ["Host node", "  HostName 127.0.0.1", `  Port ${sshd.port}`, "  GSSAPIAuthentication yes"],
       { environment: { ...kerberos.client, PATH: "/nowhere" } },
     );
-    expect(await kindOf(node.ready())).toBe("ticket-needs-system-ssh");
+    expect(await getErrorKind(node.ready())).toBe("ticket-needs-system-ssh");
     expect(node.transport()?.how.facts.problem).toBe("ssh/system-ssh.missing");
   });
 
   it("uses the built-in client for a host that accepts the key, with or without a ticket", async () => {
-    const { node } = world.reach("auto", hostLines(world, "plain", ["GSSAPIAuthentication yes"]), {
+    const { node } = world.reach("auto", buildHostConfig(world, "plain", ["GSSAPIAuthentication yes"]), {
       environment: kerberos.client,
     });
     await node.ready();

@@ -8,8 +8,8 @@ import { readKeyFile } from "../../../main/ssh/keys/key-file";
 import { createSessionSecrets } from "../../../main/ssh/session-secrets";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { createPerson, kindsOf, loginTo, outcomeOf, refusalOf, secret } from "./person";
-import { securityKeyFile } from "./security-key";
+import { createFakeUser, listPromptKinds, buildLoopbackLogin, tryConnect, getConnectError, createSecretAnswer } from "./person";
+import { buildSecurityKeyFile } from "./security-key";
 
 const passphrase = "päss phrase";
 const hasPuttygen = existsSync("/usr/bin/puttygen");
@@ -64,7 +64,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
    * Writes the same key in another format. The public key file is not copied, so only the private key file identifies
    * the key.
    */
-  function written(type: string, bits: string, format: string, sealed: boolean, ...more: readonly string[]): string {
+  function convertKey(type: string, bits: string, format: string, sealed: boolean, ...more: readonly string[]): string {
     const path = join(directory, `${type}_${bits}_${format}_${sealed}_${more.join("")}`.replaceAll(/[^\w-]/g, ""));
     if (format.startsWith("ppk")) {
       const words = join(directory, "passphrase");
@@ -98,10 +98,10 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
         `${title} log in: ${formatTitle}`,
         async () => {
           for (const sealed of [false, true]) {
-            const person = createPerson(() => secret(passphrase));
-            const login = loginTo(sshd.port, { identityFiles: [written(type, bits, format, sealed)], ...knownHosts() });
-            expect(await outcomeOf(login, { prompter: person })).toBe("connected");
-            expect(kindsOf(person)).toEqual(sealed ? ["passphrase"] : []);
+            const person = createFakeUser(() => createSecretAnswer(passphrase));
+            const login = buildLoopbackLogin(sshd.port, { identityFiles: [convertKey(type, bits, format, sealed)], ...knownHosts() });
+            expect(await tryConnect(login, { prompter: person })).toBe("connected");
+            expect(listPromptKinds(person)).toEqual(sealed ? ["passphrase"] : []);
           }
         },
       );
@@ -114,7 +114,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
     const ciphers = execFileSync("ssh", ["-Q", "cipher"], { encoding: "utf8" }).trim().split("\n");
     const opened: string[] = [];
     for (const cipher of ciphers) {
-      const path = written("ed25519", "256", "RFC4716", true, "-Z", cipher, "-a", "2");
+      const path = convertKey("ed25519", "256", "RFC4716", true, "-Z", cipher, "-a", "2");
       const reading = await readKeyFile(readFileSync(path, "utf8"), Buffer.from(passphrase));
       const wrong = await readKeyFile(readFileSync(path, "utf8"), Buffer.from("wrong"));
       if (reading.kind === "key" && wrong.kind === "wrong-passphrase") opened.push(cipher);
@@ -124,8 +124,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
 
   it("does not block the event loop while deriving a key from a passphrase", async () => {
     const delay = monitorEventLoopDelay({ resolution: 5 });
-    const files = [written("ed25519", "256", "RFC4716", true, "-a", "40")];
-    if (hasPuttygen) files.push(written("ed25519", "256", "ppk3", true));
+    const files = [convertKey("ed25519", "256", "RFC4716", true, "-a", "40")];
+    if (hasPuttygen) files.push(convertKey("ed25519", "256", "ppk3", true));
     for (const file of files) {
       let turns = 0;
       const counter = setInterval(() => (turns += 1), 1);
@@ -141,31 +141,31 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
   });
 
   it("gives up after two wrong passphrases, and asks for a correct one only once for all hosts", async () => {
-    const file = written("ecdsa", "384", "RFC4716", true);
-    const login = loginTo(sshd.port, { identityFiles: [file], ...knownHosts() });
-    const wrong = createPerson(() => secret("wrong"));
-    expect(await outcomeOf(login, { prompter: wrong })).toBe("passphrase-wrong");
-    expect(kindsOf(wrong)).toEqual(["passphrase", "passphrase"]);
-    const right = createPerson(() => secret(passphrase));
+    const file = convertKey("ecdsa", "384", "RFC4716", true);
+    const login = buildLoopbackLogin(sshd.port, { identityFiles: [file], ...knownHosts() });
+    const wrong = createFakeUser(() => createSecretAnswer("wrong"));
+    expect(await tryConnect(login, { prompter: wrong })).toBe("passphrase-wrong");
+    expect(listPromptKinds(wrong)).toEqual(["passphrase", "passphrase"]);
+    const right = createFakeUser(() => createSecretAnswer(passphrase));
     const secrets = createSessionSecrets();
-    const many = Array.from({ length: 6 }, () => outcomeOf(login, { prompter: right, secrets }));
-    expect([...(await Promise.all(many)), kindsOf(right)]).toEqual([...many.map(() => "connected"), ["passphrase"]]);
+    const many = Array.from({ length: 6 }, () => tryConnect(login, { prompter: right, secrets }));
+    expect([...(await Promise.all(many)), listPromptKinds(right)]).toEqual([...many.map(() => "connected"), ["passphrase"]]);
   });
 
   it("asks for a passphrase only if the server accepts the key", async () => {
     const file = join(directory, "stranger");
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", passphrase, "-f", file]);
-    const person = createPerson(() => secret(passphrase));
-    expect(await outcomeOf(loginTo(sshd.port, { identityFiles: [file], ...knownHosts() }), { prompter: person })).toBe(
+    const person = createFakeUser(() => createSecretAnswer(passphrase));
+    expect(await tryConnect(buildLoopbackLogin(sshd.port, { identityFiles: [file], ...knownHosts() }), { prompter: person })).toBe(
       "login-refused",
     );
-    expect(kindsOf(person)).toEqual([]);
+    expect(listPromptKinds(person)).toEqual([]);
   });
 
   it("suggests the system ssh for a hardware security key", async () => {
     const file = join(directory, "id_ed25519_sk");
-    writeFileSync(file, securityKeyFile());
-    const error = await refusalOf(loginTo(sshd.port, { identityFiles: [file], ...knownHosts() }));
+    writeFileSync(file, buildSecurityKeyFile());
+    const error = await getConnectError(buildLoopbackLogin(sshd.port, { identityFiles: [file], ...knownHosts() }));
     expect([error.kind, error.facts.keyType]).toEqual(["key-needs-system-ssh", "sk-ssh-ed25519@openssh.com"]);
   });
 
@@ -177,19 +177,19 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
     };
     const path = join(directory, "odd");
     writeFileSync(path, files["ssh.com's format"] ?? "");
-    const odd = await refusalOf(loginTo(sshd.port, { identityFiles: [path], ...knownHosts() }));
+    const odd = await getConnectError(buildLoopbackLogin(sshd.port, { identityFiles: [path], ...knownHosts() }));
     expect([odd.kind, odd.facts.what]).toEqual(["key-unsupported", "ssh/key.ssh-com"]);
     execFileSync("ssh-keygen", ["-q", "-t", "dsa", "-N", "", "-f", `${path}-dsa`]);
-    const dsa = await refusalOf(loginTo(sshd.port, { identityFiles: [`${path}-dsa`], ...knownHosts() }));
+    const dsa = await getConnectError(buildLoopbackLogin(sshd.port, { identityFiles: [`${path}-dsa`], ...knownHosts() }));
     expect([dsa.kind, dsa.facts.what]).toEqual(["key-unsupported", "ssh/key.of-type"]);
     writeFileSync(path, "hello");
-    expect((await refusalOf(loginTo(sshd.port, { identityFiles: [path], ...knownHosts() }))).kind).toBe(
+    expect((await getConnectError(buildLoopbackLogin(sshd.port, { identityFiles: [path], ...knownHosts() }))).kind).toBe(
       "key-unreadable",
     );
   });
 
   it("reads a corrupt key file without crashing", async () => {
-    const text = readFileSync(written("rsa", "2048", "RFC4716", false), "utf8");
+    const text = readFileSync(convertKey("rsa", "2048", "RFC4716", false), "utf8");
     const seen = new Set<string>();
     for (let length = 0; length < text.length; length += 7)
       seen.add((await readKeyFile(text.slice(0, length), null)).kind);

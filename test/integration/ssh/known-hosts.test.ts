@@ -45,7 +45,7 @@ describe("known_hosts parsing, compared with ssh-keygen -F", () => {
     const differences: string[] = [];
     let found = 0;
     const draw = createDraw(20_240_613);
-    const batches = joined(Array.from({ length: fileCount }, () => generate(draw, keys)));
+    const batches = mergeFiles(Array.from({ length: fileCount }, () => generate(draw, keys)));
     for (let at = 0; at < batches.length; at += atOnce)
       await Promise.all(
         batches.slice(at, at + atOnce).map(async ({ text, name }, index) => {
@@ -171,7 +171,7 @@ interface Generated {
  * Concatenates files that are searched for the same name, up to a file without a final newline. This is safe because a
  * line means the same in any file.
  */
-function joined(files: readonly Generated[]): readonly Generated[] {
+function mergeFiles(files: readonly Generated[]): readonly Generated[] {
   const byName = new Map<string, Generated[]>();
   for (const file of files) {
     const batches = byName.get(file.name) ?? [];

@@ -4,11 +4,11 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { NodeAccess } from "../../../main/ssh/access";
 import { frameScript } from "../../../main/ssh/shell/launch";
 import { quoteShellArgs } from "../../../main/ssh/quote";
-import { connectTo } from "./person";
+import { connectWithLogin } from "./person";
 import type { SshdProcess } from "../../../tools/lab/sshd";
-import { canMakeAccounts, makeAccount, type Account } from "./accounts";
-import { cannotRun, kindOf, realSsh, type RealSsh } from "./real-node";
-import { createWords } from "./words";
+import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
+import { isSshdMissing, getErrorKind, createSshFixture, type SshFixture } from "./real-node";
+import { createArgumentGenerator } from "./words";
 
 const limits = { deadlineMs: 60_000, maxBytes: 64 << 20 };
 /**
@@ -37,15 +37,15 @@ const shells: readonly LoginShell[] = [
 ];
 const present = shells.filter(({ program }) => existsSync(program));
 
-describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length) && process.env.CI !== "true")(
+describe.skipIf((isSshdMissing || !canMakeAccounts || present.length < shells.length) && process.env.CI !== "true")(
   "an account's login shell",
   () => {
-    let ssh: RealSsh;
+    let ssh: SshFixture;
     let sshd: SshdProcess;
-    const accounts = new Map<string, Account>();
+    const accounts = new Map<string, TestAccount>();
 
     beforeAll(async () => {
-      ssh = realSsh();
+      ssh = createSshFixture();
       chmodSync(ssh.directory, 0o755);
       sshd = await ssh.sshd(["MaxStartups 200"]);
       chmodSync(sshd.directory, 0o755);
@@ -60,7 +60,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
       for (const account of accounts.values()) await account.remove();
     });
 
-    const accountOf = (name: string): Account => {
+    const accountOf = (name: string): TestAccount => {
       const account = accounts.get(name);
       if (account === undefined) throw new Error(`no account has ${name}`);
       return account;
@@ -68,7 +68,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
     const nodeOf = (name: string): NodeAccess => ssh.node(ssh.login(sshd.port, { user: accountOf(name).name }));
 
     /** Returns the first arguments that came back changed. */
-    function mismatches(sent: readonly string[], got: string): readonly unknown[] {
+    function listMismatches(sent: readonly string[], got: string): readonly unknown[] {
       if (got === sent.map((word) => `${word}\0`).join("")) return [];
       const came = got.split("\0");
       return sent.flatMap((word, at) => (came[at] === word ? [] : [{ word, came: came[at] }])).slice(0, 3);
@@ -76,7 +76,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
 
     async function textThrough(shell: string, at: number, mark: string): Promise<readonly unknown[]> {
       const node = nodeOf(shell);
-      const words = createWords(seed + at, mark);
+      const words = createArgumentGenerator(seed + at, mark);
       const wrong: unknown[] = [];
       for (let sent = 0; sent < strings && wrong.length === 0; sent += wordsACommand) {
         const argv = Array.from({ length: Math.min(wordsACommand, strings - sent) }, words.text);
@@ -85,7 +85,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
           limits,
         );
         if (ending.kind !== "exited" || ending.code !== 0 || droppedBytes > 0) wrong.push({ ending, droppedBytes });
-        wrong.push(...mismatches(argv, stdout));
+        wrong.push(...listMismatches(argv, stdout));
       }
       return wrong;
     }
@@ -93,9 +93,9 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
     /**
      * A string cannot hold invalid UTF-8, so each byte is quoted as one character and then passed raw to the launcher.
      */
-    async function bytesThrough(shell: string, at: number, mark: string): Promise<readonly unknown[]> {
-      const words = createWords(seed - at, mark);
-      const connection = await connectTo(ssh.login(sshd.port, { user: accountOf(shell).name }));
+    async function sendRawBytes(shell: string, at: number, mark: string): Promise<readonly unknown[]> {
+      const words = createArgumentGenerator(seed - at, mark);
+      const connection = await connectWithLogin(ssh.login(sshd.port, { user: accountOf(shell).name }));
       const wrong: unknown[] = [];
       const all = Math.ceil(strings / 30);
       for (let sent = 0; sent < all && wrong.length === 0; sent += wordsACommand) {
@@ -108,7 +108,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
         channel.end(Buffer.from(frameScript(`${quoteShellArgs(["/usr/bin/printf", "%s\\0", ...argv])}\n`, "mark"), "latin1"));
         await closed;
         const framedAnswer = Buffer.concat(pieces).toString("latin1");
-        wrong.push(...mismatches(argv, framedAnswer.replace(/^[^]*?\nmark\+\n/, "").replace(/\nmark- 0\n$/, "")));
+        wrong.push(...listMismatches(argv, framedAnswer.replace(/^[^]*?\nmark\+\n/, "").replace(/\nmark- 0\n$/, "")));
       }
       connection.close();
       return wrong;
@@ -122,7 +122,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
         const wrong = await Promise.all(
           shells.map(async ({ name }, at) => [
             name,
-            [...(await textThrough(name, at, mark)), ...(await bytesThrough(name, at, mark))],
+            [...(await textThrough(name, at, mark)), ...(await sendRawBytes(name, at, mark))],
           ]),
         );
         console.log(
@@ -134,9 +134,9 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
     );
 
     /** Makes every kind of request to a node and returns the responses and how they were obtained. */
-    async function answers(shell: string): Promise<unknown> {
+    async function collectResponses(shell: string): Promise<unknown> {
       const node = nodeOf(shell);
-      const said = await kindOf(node.ready());
+      const said = await getErrorKind(node.ready());
       if (said !== "no error") return said;
       const read = await node.read('echo "$LC_ALL $TZ $PWD"', limits);
       const run = await node.run(
@@ -227,7 +227,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
             const account = accountOf(name);
             account.write("more", "echo more noise\nexit 1\n");
             account.write(startFile, files[language]);
-            return [answers(name).then((answer) => [name, answer])];
+            return [collectResponses(name).then((answer) => [name, answer])];
           }),
         );
         const reading = shells.filter(({ startFile }) => startFile !== null);
@@ -237,7 +237,7 @@ describe.skipIf((cannotRun || !canMakeAccounts || present.length < shells.length
     it("works if it reads no startup file and sshd adds its own output", async () => {
       const silent = shells.filter(({ startFile }) => startFile === null);
       for (const { name } of silent) accountOf(name).write(".ssh/rc", "echo Welcome; echo noise >&2; exit 1\n");
-      const told = await Promise.all(silent.map(async ({ name }) => [name, await answers(name)]));
+      const told = await Promise.all(silent.map(async ({ name }) => [name, await collectResponses(name)]));
       expect(told).toEqual(silent.map(({ name }) => [name, right()]));
     });
   },

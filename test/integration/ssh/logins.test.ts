@@ -17,7 +17,7 @@ import { createSshAccess } from "../../../main/ssh/pool";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess, type SshdOptions } from "../../../tools/lab/sshd";
-import { createPerson, loginTo, outcomeOf, refusalOf } from "./person";
+import { createFakeUser, buildLoopbackLogin, tryConnect, getConnectError } from "./person";
 
 const inCi = process.env.CI === "true";
 const isRoot = process.getuid?.() === 0;
@@ -67,14 +67,14 @@ describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real ssh
     execFileSync("ssh-add", ["-q", ...words], { env: { ...process.env, SSH_AUTH_SOCK: agent.socket }, stdio: "pipe" });
   const file = (name: string): string => join(directory, name);
   const login = (said: Partial<ResolvedLogin>, to = sshd): ResolvedLogin =>
-    loginTo(to.port, { userKnownHostsFiles: [file("known_hosts")], ...said });
+    buildLoopbackLogin(to.port, { userKnownHostsFiles: [file("known_hosts")], ...said });
 
   describe("with an agent", () => {
     it("offers every type of key that the agent can sign with", async () => {
       add("-D");
       add(file("id"));
       const byAgent = login({ identityAgent: agent.socket, identitiesOnly: false });
-      expect(await outcomeOf(byAgent)).toBe("connected");
+      expect(await tryConnect(byAgent)).toBe("connected");
     });
 
     it("offers only the configured keys with IdentitiesOnly, even if only their public key files exist", async () => {
@@ -82,10 +82,10 @@ describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real ssh
       for (const name of ["certified_rsa", "certified_ecdsa", "certified_ed25519", "stranger", "id"]) add(file(name));
       writeFileSync(file("half.pub"), readFileSync(file("id.pub")));
       const all = login({ identityAgent: agent.socket, identitiesOnly: false });
-      expect((await refusalOf(all)).kind).toMatch(/login-(ended|refused)/);
+      expect((await getConnectError(all)).kind).toMatch(/login-(ended|refused)/);
       const chosen = { identityAgent: agent.socket, identitiesOnly: true } as const;
-      expect(await outcomeOf(login({ ...chosen, identityFiles: [file("half")] }))).toBe("connected");
-      expect(await outcomeOf(login({ ...chosen, identityFiles: [file("half.pub")] }))).toBe("connected");
+      expect(await tryConnect(login({ ...chosen, identityFiles: [file("half")] }))).toBe("connected");
+      expect(await tryConnect(login({ ...chosen, identityFiles: [file("half.pub")] }))).toBe("connected");
     });
 
     it("logs in with a certificate that the agent holds", async () => {
@@ -95,7 +95,7 @@ describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real ssh
         certify(key, "-n", user);
         add(key);
         rmSync(`${key}-cert.pub`);
-        expect([type, await outcomeOf(login({ identityAgent: agent.socket, identitiesOnly: false }))]).toEqual([
+        expect([type, await tryConnect(login({ identityAgent: agent.socket, identitiesOnly: false }))]).toEqual([
           type,
           "connected",
         ]);
@@ -104,9 +104,9 @@ describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real ssh
 
     it("falls back to key files if the agent is missing, locked or refuses", async () => {
       const withKey = { identityFiles: [file("id")], identitiesOnly: false } as const;
-      expect(await outcomeOf(login({ ...withKey, identityAgent: file("nowhere.sock") }))).toBe("connected");
+      expect(await tryConnect(login({ ...withKey, identityAgent: file("nowhere.sock") }))).toBe("connected");
       const mute = createServer((socket) => socket.end()).listen(file("mute.sock"));
-      expect(await outcomeOf(login({ ...withKey, identityAgent: file("mute.sock") }))).toBe("connected");
+      expect(await tryConnect(login({ ...withKey, identityAgent: file("mute.sock") }))).toBe("connected");
       mute.close();
     });
   });
@@ -122,7 +122,7 @@ describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real ssh
       for (const type of ["ed25519", "ecdsa", "rsa"]) {
         const key = file(`certified_${type}`);
         certify(key, "-n", user, "-V", "+1h");
-        expect([type, await outcomeOf(login({ identityFiles: [key] }))]).toEqual([type, "connected"]);
+        expect([type, await tryConnect(login({ identityFiles: [key] }))]).toEqual([type, "connected"]);
       }
     });
 
@@ -133,12 +133,12 @@ describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real ssh
       renameSync(`${key}-cert.pub`, elsewhere);
       const named = (...certificateFiles: readonly string[]): ResolvedLogin =>
         login({ identityFiles: [file("stranger"), key], certificateFiles });
-      expect(await outcomeOf(named(elsewhere))).toBe("connected");
+      expect(await tryConnect(named(elsewhere))).toBe("connected");
       const problems = { nowhere: "ssh/key.certificate-missing", "id.pub": "ssh/key.no-certificate" };
       for (const [name, problem] of Object.entries(problems))
-        expect(await refusalOf(named(file(name)))).toMatchObject({ kind: "key-unreadable", facts: { problem } });
+        expect(await getConnectError(named(file(name)))).toMatchObject({ kind: "key-unreadable", facts: { problem } });
       expect(
-        await refusalOf(login({ identityFiles: [file("stranger")], certificateFiles: [elsewhere] })),
+        await getConnectError(login({ identityFiles: [file("stranger")], certificateFiles: [elsewhere] })),
       ).toMatchObject({ kind: "key-unreadable", facts: { problem: "ssh/key.certificate-alone" } });
     });
 
@@ -164,7 +164,7 @@ describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real ssh
       it(title, async () => {
         const key = file("certified_ed25519");
         certify(key, ...words);
-        const error = await refusalOf(login({ identityFiles: [key] }));
+        const error = await getConnectError(login({ identityFiles: [key] }));
         expect([error.kind, error.facts.keyId]).toEqual([kind, "somebody"]);
       });
 
@@ -173,36 +173,36 @@ describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real ssh
       const lastsMinutes = { "+30m": 30, "+3h": 180 };
       for (const [validity, minutes] of Object.entries(lastsMinutes)) {
         certify(key, "-n", user, "-V", validity);
-        const findings = await certificateFindings(login({ identityFiles: [key] }));
+        const findings = await readCertificateFindings(login({ identityFiles: [key] }));
         const wanted = minutes < 60 ? [expect.closeTo(Date.now() + minutes * 60_000, -6) as number] : [];
         expect(findings.map(({ facts }) => facts.until)).toEqual(wanted);
       }
-      expect(await certificateFindings(login({ identityFiles: [file("id")] }))).toEqual([]);
+      expect(await readCertificateFindings(login({ identityFiles: [file("id")] }))).toEqual([]);
     });
 
     it("falls back to the plain key if the certificate is rejected", async () => {
       certify(file("id"), "-n", "somebody-else");
-      expect(await outcomeOf(login({ identityFiles: [file("id")] }))).toBe("connected");
+      expect(await tryConnect(login({ identityFiles: [file("id")] }))).toBe("connected");
       rmSync(file("id-cert.pub"));
     });
   });
 
   it.skipIf(!isRoot && !inCi)("reports a refused root login if PermitRootLogin is no", async () => {
     const rootless = await start("rootless-sshd", ["PermitRootLogin no"]);
-    const { kind } = await refusalOf(login({ identityFiles: [file("id")] }, rootless));
+    const { kind } = await getConnectError(login({ identityFiles: [file("id")] }, rootless));
     await rootless.stop();
     expect(kind).toBe("login-refused");
   });
 
   it("lists the server's authentication methods when every key is rejected", async () => {
-    const { kind, facts } = await refusalOf(login({ identityFiles: [file("stranger")] }));
+    const { kind, facts } = await getConnectError(login({ identityFiles: [file("stranger")] }));
     expect([kind, facts.methods]).toEqual(["login-refused", "publickey"]);
   });
 
   it("shows the server's login banner once, sanitized and limited in length", async () => {
     writeFileSync(file("banner"), `Authorised use only\u001b[2J\u202e\npassword: \n${"x".repeat(30_000)}\n`);
     const strict = await start("banner-sshd", [`Banner ${file("banner")}`]);
-    const { facts } = await refusalOf(login({ identityFiles: [file("stranger")] }, strict));
+    const { facts } = await getConnectError(login({ identityFiles: [file("stranger")] }, strict));
     await strict.stop();
     const said = String(facts.said);
     expect(said).toMatch(/^Authorised use only\\u\{1b\}\[2J\\u\{202e\}\npassword: \nx+$/);
@@ -218,7 +218,7 @@ describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real ssh
     await new Promise<void>((resolve) => flood.listen(0, address, resolve));
     const bound = flood.address();
     const port = bound !== null && typeof bound === "object" ? bound.port : 0;
-    expect(await outcomeOf(loginTo(port, { userKnownHostsFiles: [file("known_hosts")] }))).toBe("not-ssh");
+    expect(await tryConnect(buildLoopbackLogin(port, { userKnownHostsFiles: [file("known_hosts")] }))).toBe("not-ssh");
     flood.close();
   });
 
@@ -236,9 +236,9 @@ describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real ssh
       { kind: "replies", replies: ["one"] },
       { kind: "replies", replies: ["two", "three"] },
     ];
-    const person = createPerson(() => replies.shift() ?? { kind: "refuse" });
-    const asked = loginTo(server.port, { userKnownHostsFiles: [file("fake_known_hosts")] });
-    expect(await outcomeOf(asked, { prompter: person })).toBe("connected");
+    const person = createFakeUser(() => replies.shift() ?? { kind: "refuse" });
+    const asked = buildLoopbackLogin(server.port, { userKnownHostsFiles: [file("fake_known_hosts")] });
+    expect(await tryConnect(asked, { prompter: person })).toBe("connected");
     const shown = person.asked.flatMap((question) => (question.kind === "prompts" ? question.prompts : []));
     expect(shown.map(({ text, echo }) => [text.length, echo])).toEqual([
       [23, false],
@@ -253,9 +253,9 @@ describe.skipIf(getSshdPath() === null && !inCi)("key-based logins to a real ssh
       Array.from({ length: 40 }, () => [{ prompt: "More:", echo: true }]),
       () => false,
     );
-    const person = createPerson(() => ({ kind: "replies", replies: ["again"] }));
-    const asked = loginTo(server.port, { userKnownHostsFiles: [file("fake_known_hosts_2")] });
-    expect(await outcomeOf(asked, { prompter: person })).toBe("login-ended");
+    const person = createFakeUser(() => ({ kind: "replies", replies: ["again"] }));
+    const asked = buildLoopbackLogin(server.port, { userKnownHostsFiles: [file("fake_known_hosts_2")] });
+    expect(await tryConnect(asked, { prompter: person })).toBe("login-ended");
     expect(person.asked.length).toBeLessThanOrEqual(12);
     server.close();
   });
@@ -294,12 +294,12 @@ async function startAgent(socket: string): Promise<{ process: ChildProcess; sock
 }
 
 /** Returns the findings about a login's certificate, by reading the host through that login as a poll does. */
-async function certificateFindings(resolved: ResolvedLogin): Promise<readonly TentativeDetection[]> {
+async function readCertificateFindings(resolved: ResolvedLogin): Promise<readonly TentativeDetection[]> {
   const access = createSshAccess({
     clock: systemClock,
     random: Math.random,
     newNonce: randomUUID,
-    prompter: createPerson(),
+    prompter: createFakeUser(),
     hostKeys: hostKeyCheck,
     resolve: () => Promise.resolve(resolved),
   });

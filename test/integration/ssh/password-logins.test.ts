@@ -11,7 +11,7 @@ import { createShellWorker } from "../../../main/ssh/shell/shell-worker";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { connectTo, createPerson, kindsOf, loginTo, outcomeOf, refusalOf, secret } from "./person";
+import { connectWithLogin, createFakeUser, listPromptKinds, buildLoopbackLogin, tryConnect, getConnectError, createSecretAnswer } from "./person";
 
 /** These tests need root to create real accounts and PAM rules, which are removed at the end. */
 const isRoot = process.getuid?.() === 0;
@@ -92,24 +92,24 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("password logins to a real
   }
 
   const login = (server: SshdProcess, user: string, said: Partial<ResolvedLogin> = {}): ResolvedLogin =>
-    loginTo(server.port, { user, userKnownHostsFiles: [join(directory, "known_hosts")], ...said });
+    buildLoopbackLogin(server.port, { user, userKnownHostsFiles: [join(directory, "known_hosts")], ...said });
   const withKey = (): Partial<ResolvedLogin> => ({ identityFiles: [join(directory, "id")] });
 
   it("logs in with a password, and prompts once per session for each host", async () => {
-    const person = createPerson(() => secret(password));
+    const person = createFakeUser(() => createSecretAnswer(password));
     const secrets = createSessionSecrets();
     for (let round = 0; round < 2; round += 1)
-      expect(await outcomeOf(login(pam, "evk-plain"), { prompter: person, secrets })).toBe("connected");
-    expect(kindsOf(person)).toEqual(["password"]);
+      expect(await tryConnect(login(pam, "evk-plain"), { prompter: person, secrets })).toBe("connected");
+    expect(listPromptKinds(person)).toEqual(["password"]);
   });
 
   it("sends a password to another host only if the user allowed it", async () => {
     for (const keep of [false, true]) {
-      const person = createPerson(() => secret(password, keep));
+      const person = createFakeUser(() => createSecretAnswer(password, keep));
       const secrets = createSessionSecrets();
       for (const hostName of ["127.0.0.2", "127.0.0.3", "127.0.0.4"])
-        await outcomeOf(login(pam, "evk-plain", { hostName }), { prompter: person, secrets });
-      expect(kindsOf(person)).toEqual(keep ? ["password"] : ["password", "password", "password"]);
+        await tryConnect(login(pam, "evk-plain", { hostName }), { prompter: person, secrets });
+      expect(listPromptKinds(person)).toEqual(keep ? ["password"] : ["password", "password", "password"]);
     }
   });
 
@@ -117,37 +117,37 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("password logins to a real
     const failed = (): number =>
       `${pam.log()}${otherPam.log()}`.split(/Failed (?:password|keyboard-interactive\/pam) for/).length - 1;
     const before = failed();
-    const person = createPerson(() => secret("wrong", true));
+    const person = createFakeUser(() => createSecretAnswer("wrong", true));
     const secrets = createSessionSecrets();
     const hosts = [pam, otherPam].flatMap((server) =>
       Array.from({ length: 12 }, (_, index) => login(server, "evk-plain", { hostName: `127.0.0.${index + 2}` })),
     );
     const fleet = (): Promise<readonly string[]> =>
-      Promise.all(hosts.map((host) => outcomeOf(host, { prompter: person, secrets })));
+      Promise.all(hosts.map((host) => tryConnect(host, { prompter: person, secrets })));
     const first = await fleet();
     const second = await fleet();
-    expect([failed() - before, kindsOf(person).length]).toEqual([2, 2]);
+    expect([failed() - before, listPromptKinds(person).length]).toEqual([2, 2]);
     expect(new Set([...first, ...second])).toEqual(new Set(["password-stopped"]));
     expect(secrets.stopped()).toEqual([{ user: "evk-plain", refusals: 2 }]);
     secrets.askAgain();
-    const right = createPerson(() => secret(password, true));
-    expect(await outcomeOf(login(pam, "evk-plain"), { prompter: right, secrets })).toBe("connected");
+    const right = createFakeUser(() => createSecretAnswer(password, true));
+    expect(await tryConnect(login(pam, "evk-plain"), { prompter: right, secrets })).toBe("connected");
   });
 
   it("does not prompt for other hosts after the user declines to enter a password", async () => {
-    const person = createPerson(() => ({ kind: "refuse" }));
+    const person = createFakeUser(() => ({ kind: "refuse" }));
     const secrets = createSessionSecrets();
     const hosts = ["127.0.0.2", "127.0.0.3"].map((hostName) => login(pam, "evk-plain", { hostName }));
-    const outcomes = await Promise.all(hosts.map((host) => outcomeOf(host, { prompter: person, secrets })));
+    const outcomes = await Promise.all(hosts.map((host) => tryConnect(host, { prompter: person, secrets })));
     expect(outcomes.sort()).toEqual(["login-cancelled", "password-stopped"]);
-    expect(kindsOf(person)).toEqual(["password"]);
+    expect(listPromptKinds(person)).toEqual(["password"]);
   });
 
   it("prompts for a password and then a one-time code, using the server's wording", async () => {
-    const person = createPerson((question) =>
-      question.kind === "password" ? secret(password) : { kind: "replies", replies: [code(0)] },
+    const person = createFakeUser((question) =>
+      question.kind === "password" ? createSecretAnswer(password) : { kind: "replies", replies: [code(0)] },
     );
-    expect(await outcomeOf(login(twoFactor, "evk-otp"), { prompter: person })).toBe("connected");
+    expect(await tryConnect(login(twoFactor, "evk-otp"), { prompter: person })).toBe("connected");
     expect(person.asked.map((question) => (question.kind === "prompts" ? question.prompts : question.kind))).toEqual([
       "password",
       [{ text: "One-time password (OATH) for `evk-otp': ", echo: false }],
@@ -155,15 +155,15 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("password logins to a real
   });
 
   it("continues after key authentication with the server's prompts for a password and a one-time code", async () => {
-    const person = createPerson((question) =>
-      question.kind === "password" ? secret(password) : { kind: "replies", replies: [code(1)] },
+    const person = createFakeUser((question) =>
+      question.kind === "password" ? createSecretAnswer(password) : { kind: "replies", replies: [code(1)] },
     );
-    expect(await outcomeOf(login(keyAndCode, "evk-otp", withKey()), { prompter: person })).toBe("connected");
-    expect(kindsOf(person)).toEqual(["password", "prompts"]);
+    expect(await tryConnect(login(keyAndCode, "evk-otp", withKey()), { prompter: person })).toBe("connected");
+    expect(listPromptKinds(person)).toEqual(["password", "prompts"]);
   });
 
   it("reports an expired account with the server's message", async () => {
-    const error = await refusalOf(login(pam, "evk-gone", withKey()));
+    const error = await getConnectError(login(pam, "evk-gone", withKey()));
     expect(error.kind).toBe("login-ended");
     expect(error.facts.said).toMatch(/account has expired/);
   });
@@ -178,7 +178,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("password logins to a real
   });
 
   async function shellOutcome(asked: ResolvedLogin): Promise<string> {
-    const connection = await connectTo(asked);
+    const connection = await connectWithLogin(asked);
     const parts = {
       node: "node",
       clock: systemClock,
@@ -193,14 +193,14 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("password logins to a real
   }
 
   it("refuses the login of a locked account", async () => {
-    const person = createPerson(() => secret(password));
-    const error = await refusalOf(login(pam, "evk-locked"), { prompter: person });
+    const person = createFakeUser(() => createSecretAnswer(password));
+    const error = await getConnectError(login(pam, "evk-locked"), { prompter: person });
     expect(["login-refused", "password-stopped"]).toContain(error.kind);
   });
 
   it("includes no secret in an error", async () => {
-    const person = createPerson(() => secret("my secret passphrase"));
-    const error = await refusalOf(login(pam, "evk-plain"), { prompter: person });
+    const person = createFakeUser(() => createSecretAnswer("my secret passphrase"));
+    const error = await getConnectError(login(pam, "evk-plain"), { prompter: person });
     expect(JSON.stringify([error.message, error.stack, error.facts, error.cause])).not.toContain(
       "my secret passphrase",
     );

@@ -10,15 +10,15 @@ import { createSessionSecrets } from "../../../main/ssh/session-secrets";
 import { SshError } from "../../../main/ssh/ssh-error";
 import type { SshConnection } from "../../../main/ssh/transport";
 
-type Asked = Parameters<Prompter["ask"]>[0];
+type PromptRequest = Parameters<Prompter["ask"]>[0];
 
 /** A simulated user who answers prompts with a given function and records each prompt. */
-export interface Person extends Prompter {
-  readonly asked: Asked[];
+export interface FakeUser extends Prompter {
+  readonly asked: PromptRequest[];
 }
 
-export function createPerson(answer: (question: Asked) => PromptResponse = () => ({ kind: "refuse" })): Person {
-  const asked: Asked[] = [];
+export function createFakeUser(answer: (question: PromptRequest) => PromptResponse = () => ({ kind: "refuse" })): FakeUser {
+  const asked: PromptRequest[] = [];
   return {
     asked,
     ask: (question) => {
@@ -28,16 +28,16 @@ export function createPerson(answer: (question: Asked) => PromptResponse = () =>
   };
 }
 
-export const secret = (text: string, forAllHosts = false): PromptResponse => ({
+export const createSecretAnswer = (text: string, forAllHosts = false): PromptResponse => ({
   kind: "secret",
   secret: text,
   keep: false,
   forAllHosts,
 });
-export const kindsOf = (person: Person): readonly UserPrompt["kind"][] => person.asked.map(({ kind }) => kind);
+export const listPromptKinds = (person: FakeUser): readonly UserPrompt["kind"][] => person.asked.map(({ kind }) => kind);
 
 /** Builds a loopback login with every option set, so that this machine's SSH configuration has no effect. */
-export function loginTo(port: number, said: Partial<ResolvedLogin> = {}): ResolvedLogin {
+export function buildLoopbackLogin(port: number, overrides: Partial<ResolvedLogin> = {}): ResolvedLogin {
   return {
     host: "node",
     hostName: "127.0.0.1",
@@ -58,14 +58,14 @@ export function loginTo(port: number, said: Partial<ResolvedLogin> = {}): Resolv
     connectTimeoutMs: 5_000,
     jumps: [],
     needsSystemSsh: null,
-    ...said,
+    ...overrides,
   };
 }
 
 /** Connects and disconnects. Returns `connected` on success, or the kind of the error. */
-export async function outcomeOf(login: ResolvedLogin, parts: Partial<ConnectionDeps> = {}): Promise<string> {
+export async function tryConnect(login: ResolvedLogin, parts: Partial<ConnectionDeps> = {}): Promise<string> {
   try {
-    (await connectTo(login, parts)).close();
+    (await connectWithLogin(login, parts)).close();
     return "connected";
   } catch (error) {
     if (error instanceof SshError) return error.kind;
@@ -73,11 +73,11 @@ export async function outcomeOf(login: ResolvedLogin, parts: Partial<ConnectionD
   }
 }
 
-export function connectTo(login: ResolvedLogin, parts: Partial<ConnectionDeps> = {}): Promise<SshConnection> {
+export function connectWithLogin(login: ResolvedLogin, parts: Partial<ConnectionDeps> = {}): Promise<SshConnection> {
   const secrets = createSessionSecrets();
   const standard = {
     clock: systemClock,
-    prompter: createPerson(),
+    prompter: createFakeUser(),
     hostKeys: hostKeyCheck,
     gateOf: () => createLoginLimiter(),
   };
@@ -85,9 +85,9 @@ export function connectTo(login: ResolvedLogin, parts: Partial<ConnectionDeps> =
 }
 
 /** Returns the error from a connection attempt that is expected to fail. */
-export async function refusalOf(login: ResolvedLogin, parts: Partial<ConnectionDeps> = {}): Promise<SshError> {
+export async function getConnectError(login: ResolvedLogin, parts: Partial<ConnectionDeps> = {}): Promise<SshError> {
   try {
-    (await connectTo(login, parts)).close();
+    (await connectWithLogin(login, parts)).close();
   } catch (error) {
     if (error instanceof SshError) return error;
     throw error;

@@ -13,10 +13,10 @@ import { SshError } from "../../../main/ssh/ssh-error";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 
-export const cannotRun = getSshdPath() === null && process.env.CI !== "true";
+export const isSshdMissing = getSshdPath() === null && process.env.CI !== "true";
 
 /** A temporary directory with an SSH key, and real OpenSSH servers that accept the key. */
-export interface RealSsh {
+export interface SshFixture {
   readonly directory: string;
   readonly key: string;
   sshd(config?: readonly string[]): Promise<SshdProcess>;
@@ -27,14 +27,14 @@ export interface RealSsh {
   close(): Promise<void>;
 }
 
-export function realSsh(): RealSsh {
+export function createSshFixture(): SshFixture {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-ssh-"));
   const key = join(directory, "id");
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
   const servers: SshdProcess[] = [];
   const opened: SshAccess[] = [];
 
-  const login: RealSsh["login"] = (port, change = {}) => ({
+  const login: SshFixture["login"] = (port, change = {}) => ({
     host: "node",
     hostName: "127.0.0.1",
     port,
@@ -56,7 +56,7 @@ export function realSsh(): RealSsh {
     needsSystemSsh: null,
     ...change,
   });
-  const access: RealSsh["access"] = (resolved, answer = { kind: "refuse" }, nodes = ["node"]) => {
+  const access: SshFixture["access"] = (resolved, answer = { kind: "refuse" }, nodes = ["node"]) => {
     const asked: string[] = [];
     const made = createSshAccess({
       clock: systemClock,
@@ -95,7 +95,7 @@ export function realSsh(): RealSsh {
   };
 }
 
-export const kindOf = (work: Promise<unknown>): Promise<string> =>
+export const getErrorKind = (work: Promise<unknown>): Promise<string> =>
   work.then(
     () => "no error",
     (error: unknown) => (error instanceof SshError ? error.kind : String(error)),

@@ -1,6 +1,6 @@
 import { connect, createServer, type Socket } from "node:net";
 
-export type Fault =
+export type RelayFault =
   /** Both sockets stay open, but no more data is forwarded. */
   | "freeze"
   /** Only data from the server is withheld. */
@@ -20,7 +20,7 @@ export type Fault =
  */
 export interface Relay {
   readonly port: number;
-  fail(fault: Fault): void;
+  fail(fault: RelayFault): void;
   /** Returns the number of open sockets on both sides. */
   open(): number;
   /** Restores normal forwarding for new connections. */
@@ -28,9 +28,9 @@ export interface Relay {
   close(): void;
 }
 
-export async function startRelay(to: number, when?: { readonly fault: Fault; readonly after: number }): Promise<Relay> {
+export async function startRelay(to: number, when?: { readonly fault: RelayFault; readonly after: number }): Promise<Relay> {
   const pairs = new Set<Pair>();
-  let standing: Fault | null = null;
+  let standing: RelayFault | null = null;
   const server = createServer((near) => {
     const pair = new Pair(near, connect(to, "127.0.0.1"), when);
     pairs.add(pair);
@@ -56,7 +56,7 @@ export async function startRelay(to: number, when?: { readonly fault: Fault; rea
 
 class Pair {
   onGone: () => void = () => undefined;
-  private fault: Fault | null = null;
+  private fault: RelayFault | null = null;
   private passed = 0;
   private readonly timers = new Set<NodeJS.Timeout>();
   private readonly waiting: Record<"up" | "down", number[]> = { up: [], down: [] };
@@ -64,7 +64,7 @@ class Pair {
   constructor(
     private readonly near: Socket,
     private readonly far: Socket,
-    when?: { readonly fault: Fault; readonly after: number },
+    when?: { readonly fault: RelayFault; readonly after: number },
   ) {
     near.setNoDelay(true);
     far.setNoDelay(true);
@@ -86,7 +86,7 @@ class Pair {
     }
   }
 
-  fail(fault: Fault): void {
+  fail(fault: RelayFault): void {
     this.fault = fault;
     if (fault === "cut") this.end();
     if (fault === "reset") {

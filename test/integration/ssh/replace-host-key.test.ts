@@ -13,7 +13,7 @@ import { openAuditLog, type AuditLog } from "../../../main/store/audit-log";
 import { StoreError } from "../../../main/store/durable-file";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { createPerson, kindsOf, loginTo, outcomeOf, type Person } from "./person";
+import { createFakeUser, listPromptKinds, buildLoopbackLogin, tryConnect, type FakeUser } from "./person";
 
 describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("replacing a changed host key", () => {
   let directory: string;
@@ -21,9 +21,9 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("replacing 
   let known: string;
   let stranger: string;
   let login: ResolvedLogin;
-  let desk: HostKeyService;
+  let handlers: HostKeyService;
   let log: AuditLog<HostKeyRecord>;
-  let person: Person;
+  let person: FakeUser;
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "evenkeel-replace-"));
@@ -50,15 +50,15 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("replacing 
       known,
       `# mine\nother ${stranger}\n[127.0.0.1]:${sshd.port} ${stranger} old\n@revoked x ${stranger}\n`,
     );
-    login = loginTo(sshd.port, {
+    login = buildLoopbackLogin(sshd.port, {
       identityFiles: [join(directory, "id")],
       userKnownHostsFiles: [known],
       strictHostKeyChecking: "yes",
     });
     log = openAuditLog(join(home, "host-keys.log"), hostKeyRecordSchema);
-    person = createPerson();
+    person = createFakeUser();
     const parts = { clock: systemClock, prompter: person, secrets: createSessionSecrets(), operator: "admin" };
-    desk = createHostKeyService({ ...parts, log, resolve: () => Promise.resolve(login) });
+    handlers = createHostKeyService({ ...parts, log, resolve: () => Promise.resolve(login) });
   });
 
   const printOf = (line: string): string =>
@@ -72,27 +72,27 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("replacing 
     ...said,
   });
   const refusal = async (said: Partial<HostKeyReplacement>): Promise<string> => {
-    const error: unknown = await desk.replace(asked(said)).catch((one: unknown) => one);
+    const error: unknown = await handlers.replace(asked(said)).catch((one: unknown) => one);
     return error instanceof RequestError ? error.sentence.code : String(error);
   };
 
   it("shows the saved key and the presented key without logging in or prompting", async () => {
-    const found = await desk.read({ host: "node" });
+    const found = await handlers.read({ host: "node" });
     expect(found.known).toEqual([{ keyType: "ssh-ed25519", fingerprint: printOf(stranger), where: `${known}:3` }]);
     expect(found.presented.map(({ fingerprint }) => fingerprint).sort()).toEqual(sshd.hostKeys.map(printOf).sort());
-    expect([kindsOf(person), sshd.log().includes("Accepted")]).toEqual([[], false]);
+    expect([listPromptKinds(person), sshd.log().includes("Accepted")]).toEqual([[], false]);
   });
 
   it("replaces the key given the typed host name and both fingerprints, logs the change, and touches no other line", async () => {
-    expect(await outcomeOf(login)).toBe("host-key-changed");
+    expect(await tryConnect(login)).toBe("host-key-changed");
     const before = readFileSync(known, "utf8");
-    await desk.replace(asked());
+    await handlers.replace(asked());
     const [key] = sshd.hostKeys;
     expect(readFileSync(known, "utf8")).toBe(
       `# mine\nother ${stranger}\n@revoked x ${stranger}\n[127.0.0.1]:${sshd.port} ${key}\n`,
     );
     expect(readFileSync(`${known}.old`, "utf8")).toBe(before);
-    expect(await outcomeOf(login)).toBe("connected");
+    expect(await tryConnect(login)).toBe("connected");
     expect(log.records().map(({ state, operator, reason }) => [state, operator, reason])).toEqual([
       ["begun", "admin", "reinstalled"],
       ["done", "admin", "reinstalled"],
@@ -115,12 +115,12 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("replacing 
   });
 
   it("changes nothing if the audit log cannot be written or was tampered with", async () => {
-    await desk.replace(asked());
+    await handlers.replace(asked());
     const path = join(known, "..", "host-keys.log");
     writeFileSync(path, readFileSync(path, "utf8").replace("reinstalled", "nothing"));
     const before = readFileSync(known, "utf8");
     const again = { oldFingerprint: printOf(sshd.hostKeys[0] ?? ""), newFingerprint: printOf(sshd.hostKeys[1] ?? "") };
-    await expect(desk.replace(asked(again))).rejects.toThrow(StoreError);
+    await expect(handlers.replace(asked(again))).rejects.toThrow(StoreError);
     expect(readFileSync(known, "utf8")).toBe(before);
   });
 

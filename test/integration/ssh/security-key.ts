@@ -11,7 +11,7 @@ const publicKey = Buffer.concat([string(type), string(Buffer.alloc(32, 7)), stri
  * Builds the key file that ssh-keygen would write for a hardware security key, following PROTOCOL.u2f, because no
  * device is available.
  */
-export function securityKeyFile(): string {
+export function buildSecurityKeyFile(): string {
   const one = Buffer.from([0, 0, 0, 1]);
   const whole = [
     Buffer.from("openssh-key-v1\0"),
@@ -27,6 +27,6 @@ export function securityKeyFile(): string {
 }
 
 /** Builds the matching public key, as it appears in the .pub file. */
-export function securityKeyLine(): string {
+export function buildSecurityPublicKey(): string {
   return `${type} ${publicKey.toString("base64")} device`;
 }

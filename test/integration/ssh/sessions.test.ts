@@ -9,11 +9,11 @@ import { createSessionManager } from "../../../main/ssh/shell/sessions";
 import { SshError } from "../../../main/ssh/ssh-error";
 import type { ShellProcess } from "../../../main/ssh/shell/shell-process";
 import type { SshConnection, ShellChannel } from "../../../main/ssh/transport";
-import { fakeClock } from "../../support/fake-clock";
-import { loginTo } from "./person";
+import { createFakeClock } from "../../support/fake-clock";
+import { buildLoopbackLogin } from "./person";
 
 /** Starts a local sh in place of a node's shell. The script in `refusal` runs first. */
-function shellHere(refusal: string): ShellChannel {
+function startLocalShell(refusal: string): ShellChannel {
   const child = spawn("/bin/sh", ["-s"], { stdio: "pipe" });
   child.stdin.write(refusal);
   const stream = Duplex.from({ readable: child.stdout, writable: child.stdin }) as Duplex & Partial<ShellChannel>;
@@ -22,16 +22,16 @@ function shellHere(refusal: string): ShellChannel {
 }
 
 it("backs off from killing an unkillable shell regardless of the read rate, and kills a killable shell immediately", async () => {
-  const clock = fakeClock();
+  const clock = createFakeClock();
   let mayEnd = false;
   let opened = 0;
   const connection: SshConnection = {
-    login: loginTo(1),
+    login: buildLoopbackLogin(1),
     certifiedUntil: null,
     openShell: () => {
       opened += 1;
       // The first shell is the worker. In the others, a shell function overrides the `kill` builtin.
-      return Promise.resolve(shellHere(opened === 1 || mayEnd ? "" : "kill() { return 1; }\n"));
+      return Promise.resolve(startLocalShell(opened === 1 || mayEnd ? "" : "kill() { return 1; }\n"));
     },
     dial: () => Promise.reject(new Error("nothing is dialled")),
     onLost: () => () => undefined,
@@ -52,7 +52,7 @@ it("backs off from killing an unkillable shell regardless of the read rate, and 
     onExhausted: () => undefined,
   });
   /** Reads after the given delay, and returns whether a session was opened to kill the hung shell. */
-  const triedAfter = async (ms: number): Promise<boolean> => {
+  const retriesKillAfter = async (ms: number): Promise<boolean> => {
     clock.pass(ms);
     const before = Math.max(1, opened);
     await sessions.read(":", { deadlineMs: 60_000, maxBytes: 1_000 });
@@ -65,13 +65,13 @@ it("backs off from killing an unkillable shell regardless of the read rate, and 
   };
   try {
     const tried: boolean[] = [];
-    for (const ms of [0, 0, 999, 1, 1_999, 1, 3_999, 1, 3_999, 1]) tried.push(await triedAfter(ms));
+    for (const ms of [0, 0, 999, 1, 1_999, 1, 3_999, 1, 3_999, 1]) tried.push(await retriesKillAfter(ms));
     expect(tried).toEqual([true, false, false, true, false, true, false, true, false, true]);
     mayEnd = true;
-    expect(await triedAfter(4_000)).toBe(true);
+    expect(await retriesKillAfter(4_000)).toBe(true);
     expect([abandoned.size, await ended]).toEqual([0, "SIGKILL"]);
     abandoned.add({ bootId, pid: 2 ** 22 + 1, startTicks });
-    expect(await triedAfter(0)).toBe(true);
+    expect(await retriesKillAfter(0)).toBe(true);
   } finally {
     hung.kill("SIGKILL");
     sessions.close();
@@ -79,16 +79,16 @@ it("backs off from killing an unkillable shell regardless of the read rate, and 
 });
 
 it("counts a kill attempt that could not get a session, unless the connection was lost", async () => {
-  const clock = fakeClock();
+  const clock = createFakeClock();
   let opened = 0;
   let listener = null as ((error: SshError) => void) | null;
   let isLosing = false;
   const connection: SshConnection = {
-    login: loginTo(1),
+    login: buildLoopbackLogin(1),
     certifiedUntil: null,
     openShell: () => {
       opened += 1;
-      if (opened === 1) return Promise.resolve(shellHere(""));
+      if (opened === 1) return Promise.resolve(startLocalShell(""));
       const none = new SshError("silent", "node", { stage: "ssh/stage.channel" });
       if (isLosing) listener?.(none);
       return Promise.reject(none);

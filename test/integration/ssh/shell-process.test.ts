@@ -9,7 +9,7 @@ const ask = (shell: readonly string[], script: string): string => {
   return execFileSync(program, [...flags, "-s"], { input: script, encoding: "utf8" });
 };
 /** Starts a shell that blocks, like a shell that is stuck reading a file. */
-const waiting = async (): Promise<{ pid: number; said: string; ended: Promise<unknown>; end: () => void }> => {
+const startBlockedShell = async (): Promise<{ pid: number; said: string; ended: Promise<unknown>; end: () => void }> => {
   const child = spawn("/bin/sh", ["-s"], { stdio: ["pipe", "pipe", "inherit"] });
   const ended = new Promise((resolve) => child.once("exit", (_code, signal) => resolve(signal)));
   child.stdin.write(buildIdentityScript("0123"));
@@ -25,7 +25,7 @@ for (const shell of shells)
     async () => {
       const own = parseShellIdentity(`noise${ask(shell, `${buildIdentityScript("0123")}echo $$\n`)}`, "0123");
       expect(own).not.toBeNull();
-      const [one, other] = [await waiting(), await waiting()];
+      const [one, other] = [await startBlockedShell(), await startBlockedShell()];
       const [its, others] = [parseShellIdentity(one.said, "0123"), parseShellIdentity(other.said, "0123")];
       if (its === null || others === null) throw new Error(`${one.said} ${other.said}`);
       expect([its.pid, others.pid]).toEqual([one.pid, other.pid]);

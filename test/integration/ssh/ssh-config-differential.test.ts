@@ -13,7 +13,7 @@ const count = Number(process.env.EVENKEEL_SSH_CONFIGS ?? "1200");
 const desktop: LocalEnvironment = { homeDirectory: homedir(), user: userInfo().username, environment: {} };
 
 /** A seeded generator (mulberry32), so that any difference is reproducible. */
-function numbers(seed: number): () => number {
+function createSeededRandom(seed: number): () => number {
   let state = seed;
   return () => {
     state = (state + 0x6d2b79f5) | 0;
@@ -122,12 +122,12 @@ function configText(random: () => number, included: Directories | null): string 
     () => `Match ${of(["all", "final all", "ALL # why"])}`,
   ];
   /** No comment is added after ProxyJump, because ssh 9.2 reads `none # why` as a host named none. */
-  const remarked = (line: string): string =>
+  const maybeAddComment = (line: string): string =>
     random() < 0.2 && !line.startsWith("ProxyJump") && !line.endsWith("\f") ? `${line}  # why` : line;
   const includable = ["*/conf", "a*/c*", "[ab]/conf", "[!a]/conf", "?/conf", ".hidden/conf", "none/*", "a/conf b/conf"];
   const lines = random() < 0.5 ? some(settings).map((one) => one()) : [];
   for (let block = 0; block < 4; block += 1) {
-    lines.push(of(heads)(), ...some(settings).map((one) => `  ${remarked(one())}`));
+    lines.push(of(heads)(), ...some(settings).map((one) => `  ${maybeAddComment(one())}`));
     if (included !== null && random() < 0.4) {
       const named = of(includable)
         .split(" ")
@@ -146,7 +146,7 @@ interface Case {
 
 /** Some generated configs contain lines that ssh rejects. Evenkeel must report the same line numbers. */
 function makeCase(seed: number, root: string): Case {
-  const random = numbers(seed);
+  const random = createSeededRandom(seed);
   const directory = join(root, String(seed));
   for (const name of ["a", "b", ".hidden"]) {
     mkdirSync(join(directory, name), { recursive: true });
@@ -167,7 +167,7 @@ function makeCase(seed: number, root: string): Case {
 }
 
 /** One shell runs ssh for all cases, because spawning a process from Node takes longer than ssh itself. */
-function askSsh(cases: readonly Case[]): void {
+function runSshForCases(cases: readonly Case[]): void {
   const lines = cases.map(({ directory, login: { user, port, host } }) =>
     [
       directory,
@@ -190,7 +190,7 @@ const expanded = (path: string, host: string): string => path.replace(/^~/, home
  * `ssh -G` prints each setting as `keyword value`, with one IdentityFile line per file. It omits settings whose default
  * is `none`.
  */
-function bySsh(printed: string): object {
+function parseSshOutput(printed: string): object {
   const said = new Map<string, string[]>();
   for (const line of printed.split("\n")) {
     const [keyword = "", ...rest] = line.split(" ");
@@ -262,7 +262,7 @@ function byEvenkeel(login: ResolvedLogin): object {
 /**
  * Parses errors such as `/…/config line 12: Bad port '0'.` and `/…/config: line 3: Bad configuration option: hostnam`.
  */
-function linesRefusedBySsh(said: string): readonly number[] {
+function parseRejectedLines(said: string): readonly number[] {
   const numbersSaid = [...said.matchAll(/config:? line (\d+):/g)].map((found) => Number(found[1]));
   return [...new Set(numbersSaid)];
 }
@@ -275,7 +275,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 it("Evenkeel resolves a config as ssh -G does, and reports the same lines that ssh rejects", async () => {
   const cases = Array.from({ length: count }, (_, at) => makeCase(at + 1, root));
-  askSsh(cases);
+  runSshForCases(cases);
   let refused = 0;
   const differing: unknown[] = [];
   for (const { seed, directory, login } of cases) {
@@ -284,7 +284,7 @@ it("Evenkeel resolves a config as ssh -G does, and reports the same lines that s
     const broken = listInvalidLines(config).map(({ at }) => at.line);
     const isRefused = broken.length > 0 || read("code") !== "0\n";
     const ours = isRefused ? broken : byEvenkeel(resolveLogin(config, login));
-    const theirs = isRefused ? linesRefusedBySsh(read("err")) : bySsh(read("out"));
+    const theirs = isRefused ? parseRejectedLines(read("err")) : parseSshOutput(read("out"));
     if (isRefused) refused += 1;
     if (!isDeepStrictEqual(ours, theirs))
       differing.push({ seed, login, ours, theirs, files: ["err", "config", "a/conf", "b/conf"].map(read) });

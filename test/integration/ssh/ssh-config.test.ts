@@ -22,7 +22,7 @@ describe("ssh_config", () => {
    * Returns the arguments with which ssh would invoke itself for the jump host: the earlier hops and the host. The test
    * makes it run `false` instead.
    */
-  function jumpsBySsh(text: string, host: string): readonly string[] {
+  function getSshJumpArguments(text: string, host: string): readonly string[] {
     const path = join(directory, "jumps");
     writeFileSync(path, text);
     const bin = mkdtempSync(join(directory, "bin-"));
@@ -125,7 +125,7 @@ describe("ssh_config", () => {
     const resolved = await resolve(text, { host: "t" });
     expect([resolved.jumps.map(({ host }) => host), resolved.needsSystemSsh]).toEqual([["a", "b", "d"], null]);
     // ssh confirms the route: it passes `-J a,b` on the command line for the last hop, which overrides the config.
-    expect(jumpsBySsh(text, "t")).toEqual(["-J a,b", "d"]);
+    expect(getSshJumpArguments(text, "t")).toEqual(["-J a,b", "d"]);
     const first = await resolve("Host a\n  ProxyJump c\nHost t\n  ProxyJump a,b\n", { host: "t" });
     expect(first.jumps.map(({ host }) => host)).toEqual(["c", "a", "b"]);
   });
@@ -150,6 +150,6 @@ describe("ssh_config", () => {
       { where: `${path}:4`, problem: "ssh/config.jump-loop", jump: "one" },
     ]);
     // Each ssh process would start another for the same jump host. The test's substitute program stops the recursion.
-    expect(jumpsBySsh(everywhere, "bastion")).toEqual(["", "bastion"]);
+    expect(getSshJumpArguments(everywhere, "bastion")).toEqual(["", "bastion"]);
   });
 });

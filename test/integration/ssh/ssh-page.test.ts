@@ -17,7 +17,7 @@ interface Row {
  * | prompts for an unknown host key | The fingerprint is shown. | `ssh/node-link.test.ts` |
  * ```
  */
-function rowsOf(page: string): readonly Row[] {
+function parseTableRows(page: string): readonly Row[] {
   const cells = page
     .split("\n")
     .filter((line) => line.startsWith("|") && !/^\|[\s|:-]+\|$/.test(line))
@@ -33,13 +33,13 @@ function rowsOf(page: string): readonly Row[] {
 }
 
 /** Lists the test titles in a source file: `it("…")`, `it.skipIf(…)("…")`, and `title: "…"` in a table of cases. */
-function titlesOf(source: string): ReadonlySet<string> {
+function listTestTitles(source: string): ReadonlySet<string> {
   const written = /(?:\bit(?:\.\w+(?:\([^)\n]*\))?)?\(|\btitle:)\s*("(?:[^"\\\n]|\\.)*")/g;
   return new Set([...source.matchAll(written)].map((found) => JSON.parse(found[1] ?? '""') as string));
 }
 
-function rowsWithoutTest(page: string, titles: ReadonlyMap<string, ReadonlySet<string>>): readonly string[] {
-  return rowsOf(page)
+function findUntestedRows(page: string, titles: ReadonlyMap<string, ReadonlySet<string>>): readonly string[] {
+  return parseTableRows(page)
     .filter(({ what, how, file }) => how === "" || titles.get(file)?.has(what) !== true)
     .map(({ what, file }) => `${what} (${file})`);
 }
@@ -50,25 +50,25 @@ const titles = new Map(
     .filter(existsSync)
     .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
     .filter((path) => path.endsWith(".ts"))
-    .map((path) => [relative(testRoot, path).replaceAll("\\", "/"), titlesOf(readFileSync(path, "utf8"))] as const),
+    .map((path) => [relative(testRoot, path).replaceAll("\\", "/"), listTestTitles(readFileSync(path, "utf8"))] as const),
 );
 
 describe("docs/ssh.md", () => {
   it("has a test with a matching title for every table row", () => {
     const page = readFileSync(join(root, "docs/ssh.md"), "utf8");
-    expect(rowsOf(page).length).toBeGreaterThan(0);
-    expect(rowsWithoutTest(page, titles)).toEqual([]);
+    expect(parseTableRows(page).length).toBeGreaterThan(0);
+    expect(findUntestedRows(page, titles)).toEqual([]);
   });
 
   it("is checked in a way that detects a row without a test", () => {
     const known = new Map([
-      ["ssh/a.test.ts", titlesOf('it("does it", () => {}); const one = { title: "of a \\"table\\"" };')],
+      ["ssh/a.test.ts", listTestTitles('it("does it", () => {}); const one = { title: "of a \\"table\\"" };')],
     ]);
     const row = (what: string, file: string): string =>
       `| what | how | test |\n| --- | --- | --- |\n| ${what} | so | \`${file}\` |`;
-    expect(rowsWithoutTest(row("does it", "ssh/a.test.ts"), known)).toEqual([]);
-    expect(rowsWithoutTest(row('of a "table"', "ssh/a.test.ts"), known)).toEqual([]);
-    expect(rowsWithoutTest(row("does it", "ssh/b.test.ts"), known)).toHaveLength(1);
-    expect(rowsWithoutTest(row("does it not", "ssh/a.test.ts"), known)).toHaveLength(1);
+    expect(findUntestedRows(row("does it", "ssh/a.test.ts"), known)).toEqual([]);
+    expect(findUntestedRows(row('of a "table"', "ssh/a.test.ts"), known)).toEqual([]);
+    expect(findUntestedRows(row("does it", "ssh/b.test.ts"), known)).toHaveLength(1);
+    expect(findUntestedRows(row("does it not", "ssh/a.test.ts"), known)).toHaveLength(1);
   });
 });

@@ -7,8 +7,8 @@ import type { SshAccess, Command, DurableState } from "../../../main/ssh/access"
 import type { PrompterResult } from "../../../main/ssh/prompter";
 import { buildSudoersRules } from "../../../main/ssh/shell/sudo";
 import type { SshdProcess } from "../../../tools/lab/sshd";
-import { canMakeAccounts, makeAccount, type Account } from "./accounts";
-import { cannotRun, realSsh, type RealSsh } from "./real-node";
+import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
+import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";
 
 const hasSudo = existsSync("/usr/bin/sudo") && canMakeAccounts;
 const limits = { deadlineMs: 30_000, maxBytes: 64 << 10 };
@@ -16,14 +16,14 @@ const password = "correct horse 'battery'";
 const given: PrompterResult = { kind: "secret", secret: password, keep: false };
 const whoAmI: Command = { argv: ["/usr/bin/id", "-un"], runAs: "root" };
 
-describe.skipIf((cannotRun || !hasSudo) && process.env.CI !== "true")("sudo on a node", () => {
-  let ssh: RealSsh;
+describe.skipIf((isSshdMissing || !hasSudo) && process.env.CI !== "true")("sudo on a node", () => {
+  let ssh: SshFixture;
   let sshd: SshdProcess;
-  let account: Account;
+  let account: TestAccount;
   let rules: string;
 
   beforeAll(async () => {
-    ssh = realSsh();
+    ssh = createSshFixture();
     chmodSync(ssh.directory, 0o755);
     sshd = await ssh.sshd();
     chmodSync(sshd.directory, 0o755);

@@ -26,7 +26,7 @@ describe("a control socket that violates the protocol", () => {
   });
 
   /** Replies to each packet with the next of these responses, and returns the reported error. */
-  async function told(...answers: readonly Buffer[]): Promise<string> {
+  async function getProtocolError(...answers: readonly Buffer[]): Promise<string> {
     const left = [...answers];
     const path = join(directory, "c");
     server = createServer((socket) => socket.on("data", () => socket.write(left.shift() ?? Buffer.alloc(0))));
@@ -44,7 +44,7 @@ describe("a control socket that violates the protocol", () => {
       [buildMuxPacket(muxHello, muxVersion), Buffer.concat([buildMuxPacket(muxProxyAccepted, 1), Buffer.alloc(4, 0xff)])],
     ],
   ])("is reported with a code that is translated in both languages: %s", async (code, answers) => {
-    expect(await told(...answers)).toBe(code);
+    expect(await getProtocolError(...answers)).toBe(code);
     for (const language of ["en", "zh-CN"] as const) expect(getMessageTemplate(catalogues[language], code)).toBeDefined();
   });
 });

@@ -13,8 +13,8 @@ import { SshError } from "../../../main/ssh/ssh-error";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { startFakeDeviceAgent } from "./fake-device-agent";
-import { securityKeyFile, securityKeyLine } from "./security-key";
-import { hostLines, kindOf, makeWorld, type World } from "./transport-world";
+import { buildSecurityKeyFile, buildSecurityPublicKey } from "./security-key";
+import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-world";
 
 const limits = { deadlineMs: 10_000, maxBytes: 1_000 };
 
@@ -24,9 +24,9 @@ describe("configs that require the system ssh", () => {
   beforeAll(() => {
     home = mkdtempSync(join(tmpdir(), "evenkeel-choice-"));
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", join(home, "id_ed25519")]);
-    writeFileSync(join(home, "private_sk"), securityKeyFile(), { mode: 0o600 });
+    writeFileSync(join(home, "private_sk"), buildSecurityKeyFile(), { mode: 0o600 });
     writeFileSync(join(home, "id_ed25519_sk"), "a private half that only ssh reads");
-    writeFileSync(join(home, "id_ed25519_sk.pub"), `${securityKeyLine()}\n`);
+    writeFileSync(join(home, "id_ed25519_sk.pub"), `${buildSecurityPublicKey()}\n`);
     // No device is available to generate a key, so OpenSSH confirms that the fake file is a valid security key.
     expect(execFileSync("ssh-keygen", ["-l", "-f", join(home, "id_ed25519_sk.pub")], { encoding: "utf8" })).toContain(
       "(ED25519-SK)",
@@ -55,7 +55,7 @@ describe("configs that require the system ssh", () => {
   });
 
   it("recognizes a hardware security key from its public key file when the agent holds the private key", async () => {
-    writeFileSync(join(home, "in_agent.pub"), `${securityKeyLine()}\n`);
+    writeFileSync(join(home, "in_agent.pub"), `${buildSecurityPublicKey()}\n`);
     expect(await needs("IdentityFile ~/in_agent.pub\n")).toBe("security-key");
     expect(await needs("IdentityFile ~/in_agent\n")).toBe("security-key");
     expect(await needs("IdentityFile ~/id_ed25519.pub\nIdentityFile ~/in_agent.pub\n")).toBeNull();
@@ -140,11 +140,11 @@ describe("configs that require the system ssh", () => {
 });
 
 describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic transport selection", () => {
-  let world: World;
+  let world: TransportFixture;
   const servers: SshdProcess[] = [];
 
   beforeAll(async () => {
-    world = await makeWorld();
+    world = await createTransportFixture();
   });
   afterAll(async () => {
     await world.close();
@@ -192,12 +192,12 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic 
     });
     expect([device.signed(), asked]).toEqual([1, []]);
     const byHand = world.reach("built-in", lines).node;
-    expect(await kindOf(byHand.ready())).toBe("key-needs-system-ssh");
+    expect(await getErrorKind(byHand.ready())).toBe("key-needs-system-ssh");
     const bastion = ["Host bastion", ...lines.slice(1)];
-    const behind = world.reach("built-in", [...hostLines(world, "plain", ["ProxyJump bastion"]), ...bastion]).node;
+    const behind = world.reach("built-in", [...buildHostConfig(world, "plain", ["ProxyJump bastion"]), ...bastion]).node;
     expect(await saidOf(behind.ready())).toMatch(/^bastion refused what was tried.* Choose the system's ssh for node /);
     // If a host accepts an ordinary key, the built-in client uses that key even when a security key is present.
-    const ordinary = world.reach("auto", hostLines(world, "plain", [...keys, `IdentityAgent ${device.path}`])).node;
+    const ordinary = world.reach("auto", buildHostConfig(world, "plain", [...keys, `IdentityAgent ${device.path}`])).node;
     await ordinary.ready();
     expect([ordinary.transport()?.how.code, device.signed()]).toEqual(["ssh/transport.built-in", 1]);
     device.close();
@@ -206,8 +206,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic 
   it("falls back to the built-in client if ssh is missing and other authentication methods exist", async () => {
     const environment = { PATH: "/nowhere" };
     const reached = async (lines: readonly string[]): Promise<readonly unknown[]> => {
-      const { node } = world.reach("auto", hostLines(world, "plain", lines), { environment });
-      const kind = await kindOf(node.ready());
+      const { node } = world.reach("auto", buildHostConfig(world, "plain", lines), { environment });
+      const kind = await getErrorKind(node.ready());
       const { code, facts } = node.transport()?.how ?? { code: "none", facts: {} };
       return [kind, code, facts.why, facts.problem];
     };
@@ -217,7 +217,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic 
     expect(await reached(kerberos)).toEqual([...instead, setting, missing]);
     expect(await reached(["PKCS11Provider /usr/lib/none.so"])).toEqual([...instead, setting, missing]);
     const device = join(world.scratch(), "device");
-    writeFileSync(device, securityKeyFile(), { mode: 0o600 });
+    writeFileSync(device, buildSecurityKeyFile(), { mode: 0o600 });
     const keys = [`IdentityFile ${device}`, `IdentityFile ${world.key("id")}`];
     expect(await reached(keys)).toEqual([...instead, "ssh/transport.why-security-key", missing]);
     const refused = ["system-ssh-unavailable", "ssh/transport.system", setting, undefined];
@@ -232,38 +232,38 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic 
 
   it("skips an unsupported authentication method if the built-in client was chosen manually, and reports this, also on failure", async () => {
     const card = "PKCS11Provider /usr/lib/none.so";
-    const { node } = world.reach("built-in", hostLines(world, "plain", [card]));
+    const { node } = world.reach("built-in", buildHostConfig(world, "plain", [card]));
     await node.ready();
     const { code, facts } = node.transport()?.how ?? { code: "none", facts: {} };
     expect([code, facts.keyword, facts.line]).toEqual(["ssh/transport.built-in-although", "PKCS11Provider", 4]);
     const login = { identityFile: world.key("stranger") };
-    const stranger = world.reach("built-in", hostLines(world, "plain", [card]), { login }).node;
+    const stranger = world.reach("built-in", buildHostConfig(world, "plain", [card]), { login }).node;
     expect(await saidOf(stranger.ready())).toMatch(/^node refused .* takes: publickey\. .* What PKCS11Provider \(/);
-    const bastion = hostLines(world, "other", ["User nobody-here", card], "bastion");
-    const behind = [...hostLines(world, "plain", ["ProxyJump bastion"]), ...bastion];
+    const bastion = buildHostConfig(world, "other", ["User nobody-here", card], "bastion");
+    const behind = [...buildHostConfig(world, "plain", ["ProxyJump bastion"]), ...bastion];
     expect(await saidOf(world.reach("built-in", behind).node.ready())).toMatch(
       /^bastion refused what was tried for nobody-here.* What PKCS11Provider \(.* Choose the system's ssh for node /,
     );
     const kerberosAlone = ["GSSAPIAuthentication yes", "PreferredAuthentications gssapi-with-mic"];
-    const alone = world.reach("built-in", hostLines(world, "plain", kerberosAlone)).node;
-    expect(await kindOf(alone.ready())).toBe("system-ssh-unavailable");
+    const alone = world.reach("built-in", buildHostConfig(world, "plain", kerberosAlone)).node;
+    expect(await getErrorKind(alone.ready())).toBe("system-ssh-unavailable");
   });
 
   it("does not report a config error for a setting that ssh recognizes but was built without", async () => {
-    const { node } = world.reach("system", hostLines(world, "plain", ["AFSTokenPassing no"]), {
+    const { node } = world.reach("system", buildHostConfig(world, "plain", ["AFSTokenPassing no"]), {
       login: { identityFile: world.key("stranger") },
     });
-    expect(await kindOf(node.ready())).toBe("login-refused");
+    expect(await getErrorKind(node.ready())).toBe("login-refused");
   });
 
   it("reports that a security key was not tried if the system ssh is missing", async () => {
     const directory = world.scratch();
-    writeFileSync(join(directory, "device"), securityKeyFile(), { mode: 0o600 });
-    const { node } = world.reach("auto", hostLines(world, "plain"), {
+    writeFileSync(join(directory, "device"), buildSecurityKeyFile(), { mode: 0o600 });
+    const { node } = world.reach("auto", buildHostConfig(world, "plain"), {
       environment: { PATH: "/nowhere" },
       login: { identityFile: join(directory, "device") },
     });
-    expect(await kindOf(node.ready())).toBe("key-needs-system-ssh");
+    expect(await getErrorKind(node.ready())).toBe("key-needs-system-ssh");
     expect(node.transport()?.how.code).toBe("ssh/transport.built-in-instead");
   });
 
@@ -278,7 +278,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic 
     const told = join(world.scratch(), "told");
     writeFileSync(told, `[127.0.0.1]:${world.servers.plain.port} ${key}\n`);
     const lines = [`KnownHostsCommand /bin/cat ${told}`, "StrictHostKeyChecking yes", "UserKnownHostsFile none"];
-    expect(await hears(hostLines(world, "plain", lines))).toBe("reached\n");
+    expect(await hears(buildHostConfig(world, "plain", lines))).toBe("reached\n");
   });
 
   it("uses the system ssh for a host that presents only certificates from a trusted authority", async () => {

@@ -2,19 +2,19 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { getSshdPath } from "../../../tools/lab/sshd";
-import { conformanceCases, leftBehind } from "./transport.conformance";
-import { hostLines, kindOf, makeWorld, type Reached, type Transport, type World } from "./transport-world";
+import { conformanceCases, listLeftoverFiles } from "./transport.conformance";
+import { buildHostConfig, getErrorKind, createTransportFixture, type TestConnection, type Transport, type TransportFixture } from "./transport-world";
 
 const transports: readonly Transport[] = ["built-in", "system"];
 
 describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("both transports", () => {
-  let world: World;
-  const shared = new Map<Transport, Reached>();
+  let world: TransportFixture;
+  const shared = new Map<Transport, TestConnection>();
 
   beforeAll(async () => {
-    world = await makeWorld();
+    world = await createTransportFixture();
     for (const transport of transports) {
-      const reached = world.reach(transport, hostLines(world, "plain"));
+      const reached = world.reach(transport, buildHostConfig(world, "plain"));
       await reached.node.ready();
       shared.set(transport, reached);
     }
@@ -43,8 +43,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("both trans
     execFileSync("mkfifo", [pipe]);
     for (const file of [pipe, "/dev/zero"]) {
       const keys = [`IdentityFile ${file}`, `IdentityFile ${world.key("id")}`];
-      expect(await kindOf(world.reach("built-in", hostLines(world, "plain", keys)).node.ready())).toBe("no error");
-      const alone = world.reach("built-in", hostLines(world, "plain"), { login: { identityFile: file } });
+      expect(await getErrorKind(world.reach("built-in", buildHostConfig(world, "plain", keys)).node.ready())).toBe("no error");
+      const alone = world.reach("built-in", buildHostConfig(world, "plain"), { login: { identityFile: file } });
       await expect(alone.node.ready()).rejects.toMatchObject({
         kind: "key-unreadable",
         facts: { file, problem: "files/no-plain-file" },
@@ -56,6 +56,6 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("both trans
     expect(conformanceCases.length).toBeGreaterThanOrEqual(60);
     await Promise.all([...shared.values()].map(({ access }) => access.close()));
     await world.closeAll();
-    expect(leftBehind(world)).toEqual([]);
+    expect(listLeftoverFiles(world)).toEqual([]);
   });
 });

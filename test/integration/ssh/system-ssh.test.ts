@@ -5,15 +5,15 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { PromptResponse } from "../../../contract/model/inventory";
 import { getSshdPath } from "../../../tools/lab/sshd";
-import { hostLines, kindOf, makeWorld, type World } from "./transport-world";
+import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-world";
 
 const limits = { deadlineMs: 10_000, maxBytes: 100_000 };
 
 describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system ssh", () => {
-  let world: World;
+  let world: TransportFixture;
 
   beforeAll(async () => {
-    world = await makeWorld();
+    world = await createTransportFixture();
   });
   afterAll(() => world.close());
 
@@ -21,28 +21,28 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
     readdirSync(world.directory).filter((name) => /^evenkeel-ssh-/.test(name));
 
   /** Lists the process groups that the ssh master processes recorded in the fixture's directory. */
-  const masters = (): readonly number[] =>
+  const listMasterGroups = (): readonly number[] =>
     directories().flatMap((name) =>
       readdirSync(join(world.directory, name)).flatMap((connection) => {
-        const group = Number(textOf(join(world.directory, name, connection, "pid")));
+        const group = Number(readFileOrEmpty(join(world.directory, name, connection, "pid")));
         return group > 0 ? [group] : [];
       }),
     );
 
   /** Returns true if any process in the group is alive. Zombies do not count. */
-  const isThere = (group: number): boolean =>
+  const isGroupAlive = (group: number): boolean =>
     readdirSync("/proc")
       .filter((name) => /^\d+$/.test(name))
       .some((pid) => {
-        const [state, , its] = statOf(pid).split(" ");
+        const [state, , its] = readProcessStat(pid).split(" ");
         return state !== undefined && state !== "Z" && Number(its) === group;
       });
 
   // 4711 (sh) S 1 4711 4711 …
-  const statOf = (pid: string): string => textOf(`/proc/${pid}/stat`).replace(/^.*\) /s, "");
+  const readProcessStat = (pid: string): string => readFileOrEmpty(`/proc/${pid}/stat`).replace(/^.*\) /s, "");
 
   /** Returns an empty string if the file no longer exists. */
-  const textOf = (path: string): string => {
+  const readFileOrEmpty = (path: string): string => {
     try {
       return readFileSync(path, "utf8");
     } catch {
@@ -67,12 +67,12 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
   };
 
   it("leaves no process, socket or file behind when it is closed, whatever it had started", async () => {
-    const { node, access } = world.reach("system", hostLines(world, "plain", [`ProxyCommand ${tunnel()}`]));
+    const { node, access } = world.reach("system", buildHostConfig(world, "plain", [`ProxyCommand ${tunnel()}`]));
     await node.ready();
-    const groups = masters();
-    expect(groups.map(isThere)).toEqual([true]);
+    const groups = listMasterGroups();
+    expect(groups.map(isGroupAlive)).toEqual([true]);
     await access.close();
-    expect(groups.map(isThere)).toEqual([false]);
+    expect(groups.map(isGroupAlive)).toEqual([false]);
     expect(directories()).toEqual([]);
   });
 
@@ -84,9 +84,9 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
     writeFileSync(
       configPath,
       [
-        ...hostLines(world, "plain", known, "held"),
-        ...hostLines(world, "plain", [`ProxyCommand ${tunnel()}`, ...known], "through"),
-        ...hostLines(world, "other", [`UserKnownHostsFile ${unknown}`, "StrictHostKeyChecking ask"], "asked"),
+        ...buildHostConfig(world, "plain", known, "held"),
+        ...buildHostConfig(world, "plain", [`ProxyCommand ${tunnel()}`, ...known], "through"),
+        ...buildHostConfig(world, "other", [`UserKnownHostsFile ${unknown}`, "StrictHostKeyChecking ask"], "asked"),
         "Host *",
         ...shared.map((line) => `  ${line}`),
         "",
@@ -109,14 +109,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
     await until(
       () => files().filter((name) => name === "c").length === 2 && files().some((name) => name.endsWith(".answer")),
     );
-    const groups = masters();
-    expect(groups.map(isThere)).toEqual([true, true, true]);
+    const groups = listMasterGroups();
+    expect(groups.map(isGroupAlive)).toEqual([true, true, true]);
     core.kill("SIGKILL");
-    await until(() => !groups.some(isThere) && directories().length === 0);
+    await until(() => !groups.some(isGroupAlive) && directories().length === 0);
   });
 
   it("never interprets a hostile host name, account or path as an option, command or config line", async () => {
-    const { access } = world.reach("system", hostLines(world, "plain"));
+    const { access } = world.reach("system", buildHostConfig(world, "plain"));
     const mark = join(world.directory, "hostile");
     const hosts = [
       `-oProxyCommand=touch ${mark}`,
@@ -136,14 +136,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
     const kinds: string[] = [];
     for (const [at, host] of hosts.entries()) {
       access.know(`host-${at}`, { host, transport: "system" });
-      kinds.push(await kindOf(access.node(`host-${at}`).ready()));
+      kinds.push(await getErrorKind(access.node(`host-${at}`).ready()));
     }
     for (const [at, user] of users.entries()) {
       access.know(`user-${at}`, { host: "node", user, transport: "system" });
-      kinds.push(await kindOf(access.node(`user-${at}`).ready()));
+      kinds.push(await getErrorKind(access.node(`user-${at}`).ready()));
     }
     access.know("file", { host: "node", identityFile: `/x"\nProxyCommand touch ${mark}`, transport: "system" });
-    kinds.push(await kindOf(access.node("file").ready()));
+    kinds.push(await getErrorKind(access.node("file").ready()));
     expect(new Set(kinds)).toEqual(new Set(["config-unreadable", "key-unreadable"]));
     expect(existsSync(mark)).toBe(false);
   });
@@ -151,15 +151,15 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
   it("logs in with a key file whose name contains spaces", async () => {
     const path = join(world.scratch(), "a key");
     writeFileSync(path, readFileSync(world.key("ecdsa")), { mode: 0o600 });
-    const { node } = world.reach("system", hostLines(world, "plain"), { login: { identityFile: path } });
+    const { node } = world.reach("system", buildHostConfig(world, "plain"), { login: { identityFile: path } });
     expect((await node.run({ argv: ["echo", "in"] }, limits)).stdout).toBe("in\n");
   });
 
   it("explains why this computer has no usable ssh", async () => {
     const old = world.scratch();
     writeFileSync(join(old, "ssh"), "#!/bin/sh\necho 'OpenSSH_8.4p1 Debian-5, OpenSSL 1.1.1n' >&2\n", { mode: 0o755 });
-    const told = async (options: Parameters<World["reach"]>[2]): Promise<string> => {
-      const { node } = world.reach("system", hostLines(world, "plain"), options);
+    const told = async (options: Parameters<TransportFixture["reach"]>[2]): Promise<string> => {
+      const { node } = world.reach("system", buildHostConfig(world, "plain"), options);
       return node.ready().then(() => "", String);
     };
     expect(await told({ platform: "win32" })).toMatch(/system-ssh-unavailable.*ssh\/system-ssh\.windows/);
@@ -172,14 +172,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
   });
 
   it("times out if evaluating the config hangs", async () => {
-    const lines = ['Match exec "sleep 60"', "  Port 1", ...hostLines(world, "plain")];
+    const lines = ['Match exec "sleep 60"', "  Port 1", ...buildHostConfig(world, "plain")];
     const { node } = world.reach("system", lines);
-    expect(await kindOf(node.ready())).toBe("deadline");
+    expect(await getErrorKind(node.ready())).toBe("deadline");
   });
 
   it("cancels its prompt when the host is removed, without blocking the password", async () => {
     const asked: AbortSignal[] = [];
-    const { node, access } = world.reach("system", hostLines(world, "plain"), {
+    const { node, access } = world.reach("system", buildHostConfig(world, "plain"), {
       login: { identityFile: world.key("locked") },
       ask: (_question, signal) =>
         new Promise<PromptResponse>((answer) => {
@@ -188,12 +188,12 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the system
           signal.addEventListener("abort", () => answer({ kind: "refuse" }), { once: true });
         }),
     });
-    const ready = kindOf(node.ready());
+    const ready = getErrorKind(node.ready());
     await until(() => asked.length === 1);
-    const groups = masters();
+    const groups = listMasterGroups();
     await access.forget("node");
     expect(await ready).toBe("closed");
     expect(asked.map(({ aborted }) => aborted)).toEqual([true]);
-    await until(() => masters().filter((group) => groups.includes(group)).length < groups.length);
+    await until(() => listMasterGroups().filter((group) => groups.includes(group)).length < groups.length);
   });
 });

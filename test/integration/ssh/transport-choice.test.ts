@@ -9,18 +9,18 @@ import { runCommand } from "../../../main/cli/command";
 import type { SystemSshRequirement } from "../../../main/ssh/config/resolved-login";
 import { describeTransport } from "../../../main/ssh/transport";
 import { getSshdPath } from "../../../tools/lab/sshd";
-import { hostLines, kindOf, makeWorld, type World } from "./transport-world";
+import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-world";
 
 describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transport of a login", () => {
-  let world: World;
+  let world: TransportFixture;
   beforeAll(async () => {
-    world = await makeWorld();
+    world = await createTransportFixture();
   });
   afterAll(() => world.close());
 
   it("is chosen manually or by the config, and each node reports which client it uses and why", async () => {
-    const plain = hostLines(world, "plain");
-    const command = hostLines(world, "plain", ["ProxyCommand nc %h %p"]);
+    const plain = buildHostConfig(world, "plain");
+    const command = buildHostConfig(world, "plain", ["ProxyCommand nc %h %p"]);
     const auto = { login: { transport: "auto" as const } };
     const byHand = world.reach("system", plain).node;
     expect(byHand.transport()).toBeNull();
@@ -34,7 +34,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transp
     expect(automatic.transport()?.how.code).toBe("ssh/transport.built-in");
     // The chosen client and the reason are reported whether or not nc is installed.
     const needed = world.reach("built-in", command, auto).node;
-    await kindOf(needed.ready());
+    await getErrorKind(needed.ready());
     const { code, facts } = needed.transport()?.how ?? { code: "none", facts: {} };
     expect([code, facts.why, facts.keyword, facts.line]).toEqual([
       "ssh/transport.system",
@@ -43,7 +43,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transp
       1 + command.findIndex((line) => line.includes("ProxyCommand")),
     ]);
     expect(readFileSync(String(facts.file), "utf8")).toContain("ProxyCommand nc");
-    expect(await kindOf(world.reach("built-in", command).node.ready())).toBe("system-ssh-unavailable");
+    expect(await getErrorKind(world.reach("built-in", command).node.ready())).toBe("system-ssh-unavailable");
   });
 
   it("is described in a single clause for every reason to use the system ssh", () => {

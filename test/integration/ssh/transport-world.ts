@@ -20,16 +20,16 @@ import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, type SshdProcess } from "../../../tools/lab/sshd";
 
 export type Transport = "built-in" | "system" | "auto";
-type Asked = Parameters<Prompter["ask"]>[0];
+type PromptRequest = Parameters<Prompter["ask"]>[0];
 
-export interface Reached {
+export interface TestConnection {
   readonly node: NodeAccess;
   readonly access: SshAccess;
-  readonly asked: Asked[];
+  readonly asked: PromptRequest[];
 }
 
 /** The servers, relays and keys that all cases share. `scratch` gives each case its own directory. */
-export interface World {
+export interface TransportFixture {
   readonly directory: string;
   readonly servers: Readonly<Record<ServerName, SshdProcess>>;
   /** An echo service that replies in 64 KiB chunks, over TCP and over a Unix socket. */
@@ -40,14 +40,14 @@ export interface World {
   /** Creates a uniquely named directory and returns its path. */
   scratch(): string;
   /** Connects to the host that these ssh_config lines define under the alias `node`. */
-  reach(transport: Transport, config: readonly string[], options?: ReachOptions): Reached;
+  reach(transport: Transport, config: readonly string[], options?: ReachOptions): TestConnection;
   /** Closes every connection that was opened. */
   closeAll(): Promise<void>;
   close(): Promise<void>;
 }
 
 export interface ReachOptions {
-  readonly answer?: (asked: Asked) => PromptResponse;
+  readonly answer?: (asked: PromptRequest) => PromptResponse;
   /** A custom prompt handler, used instead of `answer`. */
   readonly ask?: Prompter["ask"];
   readonly platform?: NodeJS.Platform;
@@ -60,7 +60,7 @@ export type ServerName = (typeof serverNames)[number];
 export const keyNames = ["id", "locked", "stranger", "ecdsa", "rsa"] as const;
 export type KeyName = (typeof keyNames)[number];
 
-const configOf: Readonly<Record<ServerName, readonly string[]>> = {
+const serverConfigs: Readonly<Record<ServerName, readonly string[]>> = {
   plain: [],
   noisy: [`ForceCommand /bin/sh -c 'echo "Welcome, $USER"; echo noise >&2; eval "$SSH_ORIGINAL_COMMAND"'`],
   single: ["MaxSessions 1"],
@@ -69,7 +69,7 @@ const configOf: Readonly<Record<ServerName, readonly string[]>> = {
   other: [],
 };
 
-export async function makeWorld(): Promise<World> {
+export async function createTransportFixture(): Promise<TransportFixture> {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-both-"));
   for (const name of keyNames) {
     const type = name === "ecdsa" || name === "rsa" ? name : "ed25519";
@@ -85,7 +85,7 @@ export async function makeWorld(): Promise<World> {
       address: "127.0.0.1",
       port: await findFreePort(["127.0.0.1"]),
       authorizedKeys,
-      config: configOf[name],
+      config: serverConfigs[name],
     });
   const echo = await startEcho(join(directory, "echo.sock"));
   const gate = join(directory, "gate");
@@ -123,7 +123,7 @@ export async function makeWorld(): Promise<World> {
       writeFileSync(configPath, `${[...config, ...standard].join("\n")}\n`);
       const environment = { ...process.env, ...options.environment };
       const desktop = { homeDirectory: directory, user: userInfo().username, environment };
-      const asked: Asked[] = [];
+      const asked: PromptRequest[] = [];
       const answer = options.answer ?? ((): PromptResponse => ({ kind: "refuse" }));
       const access = createSshAccess({
         clock: systemClock,
@@ -157,7 +157,7 @@ export async function makeWorld(): Promise<World> {
 }
 
 /** Builds the ssh_config lines that point `node` at one of the servers. */
-export function hostLines(world: World, server: ServerName, lines: readonly string[] = [], alias = "node"): string[] {
+export function buildHostConfig(world: TransportFixture, server: ServerName, lines: readonly string[] = [], alias = "node"): string[] {
   return [
     `Host ${alias}`,
     "  HostName 127.0.0.1",
@@ -166,14 +166,14 @@ export function hostLines(world: World, server: ServerName, lines: readonly stri
   ];
 }
 
-export function kindOf(work: Promise<unknown>): Promise<string> {
+export function getErrorKind(work: Promise<unknown>): Promise<string> {
   return work.then(
     () => "no error",
     (error: unknown) => (error instanceof SshError ? error.kind : String(error)),
   );
 }
 
-async function startEcho(path: string): Promise<World["echo"] & { close(): void }> {
+async function startEcho(path: string): Promise<TransportFixture["echo"] & { close(): void }> {
   const sockets: Socket[] = [];
   const serve = (): Server =>
     createServer({ allowHalfOpen: true }, (socket) => {

@@ -10,12 +10,12 @@ import type { PromptResponse } from "../../../contract/model/inventory";
 import type { Command, NodeAccess, CommandOutput } from "../../../main/ssh/access";
 import { listDescendantPids } from "../../../tools/lab/sshd";
 import { startRelay } from "./relay";
-import { hostLines, kindOf, type Reached, type Transport, type World } from "./transport-world";
+import { buildHostConfig, getErrorKind, type TestConnection, type Transport, type TransportFixture } from "./transport-world";
 
 /** A behaviour that both transports must share. The result of `run` must equal `expected` for each transport. */
 export interface ConformanceCase {
   readonly title: string;
-  readonly run: (world: World, transport: Transport, shared: Reached) => Promise<unknown>;
+  readonly run: (world: TransportFixture, transport: Transport, shared: TestConnection) => Promise<unknown>;
   readonly expected: unknown;
 }
 
@@ -30,35 +30,35 @@ function sh(script: string): Command {
 function plainCommand(title: string, command: Command, expected: unknown): ConformanceCase {
   return {
     title,
-    run: async (_world, _transport, { node }) => told(await node.run(command, limits)),
+    run: async (_world, _transport, { node }) => summarizeOutput(await node.run(command, limits)),
     expected,
   };
 }
 
-function told({ stdout, stderr, ending, droppedBytes }: CommandOutput): unknown {
+function summarizeOutput({ stdout, stderr, ending, droppedBytes }: CommandOutput): unknown {
   return droppedBytes === 0 ? [stdout, stderr, ending] : [stdout.length, stderr.length, ending, droppedBytes];
 }
 
 /** Connects, and returns the outcome and the prompts that were shown. */
-async function login({ node, asked }: Reached): Promise<unknown> {
-  return [await kindOf(node.ready()), asked.map(({ kind }) => kind)];
+async function login({ node, asked }: TestConnection): Promise<unknown> {
+  return [await getErrorKind(node.ready()), asked.map(({ kind }) => kind)];
 }
 
 function keyLine(path: string): string {
   return readFileSync(`${path}.pub`, "utf8").split(" ").slice(0, 2).join(" ");
 }
 
-function knownHosts(world: World, ...lines: readonly string[]): { readonly path: string; readonly setting: string } {
+function knownHosts(world: TransportFixture, ...lines: readonly string[]): { readonly path: string; readonly setting: string } {
   const path = join(world.scratch(), "known_hosts");
   writeFileSync(path, lines.map((line) => `${line}\n`).join(""));
   return { path, setting: `UserKnownHostsFile ${path}` };
 }
 
-function presented(world: World): string {
+function presented(world: TransportFixture): string {
   return world.servers.plain.hostKeys[0] ?? "";
 }
 
-function filed(world: World): string {
+function filed(world: TransportFixture): string {
   return `[127.0.0.1]:${world.servers.plain.port}`;
 }
 
@@ -137,7 +137,7 @@ const commands: readonly ConformanceCase[] = [
   {
     title: "gives a megabyte of stdin to the command",
     run: async (_world, _transport, { node }) =>
-      told(await node.run({ argv: ["wc", "-c"], stdin: "x".repeat(1_000_000) }, limits)),
+      summarizeOutput(await node.run({ argv: ["wc", "-c"], stdin: "x".repeat(1_000_000) }, limits)),
     expected: ["1000000\n", "", exited(0)],
   },
   {
@@ -154,19 +154,19 @@ const commands: readonly ConformanceCase[] = [
   {
     title: "bounds a flood of output and counts the rest",
     run: async (_world, _transport, { node }) =>
-      told(await node.run(sh("head -c 20000000 /dev/zero"), { ...limits, maxBytes: 1_000 })),
+      summarizeOutput(await node.run(sh("head -c 20000000 /dev/zero"), { ...limits, maxBytes: 1_000 })),
     expected: [1_000, 0, exited(0), 19_999_000],
   },
   {
     title: "bounds a flood of errors and counts the rest",
     run: async (_world, _transport, { node }) =>
-      told(await node.run(sh("head -c 20000000 /dev/zero >&2; echo done"), { ...limits, maxBytes: 1_000 })),
+      summarizeOutput(await node.run(sh("head -c 20000000 /dev/zero >&2; echo done"), { ...limits, maxBytes: 1_000 })),
     expected: [5, 1_000, exited(0), 19_999_000],
   },
   {
     title: "keeps both floods going at once",
     run: async (_world, _transport, { node }) =>
-      told(
+      summarizeOutput(
         await node.run(sh("head -c 5000000 /dev/zero & head -c 5000000 /dev/zero >&2; wait"), {
           ...limits,
           maxBytes: 1_000,
@@ -200,7 +200,7 @@ const commands: readonly ConformanceCase[] = [
 ];
 
 /** Identifies the shell process that serves reads. */
-async function shellOf(node: NodeAccess): Promise<string> {
+async function getReadShellPid(node: NodeAccess): Promise<string> {
   return (await node.read('read -r line </proc/self/stat; echo "${line%% *}"', limits)).stdout.trim();
 }
 
@@ -238,7 +238,7 @@ const reads: readonly ConformanceCase[] = [
   {
     title: "gives up a read at its deadline and answers the next",
     run: async (world, _transport, { node }) => [
-      await kindOf(node.read(world.blocking, { ...limits, deadlineMs: 500 })),
+      await getErrorKind(node.read(world.blocking, { ...limits, deadlineMs: 500 })),
       (await node.read("echo next", limits)).stdout,
     ],
     expected: ["deadline", "next\n"],
@@ -246,7 +246,7 @@ const reads: readonly ConformanceCase[] = [
   {
     title: "answers what waited behind a read that was given up",
     run: async (world, _transport, { node }) => {
-      const given = kindOf(node.read(world.blocking, { ...limits, deadlineMs: 500 }));
+      const given = getErrorKind(node.read(world.blocking, { ...limits, deadlineMs: 500 }));
       const behind = node.read("echo behind", limits);
       return [await given, (await behind).stdout];
     },
@@ -255,37 +255,37 @@ const reads: readonly ConformanceCase[] = [
   {
     title: "tells a read that waits behind a slow one at its own deadline, and gives up nothing for it",
     run: async (world, _transport, { node }) => {
-      const told: string[] = [];
-      const slow = kindOf(node.read(world.blocking, { ...limits, deadlineMs: 4_000 })).then((kind) => told.push(kind));
+      const summarizeOutput: string[] = [];
+      const slow = getErrorKind(node.read(world.blocking, { ...limits, deadlineMs: 4_000 })).then((kind) => summarizeOutput.push(kind));
       const behind = node.read("echo never", { ...limits, deadlineMs: 300 });
-      told.push(await kindOf(behind), `${told.length} told before`);
+      summarizeOutput.push(await getErrorKind(behind), `${summarizeOutput.length} told before`);
       const last = node.read("echo last", limits);
       await slow;
-      return [...told, (await last).stdout];
+      return [...summarizeOutput, (await last).stdout];
     },
     expected: ["deadline", "0 told before", "deadline", "last\n"],
   },
   {
     title: "ends the shell of a read that it gave up",
     run: async (world, transport) => {
-      const { node } = world.reach(transport, hostLines(world, "plain"));
-      const shell = await shellOf(node);
-      const given = await kindOf(node.read(world.blocking, { ...limits, deadlineMs: 500 }));
-      const next = await shellOf(node);
+      const { node } = world.reach(transport, buildHostConfig(world, "plain"));
+      const shell = await getReadShellPid(node);
+      const given = await getErrorKind(node.read(world.blocking, { ...limits, deadlineMs: 500 }));
+      const next = await getReadShellPid(node);
       await expect.poll(() => existsSync(`/proc/${shell}`), { timeout: 20_000 }).toBe(false);
-      return [given, next === shell, existsSync(`/proc/${next}`), await shellOf(node).then((still) => still === next)];
+      return [given, next === shell, existsSync(`/proc/${next}`), await getReadShellPid(node).then((still) => still === next)];
     },
     expected: ["deadline", false, true, true],
   },
   {
     title: "ends the shell of a read that it gave up also where one session is allowed, over a new connection",
     run: async (world, transport) => {
-      const { node, access } = world.reach(transport, hostLines(world, "single"));
-      const shell = await shellOf(node);
-      const given = await kindOf(node.read(world.blocking, { ...limits, deadlineMs: 500 }));
-      const refused = await kindOf(node.read("echo x", limits));
+      const { node, access } = world.reach(transport, buildHostConfig(world, "single"));
+      const shell = await getReadShellPid(node);
+      const given = await getErrorKind(node.read(world.blocking, { ...limits, deadlineMs: 500 }));
+      const refused = await getErrorKind(node.read("echo x", limits));
       access.retryNow(["node"]);
-      const next = await shellOf(node);
+      const next = await getReadShellPid(node);
       await expect.poll(() => existsSync(`/proc/${shell}`), { timeout: 20_000 }).toBe(false);
       return [given, refused, next === shell];
     },
@@ -294,17 +294,17 @@ const reads: readonly ConformanceCase[] = [
   {
     title: "cuts no stream for want of a session, and makes the connection anew when none is open",
     run: async (world, transport) => {
-      const { node, access } = world.reach(transport, hostLines(world, "single"));
+      const { node, access } = world.reach(transport, buildHostConfig(world, "single"));
       const stream = await node.dial({ kind: "tcp", host: "127.0.0.1", port: world.echo.port }, limits);
-      const given = await kindOf(node.read(world.blocking, { ...limits, deadlineMs: 500 }));
-      const refused = await kindOf(node.read("echo x", limits));
+      const given = await getErrorKind(node.read(world.blocking, { ...limits, deadlineMs: 500 }));
+      const refused = await getErrorKind(node.read("echo x", limits));
       const heard = once(stream, "data");
       stream.write("still here");
       const said = String((await heard)[0]);
       const closed = once(stream, "close");
       stream.destroy();
       await closed;
-      const refusedAnew = await kindOf(node.read("echo x", limits));
+      const refusedAnew = await getErrorKind(node.read("echo x", limits));
       access.retryNow(["node"]);
       return [given, refused, said, refusedAnew, (await node.read("echo x", limits)).stdout];
     },
@@ -342,17 +342,17 @@ const streams: readonly ConformanceCase[] = [
   },
   {
     title: "says that a TCP port refuses",
-    run: (_world, _transport, { node }) => kindOf(node.dial({ kind: "tcp", host: "127.0.0.1", port: 1 }, limits)),
+    run: (_world, _transport, { node }) => getErrorKind(node.dial({ kind: "tcp", host: "127.0.0.1", port: 1 }, limits)),
     expected: "dial-refused",
   },
   {
     title: "says that a name is unknown to the node",
-    run: (_world, _transport, { node }) => kindOf(node.dial({ kind: "tcp", host: "no.invalid", port: 1 }, limits)),
+    run: (_world, _transport, { node }) => getErrorKind(node.dial({ kind: "tcp", host: "no.invalid", port: 1 }, limits)),
     expected: "dial-refused",
   },
   {
     title: "says that a Unix socket is not there",
-    run: (_world, _transport, { node }) => kindOf(node.dial({ kind: "socket", path: "/no/such/socket" }, limits)),
+    run: (_world, _transport, { node }) => getErrorKind(node.dial({ kind: "socket", path: "/no/such/socket" }, limits)),
     expected: "dial-refused",
   },
   {
@@ -435,10 +435,10 @@ const servers: readonly ConformanceCase[] = [
   {
     title: "takes no noise of a login for an answer",
     run: async (world, transport) => {
-      const { node } = world.reach(transport, hostLines(world, "noisy"));
+      const { node } = world.reach(transport, buildHostConfig(world, "noisy"));
       return [
         (await node.read("echo quiet", limits)).stdout,
-        told(await node.run({ argv: ["echo", "quiet"] }, limits)),
+        summarizeOutput(await node.run({ argv: ["echo", "quiet"] }, limits)),
       ];
     },
     expected: ["quiet\n", ["quiet\n", "", exited(0)]],
@@ -446,7 +446,7 @@ const servers: readonly ConformanceCase[] = [
   {
     title: "works where one session is allowed",
     run: async (world, transport) => {
-      const { node } = world.reach(transport, hostLines(world, "single"));
+      const { node } = world.reach(transport, buildHostConfig(world, "single"));
       return [
         (await node.read("echo one", limits)).stdout,
         (await node.run({ argv: ["echo", "two"] }, limits)).stdout,
@@ -459,9 +459,9 @@ const servers: readonly ConformanceCase[] = [
   {
     title: "says that an account's shell ends at once, and why",
     run: async (world, transport) => {
-      const ready = world.reach(transport, hostLines(world, "ending")).node.ready();
+      const ready = world.reach(transport, buildHostConfig(world, "ending")).node.ready();
       const text = await ready.then(String, String);
-      return [await kindOf(ready), text.includes("this account is closed")];
+      return [await getErrorKind(ready), text.includes("this account is closed")];
     },
     expected: ["shell-unusable", true],
   },
@@ -470,9 +470,9 @@ const servers: readonly ConformanceCase[] = [
     // Evenkeel knows and reports the algorithms that ssh2 offers. For the system ssh, only ssh's own error text
     // describes them.
     run: async (world, transport) => {
-      const { node, asked } = world.reach(transport, hostLines(world, "old"));
+      const { node, asked } = world.reach(transport, buildHostConfig(world, "old"));
       const kind = transport === "system" ? "nothing-agreed" : "no-common-algorithm";
-      return [(await kindOf(node.ready())) === kind, asked];
+      return [(await getErrorKind(node.ready())) === kind, asked];
     },
     expected: [true, []],
   },
@@ -506,8 +506,8 @@ const hostKeys: readonly ConformanceCase[] = [
     title: "asks about an unknown host key with its fingerprint and address",
     run: async (world, transport) => {
       const { setting } = knownHosts(world);
-      const reached = world.reach(transport, hostLines(world, "plain", [setting, "StrictHostKeyChecking ask"]));
-      const kind = await kindOf(reached.node.ready());
+      const reached = world.reach(transport, buildHostConfig(world, "plain", [setting, "StrictHostKeyChecking ask"]));
+      const kind = await getErrorKind(reached.node.ready());
       return [
         kind,
         reached.asked.map((one) =>
@@ -521,7 +521,7 @@ const hostKeys: readonly ConformanceCase[] = [
     title: "keeps an accepted host key and does not ask again",
     run: async (world, transport) => {
       const { path, setting } = knownHosts(world);
-      const lines = hostLines(world, "plain", [setting, "StrictHostKeyChecking ask", "HashKnownHosts no"]);
+      const lines = buildHostConfig(world, "plain", [setting, "StrictHostKeyChecking ask", "HashKnownHosts no"]);
       const first = await login(world.reach(transport, lines, { answer: () => accept }));
       const written = readFileSync(path, "utf8").trim() === `${filed(world)} ${presented(world)}`;
       return [first, written, await login(world.reach(transport, lines))];
@@ -532,7 +532,7 @@ const hostKeys: readonly ConformanceCase[] = [
     title: "writes a host key under a hashed name where the config says so",
     run: async (world, transport) => {
       const { path, setting } = knownHosts(world);
-      const lines = hostLines(world, "plain", [setting, "HashKnownHosts yes"]);
+      const lines = buildHostConfig(world, "plain", [setting, "HashKnownHosts yes"]);
       const first = await login(world.reach(transport, lines));
       return [
         first,
@@ -546,21 +546,21 @@ const hostKeys: readonly ConformanceCase[] = [
     title: "asks nobody about an unknown host key where the config is strict",
     run: (world, transport) =>
       login(
-        world.reach(transport, hostLines(world, "plain", [knownHosts(world).setting, "StrictHostKeyChecking yes"])),
+        world.reach(transport, buildHostConfig(world, "plain", [knownHosts(world).setting, "StrictHostKeyChecking yes"])),
       ),
     expected: ["host-key-unknown", []],
   },
   {
     title: "asks about an unknown host key also where the config says not to check",
     run: (world, transport) =>
-      login(world.reach(transport, hostLines(world, "plain", [knownHosts(world).setting, "StrictHostKeyChecking no"]))),
+      login(world.reach(transport, buildHostConfig(world, "plain", [knownHosts(world).setting, "StrictHostKeyChecking no"]))),
     expected: ["host-key-unknown", ["host-key-unknown"]],
   },
   {
     title: "refuses a changed host key and asks nobody",
     run: (world, transport) => {
       const { setting } = knownHosts(world, `${filed(world)} ${keyLine(world.key("stranger"))}`);
-      return login(world.reach(transport, hostLines(world, "plain", [setting]), { answer: () => accept }));
+      return login(world.reach(transport, buildHostConfig(world, "plain", [setting]), { answer: () => accept }));
     },
     expected: ["host-key-changed", []],
   },
@@ -568,7 +568,7 @@ const hostKeys: readonly ConformanceCase[] = [
     title: "refuses a changed host key also where the config says not to check",
     run: (world, transport) => {
       const { setting } = knownHosts(world, `${filed(world)} ${keyLine(world.key("stranger"))}`);
-      const lines = hostLines(world, "plain", [setting, "StrictHostKeyChecking no"]);
+      const lines = buildHostConfig(world, "plain", [setting, "StrictHostKeyChecking no"]);
       return login(world.reach(transport, lines, { answer: () => accept }));
     },
     expected: ["host-key-changed", []],
@@ -577,7 +577,7 @@ const hostKeys: readonly ConformanceCase[] = [
     title: "refuses a host key of a type not known for a host that is known",
     run: (world, transport) => {
       const { setting } = knownHosts(world, `${filed(world)} ${keyLine(world.key("ecdsa"))}`);
-      return login(world.reach(transport, hostLines(world, "plain", [setting]), { answer: () => accept }));
+      return login(world.reach(transport, buildHostConfig(world, "plain", [setting]), { answer: () => accept }));
     },
     expected: ["host-key-changed", []],
   },
@@ -585,7 +585,7 @@ const hostKeys: readonly ConformanceCase[] = [
     title: "refuses a revoked host key whatever else names it",
     run: (world, transport) => {
       const { setting } = knownHosts(world, `${filed(world)} ${presented(world)}`, `@revoked * ${presented(world)}`);
-      return login(world.reach(transport, hostLines(world, "plain", [setting]), { answer: () => accept }));
+      return login(world.reach(transport, buildHostConfig(world, "plain", [setting]), { answer: () => accept }));
     },
     expected: ["host-key-revoked", []],
   },
@@ -608,8 +608,8 @@ const hostKeys: readonly ConformanceCase[] = [
         join(directory, "none"),
       ]) {
         const { setting } = knownHosts(world, `${filed(world)} ${presented(world)}`);
-        const lines = hostLines(world, "plain", [setting, `RevokedHostKeys ${list}`]);
-        outcomes.push(await kindOf(world.reach(transport, lines).node.ready()));
+        const lines = buildHostConfig(world, "plain", [setting, `RevokedHostKeys ${list}`]);
+        outcomes.push(await getErrorKind(world.reach(transport, lines).node.ready()));
       }
       return outcomes;
     },
@@ -626,7 +626,7 @@ const hostKeys: readonly ConformanceCase[] = [
     title: "looks a host key up under its alias",
     run: (world, transport) => {
       const { setting } = knownHosts(world, `vault ${presented(world)}`);
-      const lines = hostLines(world, "plain", [setting, "HostKeyAlias vault", "StrictHostKeyChecking yes"]);
+      const lines = buildHostConfig(world, "plain", [setting, "HostKeyAlias vault", "StrictHostKeyChecking yes"]);
       return login(world.reach(transport, lines));
     },
     expected: ["no error", []],
@@ -636,7 +636,7 @@ const hostKeys: readonly ConformanceCase[] = [
     run: (world, transport) => {
       const { path } = knownHosts(world, `${filed(world)} ${presented(world)}`);
       const lines = [knownHosts(world).setting, `GlobalKnownHostsFile ${path}`, "StrictHostKeyChecking yes"];
-      return login(world.reach(transport, hostLines(world, "plain", lines)));
+      return login(world.reach(transport, buildHostConfig(world, "plain", lines)));
     },
     expected: ["no error", []],
   },
@@ -647,26 +647,26 @@ const logins: readonly ConformanceCase[] = [
   ...(["ecdsa", "rsa"] as const).map((name): ConformanceCase => ({
     title: `logs in with a key of type ${name}`,
     run: (world, transport) =>
-      login(world.reach(transport, hostLines(world, "plain"), { login: { identityFile: world.key(name) } })),
+      login(world.reach(transport, buildHostConfig(world, "plain"), { login: { identityFile: world.key(name) } })),
     expected: ["no error", []],
   })),
   {
     title: "says that the server refused the key",
     run: (world, transport) =>
-      login(world.reach(transport, hostLines(world, "plain"), { login: { identityFile: world.key("stranger") } })),
+      login(world.reach(transport, buildHostConfig(world, "plain"), { login: { identityFile: world.key("stranger") } })),
     expected: ["login-refused", []],
   },
   {
     title: "says that the server refused the user",
     run: (world, transport) =>
-      login(world.reach(transport, hostLines(world, "plain"), { login: { user: "no-such-user" } })),
+      login(world.reach(transport, buildHostConfig(world, "plain"), { login: { user: "no-such-user" } })),
     expected: ["login-refused", []],
   },
   {
     title: "asks for a passphrase and logs in with it",
     run: (world, transport) =>
       login(
-        world.reach(transport, hostLines(world, "plain"), {
+        world.reach(transport, buildHostConfig(world, "plain"), {
           login: { identityFile: world.key("locked") },
           answer: () => secret("open sesame"),
         }),
@@ -677,7 +677,7 @@ const logins: readonly ConformanceCase[] = [
     title: "asks twice for a passphrase and takes the second",
     run: (world, transport) =>
       login(
-        world.reach(transport, hostLines(world, "plain"), {
+        world.reach(transport, buildHostConfig(world, "plain"), {
           login: { identityFile: world.key("locked") },
           answer: (one) => secret("attempt" in one && one.attempt === 2 ? "open sesame" : "wrong"),
         }),
@@ -688,7 +688,7 @@ const logins: readonly ConformanceCase[] = [
     title: "stops after two wrong passphrases",
     run: (world, transport) =>
       login(
-        world.reach(transport, hostLines(world, "plain"), {
+        world.reach(transport, buildHostConfig(world, "plain"), {
           login: { identityFile: world.key("locked") },
           answer: () => secret("wrong"),
         }),
@@ -698,29 +698,29 @@ const logins: readonly ConformanceCase[] = [
   {
     title: "does not log in when the passphrase is not given",
     run: (world, transport) =>
-      login(world.reach(transport, hostLines(world, "plain"), { login: { identityFile: world.key("locked") } })),
+      login(world.reach(transport, buildHostConfig(world, "plain"), { login: { identityFile: world.key("locked") } })),
     expected: ["passphrase-missing", ["passphrase"]],
   },
   {
     title: "asks for a passphrase once for two hosts",
     run: async (world, transport) => {
-      const reached = world.reach(transport, hostLines(world, "plain"), {
+      const reached = world.reach(transport, buildHostConfig(world, "plain"), {
         login: { identityFile: world.key("locked") },
         answer: () => secret("open sesame"),
       });
       const first = await login(reached);
       reached.access.know("second", { host: "node", transport, identityFile: world.key("locked") });
-      return [first, await kindOf(reached.access.node("second").ready()), reached.asked.length];
+      return [first, await getErrorKind(reached.access.node("second").ready()), reached.asked.length];
     },
     expected: [["no error", ["passphrase"]], "no error", 1],
   },
 ];
 
 /** The jump host is `plain`, the target `other`. */
-function overJump(world: World, jump: readonly string[] = [], target: readonly string[] = []): string[] {
+function buildJumpConfig(world: TransportFixture, jump: readonly string[] = [], target: readonly string[] = []): string[] {
   return [
-    ...hostLines(world, "other", ["ProxyJump bastion", ...target]),
-    ...hostLines(world, "plain", jump, "bastion"),
+    ...buildHostConfig(world, "other", ["ProxyJump bastion", ...target]),
+    ...buildHostConfig(world, "plain", jump, "bastion"),
   ];
 }
 
@@ -728,9 +728,9 @@ const jumps: readonly ConformanceCase[] = [
   {
     title: "runs, reads and dials through a jump host",
     run: async (world, transport) => {
-      const { node } = world.reach(transport, overJump(world));
+      const { node } = world.reach(transport, buildJumpConfig(world));
       return [
-        told(await node.run({ argv: ["echo", "there"] }, limits)),
+        summarizeOutput(await node.run({ argv: ["echo", "there"] }, limits)),
         (await node.read("echo read", limits)).stdout,
         await echoed(node, { kind: "socket", path: world.echo.path }, Buffer.from("dialled")),
       ];
@@ -741,9 +741,9 @@ const jumps: readonly ConformanceCase[] = [
     title: "goes through two jump hosts",
     run: (world, transport) => {
       const lines = [
-        ...hostLines(world, "other", ["ProxyJump first,second"]),
-        ...hostLines(world, "plain", [], "first"),
-        ...hostLines(world, "noisy", [], "second"),
+        ...buildHostConfig(world, "other", ["ProxyJump first,second"]),
+        ...buildHostConfig(world, "plain", [], "first"),
+        ...buildHostConfig(world, "noisy", [], "second"),
       ];
       return login(world.reach(transport, lines));
     },
@@ -753,7 +753,7 @@ const jumps: readonly ConformanceCase[] = [
     title: "says that the jump host refuses the connection",
     run: (world, transport) => {
       const lines = [
-        ...hostLines(world, "other", ["ProxyJump bastion"]),
+        ...buildHostConfig(world, "other", ["ProxyJump bastion"]),
         "Host bastion",
         "  HostName 127.0.0.1",
         "  Port 1",
@@ -766,7 +766,7 @@ const jumps: readonly ConformanceCase[] = [
     title: "refuses a changed key of the jump host",
     run: (world, transport) => {
       const { setting } = knownHosts(world, `${filed(world)} ${keyLine(world.key("stranger"))}`);
-      return login(world.reach(transport, overJump(world, [setting])));
+      return login(world.reach(transport, buildJumpConfig(world, [setting])));
     },
     expected: ["host-key-changed", []],
   },
@@ -774,7 +774,7 @@ const jumps: readonly ConformanceCase[] = [
     title: "asks about an unknown key of the jump host also where its config says not to check",
     run: async (world, transport) => {
       const { setting } = knownHosts(world);
-      const reached = world.reach(transport, overJump(world, [setting, "StrictHostKeyChecking no"]));
+      const reached = world.reach(transport, buildJumpConfig(world, [setting, "StrictHostKeyChecking no"]));
       return [await login(reached), reached.asked.map(({ node }) => node)];
     },
     expected: [["host-key-unknown", ["host-key-unknown"]], ["bastion"]],
@@ -785,14 +785,14 @@ const jumps: readonly ConformanceCase[] = [
       // Saves the jump host's key under the target's name, as if two hosts behind one bastion had swapped keys.
       const swapped = `[127.0.0.1]:${world.servers.other.port} ${keyLine(world.key("stranger"))}`;
       const { setting } = knownHosts(world, swapped, `${filed(world)} ${presented(world)}`);
-      return login(world.reach(transport, overJump(world, [], [setting])));
+      return login(world.reach(transport, buildJumpConfig(world, [], [setting])));
     },
     expected: ["host-key-changed", []],
   },
 ];
 
 /** Starts a command and waits for its marker file, which proves that the command is running. */
-async function begun(world: World, node: NodeAccess): Promise<{ readonly output: Promise<CommandOutput> }> {
+async function startMarkedCommand(world: TransportFixture, node: NodeAccess): Promise<{ readonly output: Promise<CommandOutput> }> {
   const mark = join(world.scratch(), "begun");
   const output = node.run({ argv: ["sh", "-c", `: >"$1"; exec sleep 5`, "sh", mark] }, limits);
   while (!existsSync(mark)) await pause(20);
@@ -800,15 +800,15 @@ async function begun(world: World, node: NodeAccess): Promise<{ readonly output:
 }
 
 /** Returns whether any request on a frozen connection got a response, and whether all requests ended in time. */
-async function settled(
-  world: World,
+async function checkFrozenConnection(
+  world: TransportFixture,
   transport: Transport,
   isBehindJump: boolean,
 ): Promise<readonly [boolean, boolean]> {
   const relay = await startRelay(world.servers.plain.port);
   const frozen = ["  HostName 127.0.0.1", `  Port ${relay.port}`, `  ${knownHosts(world).setting}`];
   const lines = isBehindJump
-    ? [...hostLines(world, "other", ["ProxyJump bastion"]), "Host bastion", ...frozen]
+    ? [...buildHostConfig(world, "other", ["ProxyJump bastion"]), "Host bastion", ...frozen]
     : ["Host node", ...frozen];
   const { node } = world.reach(transport, lines);
   await node.ready();
@@ -816,12 +816,12 @@ async function settled(
   const startedAt = performance.now();
   const patient = { ...limits, deadlineMs: 60_000 };
   const kinds = await Promise.all([
-    kindOf(node.read("echo x", patient)),
+    getErrorKind(node.read("echo x", patient)),
     node.run({ argv: ["true"] }, patient).then(
       ({ ending }) => ending.kind,
-      (error: unknown) => kindOf(Promise.reject(error as Error)),
+      (error: unknown) => getErrorKind(Promise.reject(error as Error)),
     ),
-    kindOf(node.dial({ kind: "tcp", host: "127.0.0.1", port: world.echo.port }, patient)),
+    getErrorKind(node.dial({ kind: "tcp", host: "127.0.0.1", port: world.echo.port }, patient)),
   ]);
   relay.close();
   return [kinds.some((kind) => kind === "no error" || kind === "exited"), performance.now() - startedAt < 25_000];
@@ -836,11 +836,11 @@ const failures: readonly ConformanceCase[] = [
       const lines = ["Host node", "  HostName 127.0.0.1", `  Port ${relay.port}`, `  ${setting}`];
       const { node } = world.reach(transport, lines);
       await node.ready();
-      const running = await begun(world, node);
+      const running = await startMarkedCommand(world, node);
       relay.fail("cut");
       relay.heal();
       const { ending } = await running.output;
-      const after = await kindOf(node.read("echo x", limits));
+      const after = await getErrorKind(node.read("echo x", limits));
       relay.close();
       return [ending, after === "no error", node.state().state];
     },
@@ -849,9 +849,9 @@ const failures: readonly ConformanceCase[] = [
   {
     title: "calls a running command lost when the server's process is killed",
     run: async (world, transport) => {
-      const { node } = world.reach(transport, hostLines(world, "single"));
+      const { node } = world.reach(transport, buildHostConfig(world, "single"));
       await node.ready();
-      const running = await begun(world, node);
+      const running = await startMarkedCommand(world, node);
       for (const pid of listDescendantPids(world.servers.single.pid)) process.kill(pid, "SIGKILL");
       return [(await running.output).ending, node.state().state];
     },
@@ -879,11 +879,11 @@ const failures: readonly ConformanceCase[] = [
   {
     title: "answers nothing any more once it is closed",
     run: async (world, transport) => {
-      const { node, access } = world.reach(transport, hostLines(world, "plain"));
+      const { node, access } = world.reach(transport, buildHostConfig(world, "plain"));
       await node.ready();
-      const reading = kindOf(node.read(world.blocking, limits));
+      const reading = getErrorKind(node.read(world.blocking, limits));
       await access.close();
-      return [await reading, await kindOf(node.read("echo x", limits))];
+      return [await reading, await getErrorKind(node.read("echo x", limits))];
     },
     expected: ["closed", "closed"],
   },
@@ -903,12 +903,12 @@ const failures: readonly ConformanceCase[] = [
   },
   {
     title: "settles everything on a link that goes silent, within 25 seconds",
-    run: (world, transport) => settled(world, transport, false),
+    run: (world, transport) => checkFrozenConnection(world, transport, false),
     expected: [false, true],
   },
   {
     title: "settles everything on a link that goes silent behind a jump host",
-    run: (world, transport) => settled(world, transport, true),
+    run: (world, transport) => checkFrozenConnection(world, transport, true),
     expected: [false, true],
   },
 ];
@@ -928,6 +928,6 @@ export const conformanceCases = [
  * Lists the files that system ssh connections keep in their runtime directory while open. The built-in client creates
  * none.
  */
-export function leftBehind(world: World): readonly string[] {
+export function listLeftoverFiles(world: TransportFixture): readonly string[] {
   return readdirSync(world.directory).filter((name) => name.startsWith("evenkeel-ssh-"));
 }

@@ -17,12 +17,12 @@ import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { getNodeRoute, formatSshRoute } from "../../../main/ssh/config/route";
 import { getRecordDirectory } from "../../../main/ssh/shell/durable-run";
 import type { SshdProcess } from "../../../tools/lab/sshd";
-import { cannotRun, kindOf, realSsh, type RealSsh } from "./real-node";
-import { createPerson } from "./person";
+import { isSshdMissing, getErrorKind, createSshFixture, type SshFixture } from "./real-node";
+import { createFakeUser } from "./person";
 
-describe.skipIf(cannotRun)("the route to a node", () => {
-  let ssh: RealSsh;
-  beforeAll(() => void (ssh = realSsh()));
+describe.skipIf(isSshdMissing)("the route to a node", () => {
+  let ssh: SshFixture;
+  beforeAll(() => void (ssh = createSshFixture()));
   afterAll(() => ssh.close());
 
   it("is that of the open connection even if the config has changed, and otherwise the configured route", async () => {
@@ -34,7 +34,7 @@ describe.skipIf(cannotRun)("the route to a node", () => {
       clock: systemClock,
       random: Math.random,
       newNonce: () => "0123456789abcdef0123456789abcdef",
-      prompter: createPerson(),
+      prompter: createFakeUser(),
       hostKeys: hostKeyCheck,
       resolve,
     });
@@ -63,18 +63,18 @@ describe.skipIf(cannotRun)("the route to a node", () => {
     let access: SshAccess;
     let configured: ResolvedLogin;
     let lease: string;
-    let ways: readonly [string, string];
+    let routes: readonly [string, string];
     const ids: string[] = [];
 
     beforeEach(async () => {
       [first, second] = [await ssh.sshd(), await ssh.sshd()];
       configured = ssh.login(first.port);
-      ways = [formatSshRoute(configured), formatSshRoute(ssh.login(second.port))];
+      routes = [formatSshRoute(configured), formatSshRoute(ssh.login(second.port))];
       access = createSshAccess({
         clock: systemClock,
         random: Math.random,
         newNonce: randomUUID,
-        prompter: createPerson(),
+        prompter: createFakeUser(),
         hostKeys: hostKeyCheck,
         resolve: () => Promise.resolve(configured),
       });
@@ -116,7 +116,7 @@ describe.skipIf(cannotRun)("the route to a node", () => {
     const send = (by: StepPerformer, id: string, effect: StepEffect): ReturnType<StepPerformer["perform"]> =>
       by.perform(
         id,
-        { node: "node", reachedAs: ways[0], shown: by.show("node", effect), deadlineMs: 20_000 },
+        { node: "node", reachedAs: routes[0], shown: by.show("node", effect), deadlineMs: 20_000 },
         effect,
         lease,
         Infinity,
@@ -129,7 +129,7 @@ describe.skipIf(cannotRun)("the route to a node", () => {
       const working = send(performer(), id, { kind: "run", command: { argv } });
       await expect.poll(() => existsSync(begun), { timeout: 20_000 }).toBe(true);
       await move();
-      const [before, after] = ways;
+      const [before, after] = routes;
       const elsewhere = {
         kind: "unknown",
         reason: createMessage("probe/end-elsewhere", { node: "node", before, after }),
@@ -137,19 +137,19 @@ describe.skipIf(cannotRun)("the route to a node", () => {
       expect(await working).toEqual(elsewhere);
       expect(await performer().recall(id, { node: "node", reachedAs: before }, 20_000)).toEqual(elsewhere);
       const never = newId();
-      expect(await kindOf(access.node("node").by(before).withdraw(never))).toBe("way-changed");
+      expect(await getErrorKind(access.node("node").by(before).withdraw(never))).toBe("way-changed");
       expect(existsSync(recordOf(never))).toBe(false);
       expect(await access.node("node").by(after).reattach(never)).toEqual({ kind: "none" });
     });
 
     it("sends no command or call over the new route, and reports both routes", async () => {
       await move();
-      const [before, after] = ways;
+      const [before, after] = routes;
       const notSent = { kind: "not-sent", reason: createMessage("ssh/way-changed", { node: "node", before, after }) };
       const never = newId();
       await access.node("node").ready();
       expect(
-        await kindOf(
+        await getErrorKind(
           access
             .node("node")
             .by(before)
@@ -158,7 +158,7 @@ describe.skipIf(cannotRun)("the route to a node", () => {
       ).toBe("way-changed");
       expect(await send(performer(), never, { kind: "run", command: { argv: ["true"] } })).toEqual(notSent);
       expect(await send(performer(), never, ping)).toEqual(notSent);
-      expect(await kindOf(access.node("node").by(before).dial(target, limits))).toBe("way-changed");
+      expect(await getErrorKind(access.node("node").by(before).dial(target, limits))).toBe("way-changed");
       expect(existsSync(recordOf(never))).toBe(false);
     });
 
@@ -171,7 +171,7 @@ describe.skipIf(cannotRun)("the route to a node", () => {
         return '"OK"';
       });
       await access.node("node").ready();
-      const step = { node: "node", reachedAs: ways[0], shown: slow.show("node", ping), deadlineMs: 20_000 };
+      const step = { node: "node", reachedAs: routes[0], shown: slow.show("node", ping), deadlineMs: 20_000 };
       const late = { kind: "not-sent", reason: createMessage("ssh/too-late", { node: "node" }) };
       for (const inMs of [-1, 400])
         expect(await slow.perform(newId(), step, ping, lease, Date.now() + inMs)).toEqual(late);
@@ -185,7 +185,7 @@ describe.skipIf(cannotRun)("the route to a node", () => {
         await move();
         return '"OK"';
       });
-      const [before, after] = ways;
+      const [before, after] = routes;
       expect(await send(moving, newId(), { kind: "calls", calls: [ping, ping] })).toEqual({
         kind: "unknown",
         reason: createMessage("ssh/way-changed", { node: "node", before, after }),

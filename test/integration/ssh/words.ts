@@ -41,7 +41,7 @@ const bytePieces = [0x80, 0xbf, 0xc0, 0xc1, 0xe2, 0xed, 0xf0, 0xf5, 0xfe, 0xff].
   String.fromCharCode(byte),
 );
 
-export interface Words {
+export interface ArgumentGenerator {
   /** Returns a valid argument: any string without NUL or unpaired surrogates. */
   text(): string;
   /** Returns any bytes except NUL, one byte per character. Most results are not valid UTF-8. */
@@ -51,8 +51,8 @@ export interface Words {
 /**
  * Creates a seeded generator of hostile arguments. Some arguments would create the file `mark` if they were executed.
  */
-export function createWords(seed: number, mark: string): Words {
-  const below = randomBelow(seed);
+export function createArgumentGenerator(seed: number, mark: string): ArgumentGenerator {
+  const below = createRandomInt(seed);
   const run = [
     `'; touch ${mark}; #`,
     `\\'; touch ${mark}; #`,
@@ -80,7 +80,7 @@ export function createWords(seed: number, mark: string): Words {
  * Creates a generator of integers below a bound. It uses mulberry32, which is small, fast and the same on every
  * platform.
  */
-function randomBelow(seed: number): (bound: number) => number {
+function createRandomInt(seed: number): (bound: number) => number {
   let state = seed >>> 0;
   return (bound) => {
     state = (state + 0x6d2b79f5) >>> 0;

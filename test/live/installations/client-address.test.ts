@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { SettingValue } from "../../../contract/model/inventory";
-import { outcome, targetsOf, verdict, type Console } from "../../../tools/lab/console";
-import { openSite, whyNoSite, type Site } from "./site";
+import { summarizeRun, listAvailableTargets, summarizeFindings, type LabConsole } from "../../../tools/lab/console";
+import { openSite, siteSkipReason, type Site } from "./site";
 
 const asPostgres = "runuser -u postgres --";
 
@@ -60,7 +60,7 @@ function insertThrough(site: Site): string {
 }
 
 async function changeSettings(
-  console: Console,
+  console: LabConsole,
   clusterId: string,
   change: Readonly<Record<string, SettingValue>>,
   members = console.cluster().members.map(({ member }) => member),
@@ -71,7 +71,7 @@ async function changeSettings(
 /** Makes keepalived win the election on the new leader's host and lose it on all other hosts. */
 const moveAddress = `if [ "$EVENKEEL_ROLE" = leader ]; then p=200; else p=50; fi; sed -i "s/priority .*/priority $p/" /etc/keepalived/keepalived.conf; kill -HUP "$(cat /run/keepalived.pid)"`;
 
-describe.skipIf(whyNoSite !== null)(`the client address ${whyNoSite ?? ""}`, () => {
+describe.skipIf(siteSkipReason !== null)(`the client address ${siteSkipReason ?? ""}`, () => {
   it("installation 09: PostgreSQL behind keepalived and PgBouncer is verified only when clients can write", async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;
@@ -88,18 +88,18 @@ describe.skipIf(whyNoSite !== null)(`the client address ${whyNoSite ?? ""}`, () 
     expect(routers).toContain(`pgbouncer (${first.name})`);
 
     await changeSettings(console, clusterId, { clientHost: site.virtualAddress, clientPort: 6433, clientUser: "app" });
-    await console.until((now) => verdict(now).includes("critical postgresql/ClientAddressUnreachable"));
+    await console.until((now) => summarizeFindings(now).includes("critical postgresql/ClientAddressUnreachable"));
     await changeSettings(console, clusterId, { clientPort: 6432, afterPromotionCommand: moveAddress });
     await console.until((now) => now.level === "ok");
-    expect(outcome(await console.recover("postgresql/switchover", second.name))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/switchover", second.name))).toBe("done");
     expect(await site.run(third, insertThrough(site))).toContain("INSERT 0 1");
     await console.until((now) => now.level === "ok");
 
     // When keepalived stops on the primary's host, the address moves to a standby.
     await site.run(second, 'kill "$(cat /run/keepalived.pid)"');
-    await console.until((now) => verdict(now).includes("critical postgresql/ClientAddressOnReplica"));
+    await console.until((now) => summarizeFindings(now).includes("critical postgresql/ClientAddressOnReplica"));
     await site.run(second, `ip address add ${site.virtualAddress}/24 dev eth0`);
-    await console.until((now) => verdict(now).includes("critical postgresql/ClientAddressDuplicated"));
+    await console.until((now) => summarizeFindings(now).includes("critical postgresql/ClientAddressDuplicated"));
   }, 400_000);
 
   it("a failover from an unreachable host fences it first, and promotes nothing if the fencing command fails", async () => {
@@ -120,13 +120,13 @@ describe.skipIf(whyNoSite !== null)(`the client address ${whyNoSite ?? ""}`, () 
 
     await site.lab.faults.switchOff(first.name);
     const action = "postgresql/failover-on-attestation";
-    await console.until((now) => targetsOf(now, action).includes(third.name), 180_000);
+    await console.until((now) => listAvailableTargets(now, action).includes(third.name), 180_000);
     const failed = await console.recover(action, third.name);
     expect(failed.state).toBe("failed");
     expect(await site.run(third, `${asPostgres} psql -Atc 'select pg_is_in_recovery()'`)).toBe("t\n");
 
     await site.run(third, "touch /tmp/controller-is-up");
-    expect(outcome(await console.recover(action, third.name))).toBe("done");
+    expect(summarizeRun(await console.recover(action, third.name))).toBe("done");
     await site.run(third, "test -e /tmp/fenced");
     expect(await site.run(second, insertThrough(site))).toContain("INSERT 0 1");
   }, 500_000);
@@ -148,10 +148,10 @@ systemctl start redis-sentinel`);
     const listOwn = (codes: readonly string[]): readonly string[] =>
       codes.filter((code) => code.includes("ClientAddress"));
     const healthy = await console.until((now) => now.level === "ok" || now.level === "watch");
-    expect(listOwn(verdict(healthy))).toEqual([]);
+    expect(listOwn(summarizeFindings(healthy))).toEqual([]);
 
     await site.runOnAll(`sed -i 's/.* cache.test/${second.address} cache.test/' /etc/hosts`);
     const moved = await console.until((now) => now.level === "critical");
-    expect(listOwn(verdict(moved))).toEqual(["critical redis-sentinel/ClientAddressOnReplica"]);
+    expect(listOwn(summarizeFindings(moved))).toEqual(["critical redis-sentinel/ClientAddressOnReplica"]);
   }, 300_000);
 });

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { runCommand } from "../../../main/cli/command";
-import { openConsole, outcome, verdict } from "../../../tools/lab/console";
+import { openLabConsole, summarizeRun, summarizeFindings } from "../../../tools/lab/console";
 import { addStandby, installOnSecondAddresses, installPrimary, writeAliases } from "./discovery-setups";
-import { openSite, whyNoSite } from "./site";
+import { openSite, siteSkipReason } from "./site";
 
 function openCommandLine(sshConfig: string) {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-discovery-"));
@@ -18,11 +18,11 @@ function openCommandLine(sshConfig: string) {
   };
 }
 
-describe.skipIf(whyNoSite !== null)("discovery", { timeout: 400_000 }, () => {
+describe.skipIf(siteSkipReason !== null)("discovery", { timeout: 400_000 }, () => {
   it("installation 20: matches replication addresses against known hosts, and fails over", async () => {
     const site = await openSite();
     await installOnSecondAddresses(site);
-    const desk = openConsole(writeAliases(site, ["prod-1", "prod-2", "prod-3"]));
+    const desk = openLabConsole(writeAliases(site, ["prod-1", "prod-2", "prod-3"]));
     onTestFinished(() => desk.close());
     for (const host of ["prod-3", "prod-1"])
       expect(await desk.discover(host)).toMatchObject({
@@ -37,9 +37,9 @@ describe.skipIf(whyNoSite !== null)("discovery", { timeout: 400_000 }, () => {
     expect(recoveries.find(({ action }) => action === "postgresql/failover")).toMatchObject({ status: "would-work" });
 
     await site.run(site.hosts[0], "systemctl kill --signal KILL postgresql@15-main");
-    await desk.until((now) => verdict(now).includes("critical postgresql/NoPrimary"));
-    expect(outcome(await desk.recover("postgresql/failover", "prod-2"))).toBe("done");
-    expect(outcome(await desk.recover("postgresql/rejoin-as-standby", "prod-1"))).toBe("done");
+    await desk.until((now) => summarizeFindings(now).includes("critical postgresql/NoPrimary"));
+    expect(summarizeRun(await desk.recover("postgresql/failover", "prod-2"))).toBe("done");
+    expect(summarizeRun(await desk.recover("postgresql/rejoin-as-standby", "prod-1"))).toBe("done");
     await desk.until(({ level }) => level === "ok");
   });
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { buildFenceCommand, buildServiceStartCommand } from "../../../main/engine/shared/service";
 import { parseServiceControl } from "../../../main/engine/shared/service-control";
 import { quoteShellArgs } from "../../../main/ssh/quote";
-import { outcome, verdict, type Console } from "../../../tools/lab/console";
-import { findLeader, refusal, untilHealthy, untilStopped } from "./etcd-zookeeper";
-import { dockerRun, openSite, whyNoSite, type Site } from "./site";
+import { summarizeRun, summarizeFindings, type LabConsole } from "../../../tools/lab/console";
+import { findLeader, getRefusalText, waitUntilHealthy, waitUntilStopped } from "./etcd-zookeeper";
+import { dockerRun, openSite, siteSkipReason, type Site } from "./site";
 
 const restart = "etcd/restart-member";
 
@@ -18,26 +18,26 @@ function listFlags(scheme = "http", listen = "$ADDRESS"): string {
     --heartbeat-interval=300 --election-timeout=3000`;
 }
 
-async function addCluster(site: Site, account = "root"): Promise<Console> {
+async function addCluster(site: Site, account = "root"): Promise<LabConsole> {
   for (const host of site.hosts)
     await site.waitFor(host, "curl -sfm 5 127.0.0.1:2381/health || curl -sfm 5 127.0.0.1:2379/health", "true");
   const app = site.openConsole({ account });
   await app.findAndKeep(site.hosts[0].name, "etcd");
   expect(app.cluster().members).toHaveLength(3);
-  await untilHealthy(app);
+  await waitUntilHealthy(app);
   return app;
 }
 
-function listControls(app: Console) {
+function listControls(app: LabConsole) {
   return app.cluster().members.map(({ settings }) => parseServiceControl(String(settings.control)));
 }
 
-async function findFollower(site: Site, app: Console) {
+async function findFollower(site: Site, app: LabConsole) {
   const leader = await findLeader(app);
   return site.hosts.filter(({ name }) => name !== leader)[0];
 }
 
-async function setCommands(app: Console, change: Record<string, string>) {
+async function setCommands(app: LabConsole, change: Record<string, string>) {
   const { clusterId } = await app.read();
   await app.ask("settings:change", { clusterId, members: app.cluster().members.map(({ member }) => member), change });
 }
@@ -53,7 +53,7 @@ async function writeCertificates(site: Site, directory: string) {
       -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:$ADDRESS,IP:127.0.0.1 -addext extendedKeyUsage=serverAuth,clientAuth 2>/dev/null`);
 }
 
-describe.skipIf(whyNoSite !== null)("etcd installations", { timeout: 400_000 }, () => {
+describe.skipIf(siteSkipReason !== null)("etcd installations", { timeout: 400_000 }, () => {
   it("14: in Docker with mutual TLS and a restart policy, added by an account with sudo", async () => {
     const site = await openSite();
     const pki = "/etc/kubernetes/pki/etcd";
@@ -67,13 +67,13 @@ describe.skipIf(whyNoSite !== null)("etcd installations", { timeout: 400_000 }, 
       container: { name: "etcd", restartPolicy: "always" },
     });
     expect(await app.explained()).toContain("etcd/log.leader-elected");
-    expect(outcome(await app.recover(restart, (await findFollower(site, app)).name))).toBe("done");
+    expect(summarizeRun(await app.recover(restart, (await findFollower(site, app)).name))).toBe("done");
 
     const leader = await findLeader(app);
     await site.lab.run(leader, "docker kill etcd");
-    expect(verdict(await untilStopped(app, "etcd/MemberStopped"))).toContain("degraded etcd/MemberStopped");
-    expect(outcome(await app.recover(restart, leader))).toBe("done");
-    await untilHealthy(app);
+    expect(summarizeFindings(await waitUntilStopped(app, "etcd/MemberStopped"))).toContain("degraded etcd/MemberStopped");
+    expect(summarizeRun(await app.recover(restart, leader))).toBe("done");
+    await waitUntilHealthy(app);
   });
 
   it("in a container that a unit recreates at each start, behind published ports", async () => {
@@ -89,11 +89,11 @@ END
     expect(listControls(app)[0]).toMatchObject({ container: { unit: { unit: "kv.service" }, isRemovedOnStop: true } });
     const host = await findFollower(site, app);
     const before = await site.run(host, "docker ps -q");
-    expect(outcome(await app.recover(restart, host.name))).toBe("done");
+    expect(summarizeRun(await app.recover(restart, host.name))).toBe("done");
     expect(await site.run(host, "docker ps -q")).not.toBe(before);
     await site.run(host, "docker kill kv");
-    await untilStopped(app, "etcd/MemberStopped");
-    expect(outcome(await app.recover(restart, host.name))).toBe("done");
+    await waitUntilStopped(app, "etcd/MemberStopped");
+    expect(summarizeRun(await app.recover(restart, host.name))).toBe("done");
   });
 
   it("as a Kubernetes pod: stop and start are refused with a reason until the operator configures commands", async () => {
@@ -103,16 +103,16 @@ END
       -v /srv/etcd:/var/lib/etcd base etcd ${listFlags()}`);
     const app = await addCluster(site);
     const host = await findFollower(site, app);
-    expect(await refusal(app, restart, host.name)).toMatch(/Kubernetes supervises the server/);
-    expect(outcome(await app.recover("etcd/move-leader", host.name))).toBe("done");
+    expect(await getRefusalText(app, restart, host.name)).toMatch(/Kubernetes supervises the server/);
+    expect(summarizeRun(await app.recover("etcd/move-leader", host.name))).toBe("done");
 
     await setCommands(app, { stopCommand: "docker stop k8s_etcd" });
-    expect(await refusal(app, restart, host.name)).toMatch(/only one of a stop command and a start command/);
+    expect(await getRefusalText(app, restart, host.name)).toMatch(/only one of a stop command and a start command/);
     await setCommands(app, { startCommand: "/usr/local/bin/start-pod etcd" });
-    expect(await refusal(app, restart, host.name)).toMatch(/the program \/usr\/local\/bin\/start-pod is missing/);
+    expect(await getRefusalText(app, restart, host.name)).toMatch(/the program \/usr\/local\/bin\/start-pod is missing/);
     await setCommands(app, { startCommand: "docker start k8s_etcd" });
     const run = await app.recover(restart, host.name);
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(run.steps.slice(-2).map(({ step }) => step.shown)).toEqual([
       "docker stop k8s_etcd",
       "docker start k8s_etcd",
@@ -132,18 +132,18 @@ END
     const app = await addCluster(site, "ops");
     expect(listControls(app)[0]).toEqual({ kind: "systemd", unit: "orders-kv.service" });
     const host = await findFollower(site, app);
-    const [, ...lines] = (await refusal(app, restart, host.name)).split("\n");
+    const [, ...lines] = (await getRefusalText(app, restart, host.name)).split("\n");
     expect(lines).toEqual(["ops ALL=(root) NOPASSWD: /usr/bin/systemctl start orders-kv.service"]);
     await site.run(host, `echo '${lines.join("\n")}' >>/etc/sudoers.d/ops; mv /usr/local/bin/etcd{,.old}`);
-    expect(await refusal(app, restart, host.name)).toMatch(/the program \/usr\/local\/bin\/etcd is missing/);
+    expect(await getRefusalText(app, restart, host.name)).toMatch(/the program \/usr\/local\/bin\/etcd is missing/);
     await site.run(host, "mv /usr/local/bin/etcd{.old,}");
-    expect(outcome(await app.recover(restart, host.name))).toBe("done");
+    expect(summarizeRun(await app.recover(restart, host.name))).toBe("done");
 
     await site.run(
       host,
       `systemctl stop orders-kv; chmod 0 /var/lib/etcd/data; echo 'ops ALL=(root) NOPASSWD: /usr/bin/journalctl' >>/etc/sudoers.d/ops`,
     );
-    await untilStopped(app, "etcd/MemberStopped");
+    await waitUntilStopped(app, "etcd/MemberStopped");
     const run = await app.recover(restart, host.name);
     expect(run).toMatchObject({ state: "failed", verdict: { code: "control/exited" } });
     expect(run.steps[0].output).toMatch(/error listing data dir/);
@@ -170,14 +170,14 @@ END
     });
     const host = await findFollower(site, app);
     const run = await app.recover(restart, host.name);
-    expect(outcome(run)).toBe("done");
+    expect(summarizeRun(run)).toBe("done");
     expect(
       await site.run(host, `pgrep -c -f '^sleep 9999'; tr '\\0' '\\n' </proc/$(pidof etcd)/environ | grep BACKUP`),
     ).toMatch(/^1\nBACKUP_PW=s3cr3t-value/);
     expect(JSON.stringify([run, app.cluster()])).not.toContain("s3cr3t-value");
 
     await site.run(host, "kill -9 $(pidof etcd); chmod 0 /var/lib/etcd/data");
-    await untilStopped(app, "etcd/MemberStopped");
+    await waitUntilStopped(app, "etcd/MemberStopped");
     const failed = await app.recover(restart, host.name);
     expect(failed).toMatchObject({
       state: "failed",
@@ -188,8 +188,8 @@ END
     const other = site.hosts.filter((one) => one !== host)[0];
     await site.run(host, "chmod 700 /var/lib/etcd/data");
     await app.change(other.name, { control: "systemd:rc-local.service" });
-    await untilStopped(app, "etcd/MemberStopped");
-    expect(await refusal(app, restart, other.name)).toMatch(/rc-local.service, which runs other programs too/);
+    await waitUntilStopped(app, "etcd/MemberStopped");
+    expect(await getRefusalText(app, restart, other.name)).toMatch(/rc-local.service, which runs other programs too/);
   });
 
   it("as a single server under a user unit, on a host with hidepid", async () => {
@@ -211,8 +211,8 @@ END
     await app.findAndKeep(host.name, "etcd");
     expect(listControls(app)).toMatchObject([{ kind: "systemd", unit: "store.service", user: { account: "kv" } }]);
     await site.run(host, "kill -9 $(pidof etcd)");
-    await untilStopped(app, "etcd/MemberStopped");
-    expect(outcome(await app.recover(restart, host.name))).toBe("done");
+    await waitUntilStopped(app, "etcd/MemberStopped");
+    expect(summarizeRun(await app.recover(restart, host.name))).toBe("done");
 
     await site.run(host, "mount -o remount,hidepid=2 /proc");
     const blind = await site.openConsole({ account: "viewer" }).discover(host.name);
@@ -220,8 +220,8 @@ END
     const asAdmin = site.openConsole({ account: "admin" });
     await asAdmin.findAndKeep(host.name, "etcd");
     await site.run(host, "kill -9 $(pidof etcd)");
-    await untilStopped(asAdmin, "etcd/MemberStopped");
-    expect(outcome(await asAdmin.recover(restart, host.name))).toBe("done");
+    await waitUntilStopped(asAdmin, "etcd/MemberStopped");
+    expect(summarizeRun(await asAdmin.recover(restart, host.name))).toBe("done");
   });
 
   it("a fenced container stays down across a reboot, and a start lifts the fence", async () => {

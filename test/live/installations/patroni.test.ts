@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { targetsOf, type Console } from "../../../tools/lab/console";
+import { listAvailableTargets, type LabConsole } from "../../../tools/lab/console";
 import { listFindings, recover } from "./postgresql-checks";
-import { openSite, whyNoSite, type Site, type SiteHost } from "./site";
+import { openSite, siteSkipReason, type Site, type SiteHost } from "./site";
 
 const restPassword = "r3st";
 
@@ -52,12 +52,12 @@ systemctl daemon-reload; systemctl start patroni`;
   );
 }
 
-function waitForHealthy(app: Console): Promise<Assessment> {
+function waitForHealthy(app: LabConsole): Promise<Assessment> {
   return app.until((now) => listFindings(now).length === 0);
 }
 
 /** Switches over to `next`, kills Patroni and PostgreSQL there, and brings that member back. */
-async function switchOverAndRecover(site: Site, app: Console, next: SiteHost): Promise<void> {
+async function switchOverAndRecover(site: Site, app: LabConsole, next: SiteHost): Promise<void> {
   await waitForHealthy(app);
   await recover(app, "patroni/switchover", next);
   await waitForHealthy(app);
@@ -68,14 +68,14 @@ async function switchOverAndRecover(site: Site, app: Console, next: SiteHost): P
   // Patroni 3.0 does not always rewind a former leader, so the member is always reinitialized.
   const isReplica = ({ member, role }: Assessment["members"][number]): boolean =>
     member === next.name && role.state === "known" && role.value === "patroni/role.replica";
-  await app.until((now) => now.members.some(isReplica) && targetsOf(now, "patroni/reinitialize").includes(next.name));
+  await app.until((now) => now.members.some(isReplica) && listAvailableTargets(now, "patroni/reinitialize").includes(next.name));
   await recover(app, "patroni/reinitialize", next);
   await waitForHealthy(app);
   // PostgreSQL itself is read by peer authentication.
   expect(JSON.stringify(app.asked)).not.toContain("PostgreSQL");
 }
 
-describe.skipIf(whyNoSite !== null)("Patroni installations", { timeout: 480_000 }, () => {
+describe.skipIf(siteSkipReason !== null)("Patroni installations", { timeout: 480_000 }, () => {
   it("12: ZooKeeper as the store, through a sudo account", async () => {
     const site = await openSite();
     const [first, second] = site.hosts;

@@ -4,39 +4,39 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { outcome, verdict, type Console } from "../../../tools/lab/console";
-import { quote, type Installed } from "./postgresql-site";
+import { summarizeRun, summarizeFindings, type LabConsole } from "../../../tools/lab/console";
+import { quote, type PostgresqlInstallation } from "./postgresql-site";
 import type { Site, SiteHost } from "./site";
 
 /** The hosts share a busy machine, so findings about the hosts themselves are left out. */
 export function listFindings(assessment: Assessment): readonly string[] {
-  return verdict(assessment).filter((line) => !line.includes(" linux/"));
+  return summarizeFindings(assessment).filter((line) => !line.includes(" linux/"));
 }
 
-export function waitForFindings(app: Console, ...expected: readonly string[]): Promise<Assessment> {
+export function waitForFindings(app: LabConsole, ...expected: readonly string[]): Promise<Assessment> {
   return app.until((assessment) => listFindings(assessment).join() === expected.join());
 }
 
-export const waitForGreen = (app: Console): Promise<Assessment> => waitForFindings(app);
-export const waitForNoPrimary = (app: Console): Promise<Assessment> =>
+export const waitForGreen = (app: LabConsole): Promise<Assessment> => waitForFindings(app);
+export const waitForNoPrimary = (app: LabConsole): Promise<Assessment> =>
   waitForFindings(app, "critical postgresql/NoPrimary");
 
 /** Adds the cluster from one host and expects all three servers to be healthy. */
-export async function addCluster(app: Console, host: SiteHost, engine = "postgresql"): Promise<void> {
+export async function addCluster(app: LabConsole, host: SiteHost, engine = "postgresql"): Promise<void> {
   await app.findAndKeep(host.name, engine);
   expect(app.cluster().members).toHaveLength(3);
   await waitForGreen(app);
 }
 
-export async function recover(app: Console, action: string, host: SiteHost): Promise<RunRecord> {
+export async function recover(app: LabConsole, action: string, host: SiteHost): Promise<RunRecord> {
   const run = await app.recover(action.includes("/") ? action : `postgresql/${action}`, host.name);
-  expect(outcome(run)).toBe("done");
+  expect(summarizeRun(run)).toBe("done");
   return run;
 }
 
 /** Commits a row on the primary and waits until the standbys show it. */
 export async function expectReplication(
-  installed: Installed,
+  installed: PostgresqlInstallation,
   primary: SiteHost,
   standbys = installed.site.hosts.filter((host) => host !== primary),
 ): Promise<void> {
@@ -48,7 +48,7 @@ export async function expectReplication(
 }
 
 /** Expects that the secret appears neither in Evenkeel's local files nor in the command records on the hosts. */
-export async function expectNoTrace(site: Site, app: Console, secret: string): Promise<void> {
+export async function expectNoTrace(site: Site, app: LabConsole, secret: string): Promise<void> {
   const files = readdirSync(app.directory, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   expect(files.map(({ name }) => name)).toContain("journal.log");
   expect(files.filter(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(secret))).toEqual([]);

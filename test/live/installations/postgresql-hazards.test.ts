@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
-import { outcome, targetsOf, type Console } from "../../../tools/lab/console";
-import { dockerRun, openSite, whyNoSite } from "./site";
+import { summarizeRun, listAvailableTargets, type LabConsole } from "../../../tools/lab/console";
+import { dockerRun, openSite, siteSkipReason } from "./site";
 
 const bin = "/opt/builds/postgresql-17/bin";
 const asDba = "runuser -u dba --";
 const psql = `${asDba} ${bin}/psql -h /tmp -d postgres -XAtc`;
 const smallSettings = `"listen_addresses = '*'" 'shared_buffers = 16MB' 'fsync = off'`;
 
-async function listObjections(app: Console, action: string, target: string): Promise<readonly string[]> {
+async function listObjections(app: LabConsole, action: string, target: string): Promise<readonly string[]> {
   const answer = await app.plan(`postgresql/${action}`, target);
   return answer.state === "refused" ? answer.objections.map(({ code }) => code) : [];
 }
 
-describe.skipIf(whyNoSite !== null)("PostgreSQL set-ups that a recovery could make worse", { timeout: 480_000 }, () => {
+describe.skipIf(siteSkipReason !== null)("PostgreSQL set-ups that a recovery could make worse", { timeout: 480_000 }, () => {
   it("a rebuild keeps a separate WAL directory; tablespaces, archive variables and an unwritable log are refused beforehand", async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;
@@ -36,10 +36,10 @@ ${asDba} ${start}`,
 
     const stopThird = async (): Promise<void> => {
       await site.run(third, `${asDba} ${bin}/pg_ctl -s -D /data/pg stop`);
-      await app.until((now) => targetsOf(now, "postgresql/rebuild-from-primary").includes(third.name));
+      await app.until((now) => listAvailableTargets(now, "postgresql/rebuild-from-primary").includes(third.name));
     };
     await stopThird();
-    expect(outcome(await app.recover("postgresql/rebuild-from-primary", third.name))).toBe("done");
+    expect(summarizeRun(await app.recover("postgresql/rebuild-from-primary", third.name))).toBe("done");
     expect(await site.run(third, "readlink /data/pg/pg_wal; ls /data/pg.before-*/pg_wal")).toMatch(/^\/wal\/pg\n0000/);
 
     await app.until((now) => now.level === "ok");
@@ -65,7 +65,7 @@ printf '%s\\n' '[program:pg]' command=/data/run user=dba stderr_logfile=/data/lo
     await site.run(first, `${psql} 'select pg_sleep(600)' >/dev/null 2>&1 &`);
     const [direct, wrapped] = [site.openConsole(), site.openConsole()];
     await direct.findAndKeep(first.name, "postgresql");
-    expect(outcome(await direct.recover("postgresql/restart-server", first.name))).toBe("done");
+    expect(summarizeRun(await direct.recover("postgresql/restart-server", first.name))).toBe("done");
     const log = await site.run(first, "cat /data/log");
     expect(log).toContain("received fast shutdown request");
     expect(log).not.toContain("not properly shut down");
@@ -105,11 +105,11 @@ ${startUnit}`,
     await app.until((now) => now.level === "ok" && now.members.length === 2);
 
     await site.run(first, "docker kill pg");
-    await app.until((now) => targetsOf(now, "postgresql/failover").includes(second.name));
-    expect(outcome(await app.recover("postgresql/failover", second.name))).toBe("done");
+    await app.until((now) => listAvailableTargets(now, "postgresql/failover").includes(second.name));
+    expect(summarizeRun(await app.recover("postgresql/failover", second.name))).toBe("done");
     await site.run(first, query(second.address, "create table written as select 1"));
-    await app.until((now) => targetsOf(now, "postgresql/rebuild-from-primary").includes(first.name));
-    expect(outcome(await app.recover("postgresql/rebuild-from-primary", first.name))).toBe("done");
+    await app.until((now) => listAvailableTargets(now, "postgresql/rebuild-from-primary").includes(first.name));
+    expect(summarizeRun(await app.recover("postgresql/rebuild-from-primary", first.name))).toBe("done");
     await site.waitFor(second, query(first.address, "select pg_is_in_recovery() from written"), "t");
   });
 });

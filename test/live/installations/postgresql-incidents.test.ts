@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResponse } from "../../../contract/model/recovery";
-import { outcome, targetsOf } from "../../../tools/lab/console";
+import { summarizeRun, listAvailableTargets } from "../../../tools/lab/console";
 import {
   addCluster,
   expectReplication,
@@ -10,8 +10,8 @@ import {
   waitForGreen,
   waitForNoPrimary,
 } from "./postgresql-checks";
-import { installLikeRpm, killServer, type Installed } from "./postgresql-site";
-import { openSite, whyNoSite, type SiteHost } from "./site";
+import { installLikeRpm, killServer, type PostgresqlInstallation } from "./postgresql-site";
+import { openSite, siteSkipReason, type SiteHost } from "./site";
 
 function summarize(answer: PlanResponse) {
   if (answer.state === "refused") throw new Error(JSON.stringify(answer.objections));
@@ -21,11 +21,11 @@ function summarize(answer: PlanResponse) {
   };
 }
 
-async function configure({ site, buildSql }: Installed, host: SiteHost, setting: string): Promise<void> {
+async function configure({ site, buildSql }: PostgresqlInstallation, host: SiteHost, setting: string): Promise<void> {
   await site.run(host, `${buildSql(`ALTER SYSTEM SET ${setting}`)}; ${buildSql("SELECT pg_reload_conf()")}`);
 }
 
-describe.skipIf(whyNoSite !== null)("PostgreSQL incidents", { timeout: 480_000 }, () => {
+describe.skipIf(siteSkipReason !== null)("PostgreSQL incidents", { timeout: 480_000 }, () => {
   it("a second failover, after a standby missed the first, fences the real primary", { tags: ["core"] }, async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;
@@ -45,11 +45,11 @@ describe.skipIf(whyNoSite !== null)("PostgreSQL incidents", { timeout: 480_000 }
     // A new Evenkeel instance has no saved state and must decide from the files on the hosts.
     const restarted = site.openConsole();
     await restarted.keep(app.cluster(), "again");
-    const lost = await restarted.until((now) => targetsOf(now, "postgresql/failover").length > 0);
-    expect(targetsOf(lost, "postgresql/start-primary")).toEqual([second.name]);
+    const lost = await restarted.until((now) => listAvailableTargets(now, "postgresql/failover").length > 0);
+    expect(listAvailableTargets(lost, "postgresql/start-primary")).toEqual([second.name]);
     const planned = await restarted.plan("postgresql/failover", third.name);
     expect(summarize(planned)).toEqual({ risk: "R3", warnings: expect.arrayContaining(["missed-timeline"]) });
-    expect(outcome(await restarted.ended(await restarted.approve(planned)))).toBe("done");
+    expect(summarizeRun(await restarted.ended(await restarted.approve(planned)))).toBe("done");
 
     await site.run(second, "systemctl start postgresql-17 || true");
     await site.waitFor(second, "systemctl is-failed postgresql-17");
@@ -95,7 +95,7 @@ describe.skipIf(whyNoSite !== null)("PostgreSQL incidents", { timeout: 480_000 }
     await waitForFindings(app, "degraded postgresql/ReplayPaused");
     await killServer(cluster, first);
     const lost = await app.until((now) => listFindings(now).includes("critical postgresql/NoPrimary"));
-    expect(targetsOf(lost, "postgresql/failover")).toEqual([third.name]);
+    expect(listAvailableTargets(lost, "postgresql/failover")).toEqual([third.name]);
     expect(await app.plan("postgresql/failover", second.name)).toMatchObject({
       objections: [{ code: "postgresql/limit-too-low", facts: { setting: "max_connections", needed: 120 } }],
     });
@@ -113,10 +113,10 @@ describe.skipIf(whyNoSite !== null)("PostgreSQL incidents", { timeout: 480_000 }
     await addCluster(app, first);
     const planned = await app.plan("postgresql/switchover", third.name);
     expect(summarize(planned).warnings).toEqual(expect.arrayContaining(["delayed-follower", "unlogged-tables"]));
-    expect(outcome(await app.ended(await app.approve(planned)))).toBe("done");
+    expect(summarizeRun(await app.ended(await app.approve(planned)))).toBe("done");
     await expectReplication(cluster, third, [first]);
     expect(await site.run(second, cluster.buildSql("SHOW recovery_min_apply_delay"))).toContain("1h");
-    expect(targetsOf(await app.read(), "postgresql/rebuild-from-primary")).toEqual([]);
+    expect(listAvailableTargets(await app.read(), "postgresql/rebuild-from-primary")).toEqual([]);
   });
 
   it("a primary that returns after a power cut is fenced and keeps its data", { tags: ["core"] }, async () => {
@@ -130,12 +130,12 @@ describe.skipIf(whyNoSite !== null)("PostgreSQL incidents", { timeout: 480_000 }
     await addCluster(app, first);
     await site.run(first, "sync");
     await site.lab.faults.switchOff(first.name);
-    await app.until((now) => targetsOf(now, "postgresql/failover-on-attestation").includes(second.name));
+    await app.until((now) => listAvailableTargets(now, "postgresql/failover-on-attestation").includes(second.name));
     await recover(app, "failover-on-attestation", second);
     await site.lab.faults.switchOn(first.name);
     await site.waitFor(first, cluster.buildSql("INSERT INTO t VALUES (-1)"));
     const split = await app.until((now) => listFindings(now).includes("critical postgresql/TwoPrimaries"));
-    expect(targetsOf(split, "postgresql/fence-primary")[0]).toBe(first.name);
+    expect(listAvailableTargets(split, "postgresql/fence-primary")[0]).toBe(first.name);
     expect((await recover(app, "fence-primary", first)).risk).toBe("R2");
     await site.run(first, "systemctl start postgresql-17 || true");
     await site.waitFor(first, "systemctl is-failed postgresql-17");

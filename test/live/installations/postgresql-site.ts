@@ -5,7 +5,7 @@ import { dockerRun, type Site, type SiteHost } from "./site";
 export const replicationPassword = String.raw`k33l's \pass`;
 export const superuserPassword = "sup3r";
 
-export interface Installed {
+export interface PostgresqlInstallation {
   readonly site: Site;
   readonly dataDirectory: string;
   /** A shell command that runs SQL as the superuser and prints bare values. */
@@ -44,7 +44,7 @@ const smallServer = [
 /**
  * Installs a primary on the first host and standbys on the others. `postgres` has no password unless `initdb` sets one.
  */
-export async function installStreaming(site: Site, layout: Layout): Promise<Installed> {
+export async function installStreaming(site: Site, layout: Layout): Promise<PostgresqlInstallation> {
   const { bin, dataDirectory: data, start, port = 5432, initdb = "--auth-local=peer --auth-host=md5" } = layout;
   const [primary, ...standbys] = site.hosts;
   const buildSql = (statement: string): string =>
@@ -86,7 +86,7 @@ export function buildUnit(unit: string, bin: string, dataDirectory: string, line
 }
 
 /** The layout of the RPM packages: a unit for each version, and the configuration inside the data directory. */
-export async function installLikeRpm(site: Site, version: number, layout: Partial<Layout> = {}): Promise<Installed> {
+export async function installLikeRpm(site: Site, version: number, layout: Partial<Layout> = {}): Promise<PostgresqlInstallation> {
   const [bin, dataDirectory] = [`/usr/pgsql-${version}/bin`, `/var/lib/pgsql/${version}/data`];
   await site.removeDebianServers();
   await site.runOnAll(`ln -s /opt/builds/postgresql-${version} /usr/pgsql-${version}; mkdir -p /var/lib/pgsql
@@ -96,7 +96,7 @@ ${buildUnit(`postgresql-${version}`, bin, dataDirectory)}`);
 }
 
 /** Debian's own packages and tools, with the configuration under /etc and peer authentication. */
-export async function installDebian(site: Site): Promise<Installed> {
+export async function installDebian(site: Site): Promise<PostgresqlInstallation> {
   const dataDirectory = "/var/lib/postgresql/15/main";
   const buildSql = (statement: string): string => `${asPostgres} psql -XAtc ${quote(statement)}`;
   const [primary, ...standbys] = site.hosts;
@@ -117,7 +117,7 @@ systemctl start postgresql@15-main`,
 }
 
 /** Containers in the shape of the official image: a bridge network, a published port, a volume, and no client programs on the host. */
-export async function installInDocker(site: Site, publishedPort = 5432): Promise<Installed> {
+export async function installInDocker(site: Site, publishedPort = 5432): Promise<PostgresqlInstallation> {
   const buildSql = (statement: string): string => `docker exec pg psql -h /run/postgresql -XAtc ${quote(statement)}`;
   const [primary, ...standbys] = site.hosts;
   await site.removeDebianServers();
@@ -142,7 +142,7 @@ printf '%s\\n' ${settings} >>postgresql.conf; printf 'host %s all all scram-sha-
   return { site, dataDirectory: "/srv/pg", buildSql };
 }
 
-export function killServer({ site, dataDirectory }: Installed, host: SiteHost): Promise<string> {
+export function killServer({ site, dataDirectory }: PostgresqlInstallation, host: SiteHost): Promise<string> {
   return site.run(
     host,
     `pid=$(head -1 ${dataDirectory}/postmaster.pid); kill -KILL $pid $(cat /proc/$pid/task/$pid/children)`,

@@ -19,12 +19,12 @@ import {
   killServer,
   superuserPassword,
 } from "./postgresql-site";
-import { openSite, whyNoSite } from "./site";
+import { openSite, siteSkipReason } from "./site";
 
 /** A substring of the replication password that is the same under any quoting. */
 const passwordStem = "k33l";
 
-describe.skipIf(whyNoSite !== null)("PostgreSQL installations", { timeout: 480_000 }, () => {
+describe.skipIf(siteSkipReason !== null)("PostgreSQL installations", { timeout: 480_000 }, () => {
   it("01: RPM layout, peer authentication, a password in primary_conninfo", async () => {
     const site = await openSite();
     const [first, second] = site.hosts;

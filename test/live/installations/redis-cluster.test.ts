@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { targetsOf, type Console } from "../../../tools/lab/console";
+import { listAvailableTargets, type LabConsole } from "../../../tools/lab/console";
 import {
   addCluster,
   cli,
@@ -15,12 +15,12 @@ import {
   waitForTakeover,
   waitUntilGreen,
 } from "./redis-setup";
-import { dockerRun, openSite, whyNoSite, type Site } from "./site";
+import { dockerRun, openSite, siteSkipReason, type Site } from "./site";
 
 const engine = "redis-cluster";
 
 /** Kills the master on the first host's port 7001, starts it again, and expects the same node ID. */
-async function killAndStart(site: Site, console: Console, kill: string, client = cli): Promise<void> {
+async function killAndStart(site: Site, console: LabConsole, kill: string, client = cli): Promise<void> {
   const [first] = site.hosts;
   const member = findMember(console, first.name, 7001);
   const readId = () => site.run(first, `${client} -p 7001 cluster myid`);
@@ -33,7 +33,7 @@ async function killAndStart(site: Site, console: Console, kill: string, client =
   await console.until((now) => listMembersInRole(now, "replica").length === 3);
 }
 
-describe.skipIf(whyNoSite !== null)(`Redis Cluster, as installed ${whyNoSite ?? ""}`, { timeout: 300_000 }, () => {
+describe.skipIf(siteSkipReason !== null)(`Redis Cluster, as installed ${siteSkipReason ?? ""}`, { timeout: 300_000 }, () => {
   it.each([
     ["03", "always"],
     ["03b", "no"],
@@ -99,7 +99,7 @@ ${redis8}/redis-server redis.conf >/dev/null; done`);
     const console = site.openConsole();
     await addCluster(console, first.name, engine, 6);
     const replica = findMember(console, second.name, 7002);
-    const isOffered = (now: Parameters<typeof targetsOf>[0]) => targetsOf(now, `${engine}/failover`).includes(replica);
+    const isOffered = (now: Parameters<typeof listAvailableTargets>[0]) => listAvailableTargets(now, `${engine}/failover`).includes(replica);
     await console.until(isOffered);
     await site.run(second, "iptables -A OUTPUT -p tcp --dport 7001 ! -o lo -j DROP");
     await console.until((now) => !isOffered(now), 10_000);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { targetsOf, verdict, type Console } from "../../../tools/lab/console";
+import { listAvailableTargets, summarizeFindings, type LabConsole } from "../../../tools/lab/console";
 import { startLedger } from "../redis-ledger";
 import {
   addCluster,
@@ -14,20 +14,20 @@ import {
   waitForFinding,
   waitUntilGreen,
 } from "./redis-setup";
-import { dockerRun, openSite, whyNoSite } from "./site";
+import { dockerRun, openSite, siteSkipReason } from "./site";
 
 const engine = "redis-replication";
 
-async function failOver(console: Console): Promise<string> {
+async function failOver(console: LabConsole): Promise<string> {
   const down = await waitForFinding(console, "NoMaster");
-  expect(verdict(down)).toEqual([`critical ${engine}/NoMaster`]);
-  const [candidate = ""] = targetsOf(down, `${engine}/failover`);
+  expect(summarizeFindings(down)).toEqual([`critical ${engine}/NoMaster`]);
+  const [candidate = ""] = listAvailableTargets(down, `${engine}/failover`);
   await recover(console, "failover", candidate);
   return candidate;
 }
 
-describe.skipIf(whyNoSite !== null)(
-  `Redis without Sentinel, as installed ${whyNoSite ?? ""}`,
+describe.skipIf(siteSkipReason !== null)(
+  `Redis without Sentinel, as installed ${siteSkipReason ?? ""}`,
   { timeout: 300_000 },
   () => {
     it("06: hand-started Redis 8 survives two failovers, the second to a replica that missed the first", async () => {
@@ -131,14 +131,14 @@ ${redis6}/redis-server $port.conf --port $port --dir /data/$port --appendonly ye
       const console = site.openConsole();
       await addCluster(console, second.name, engine, 3);
       await site.lab.faults.switchOff(first.name);
-      const down = await console.until((now) => targetsOf(now, `${engine}/failover`).length > 0, 120_000);
-      const [candidate = ""] = targetsOf(down, `${engine}/failover`);
+      const down = await console.until((now) => listAvailableTargets(now, `${engine}/failover`).length > 0, 120_000);
+      const [candidate = ""] = listAvailableTargets(down, `${engine}/failover`);
       const plan = await console.plan(`${engine}/failover`, candidate);
       expect(plan).toMatchObject({ plan: { risk: "R3" } });
       expect(JSON.stringify(plan)).toContain("warning.unfenced");
       await recover(console, "failover", candidate);
       await site.lab.faults.switchOn(first.name);
-      expect(targetsOf(await waitForFinding(console, "SeveralMasters"), `${engine}/fence`)[0]).toBe(first.name);
+      expect(listAvailableTargets(await waitForFinding(console, "SeveralMasters"), `${engine}/fence`)[0]).toBe(first.name);
       await recover(console, "fence", first.name);
       await recover(console, "rejoin", first.name);
       await waitUntilGreen(console);
@@ -153,7 +153,7 @@ ${redis6}/redis-server $port.conf --port $port --dir /data/$port --appendonly ye
       await addCluster(console, host.name, engine, 1);
       await recover(console, "restart-server", host.name);
       await site.run(host, "systemctl stop redis-server");
-      expect(verdict(await waitForFinding(console, "NoMaster"))).toEqual([`critical ${engine}/NoMaster`]);
+      expect(summarizeFindings(await waitForFinding(console, "NoMaster"))).toEqual([`critical ${engine}/NoMaster`]);
       await recover(console, "start-server", host.name);
       expect(await site.run(host, `${cli} get a`)).toBe("1\n");
     });

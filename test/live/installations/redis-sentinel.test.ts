@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { targetsOf, verdict, type Console } from "../../../tools/lab/console";
+import { listAvailableTargets, summarizeFindings, type LabConsole } from "../../../tools/lab/console";
 import { startLedger } from "../redis-ledger";
 import {
   addCluster,
@@ -16,19 +16,19 @@ import {
   waitForTakeover,
   waitUntilGreen,
 } from "./redis-setup";
-import { dockerRun, openSite, whyNoSite, type Site } from "./site";
+import { dockerRun, openSite, siteSkipReason, type Site } from "./site";
 
 const engine = "redis-sentinel";
 const password = "secret";
 
 /** Kills the master on the first host, lets the sentinels replace it, and starts it as a replica. */
-async function killAndStart(site: Site, console: Console, kill: string): Promise<void> {
+async function killAndStart(site: Site, console: LabConsole, kill: string): Promise<void> {
   const [first] = site.hosts;
   const master = findMember(console, first.name, 6379);
   await site.run(first, kill);
   await waitForTakeover(console, master, 1);
   const replaced = await waitForFinding(console, "GhostCounted");
-  expect(verdict(replaced)).toContain(`degraded ${engine}/NodeStopped`);
+  expect(summarizeFindings(replaced)).toContain(`degraded ${engine}/NodeStopped`);
   await recover(console, "start-member", master);
   expect(listMembersInRole(await waitUntilGreen(console), "replica")).toContain(master);
 }
@@ -37,15 +37,15 @@ const listAddresses = ({ hosts }: Site) => hosts.map(({ address }) => `${address
 const readDownAfter = (site: Site) =>
   site.runOnAll(`${cli} -p 26379 sentinel master main | grep -A1 down-after | tail -1`);
 
-describe.skipIf(whyNoSite !== null)(`Redis Sentinel, as installed ${whyNoSite ?? ""}`, { timeout: 300_000 }, () => {
+describe.skipIf(siteSkipReason !== null)(`Redis Sentinel, as installed ${siteSkipReason ?? ""}`, { timeout: 300_000 }, () => {
   it("05: Valkey 9 under systemd with passwords", async () => {
     const site = await openSite();
     await installValkeySentinel(site);
     const console = site.openConsole({ password });
     await addCluster(console, site.hosts[1].name, engine, 6);
     await killAndStart(site, console, "systemctl kill -s KILL valkey");
-    const [master = ""] = targetsOf(
-      await console.until((now) => targetsOf(now, `${engine}/failover`).length > 0),
+    const [master = ""] = listAvailableTargets(
+      await console.until((now) => listAvailableTargets(now, `${engine}/failover`).length > 0),
       `${engine}/failover`,
     );
     const ledger = await startLedger(site.lab, site.hosts[0].name, listAddresses(site), { password });
@@ -134,7 +134,7 @@ ${valkey}/valkey-server /tmp/${port}.conf >/dev/null`;
     await site.run(third, `iptables -A ${rule}`);
     const run = await console.ended(runId);
     expect(run.state).toBe("undone");
-    await console.until((now) => targetsOf(now, `${engine}/failover`).length === 0);
+    await console.until((now) => listAvailableTargets(now, `${engine}/failover`).length === 0);
     expect(JSON.stringify(await console.plan(`${engine}/failover`, master))).toContain("replica-silent");
     expect(listMembersInRole(await console.read(), "master")).toEqual([master]);
     expect(await ledger.findLost(first.name, cliWithPassword)).toEqual([]);

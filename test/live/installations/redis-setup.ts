@@ -1,7 +1,7 @@
 // Installs Redis and Valkey on blank hosts, and the checks that their scenarios share.
 import { expect } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { outcome, verdict, type Console } from "../../../tools/lab/console";
+import { summarizeRun, summarizeFindings, type LabConsole } from "../../../tools/lab/console";
 import type { Site } from "./site";
 
 export const redis6 = "/opt/builds/redis-server-6.2/bin";
@@ -48,7 +48,7 @@ export async function waitForSentinels(site: Site): Promise<void> {
 }
 
 /** Discovers from one host, expects one complete cluster without problems, and waits until it is green. */
-export async function addCluster(console: Console, host: string, engine: string, memberCount: number) {
+export async function addCluster(console: LabConsole, host: string, engine: string, memberCount: number) {
   const { clusters, problems } = await console.discover(host);
   expect(problems).toEqual([]);
   expect(clusters.map((cluster) => [cluster.engine, cluster.members.length])).toEqual([[engine, memberCount]]);
@@ -56,21 +56,21 @@ export async function addCluster(console: Console, host: string, engine: string,
   return waitUntilGreen(console);
 }
 
-export function waitUntilGreen(console: Console): Promise<Assessment> {
-  return console.until((assessment) => verdict(assessment).length === 0);
+export function waitUntilGreen(console: LabConsole): Promise<Assessment> {
+  return console.until((assessment) => summarizeFindings(assessment).length === 0);
 }
 
-export function waitForFinding(console: Console, name: string): Promise<Assessment> {
+export function waitForFinding(console: LabConsole, name: string): Promise<Assessment> {
   return console.until(({ findings }) =>
     findings.some(({ code, level }) => code.endsWith(`/${name}`) && level !== "unknown"),
   );
 }
 
-export async function recover(console: Console, action: string, target: string): Promise<void> {
-  expect(outcome(await console.recover(`${console.cluster().engine}/${action}`, target))).toBe("done");
+export async function recover(console: LabConsole, action: string, target: string): Promise<void> {
+  expect(summarizeRun(await console.recover(`${console.cluster().engine}/${action}`, target))).toBe("done");
 }
 
-export function findMember(console: Console, host: string, port: number): string {
+export function findMember(console: LabConsole, host: string, port: number): string {
   return console.cluster().members.find(({ node, settings }) => node === host && settings.port === port)?.member ?? "";
 }
 
@@ -81,7 +81,7 @@ export function listMembersInRole({ members }: Assessment, name: string): readon
 }
 
 /** Waits until a replica has replaced the killed member. */
-export function waitForTakeover(console: Console, member: string, masterCount: number): Promise<Assessment> {
+export function waitForTakeover(console: LabConsole, member: string, masterCount: number): Promise<Assessment> {
   return console.until(
     (now) =>
       listMembersInRole(now, "stopped").includes(member) && listMembersInRole(now, "master").length === masterCount,

@@ -8,10 +8,10 @@ import { powerOffHost, type ScriptResult } from "../../../tools/lab/hosts/host";
 import { runInLabNamespaces } from "../../../tools/lab/hosts/keeper";
 import { listRunningLabs, type LabHostRecord } from "../../../tools/lab/hosts/labs";
 import { openLab, startLab, checkLabRequirements, type Lab } from "../../../tools/lab/start-lab";
-import type { Console, openConsole } from "../../../tools/lab/console";
+import type { LabConsole, openLabConsole } from "../../../tools/lab/console";
 
 /** Null if installation scenarios can run on this machine, otherwise the reason to skip them. */
-export const whyNoSite = checkLabRequirements("blank");
+export const siteSkipReason = checkLabRequirements("blank");
 
 export interface SiteHost {
   readonly name: string;
@@ -43,7 +43,7 @@ export interface Site {
   /** Writes an ssh_config with these three hosts and returns its path. */
   writeSshConfig(account?: string): string;
   /** Opens Evenkeel's core, logging in as `account` (root by default). `password` is typed when a server asks for one. */
-  openConsole(options?: { readonly account?: string; readonly password?: string; readonly watch?: boolean }): Console;
+  openConsole(options?: { readonly account?: string; readonly password?: string; readonly watch?: boolean }): LabConsole;
   close(): Promise<void>;
 }
 
@@ -58,7 +58,7 @@ export async function openSite(): Promise<Site> {
   // Imported here because Playwright's specs use this module too, and vitest cannot be loaded there.
   const { onTestFinished } = await import("vitest");
   // The core is also imported lazily, because Playwright cannot load its JSON imports.
-  const site = await startSite((await import("../../../tools/lab/console")).openConsole);
+  const site = await startSite((await import("../../../tools/lab/console")).openLabConsole);
   onTestFinished(() => site.close());
   return site;
 }
@@ -67,14 +67,14 @@ export async function openSite(): Promise<Site> {
  * Starts a lab of blank hosts. With EVENKEEL_SITE=a, reinstalls and uses the hosts a1 to a3 of a running lab (`npm run lab up blank`)
  * instead, and leaves them as they are afterwards, for inspection.
  */
-export async function startSite(createConsole?: typeof openConsole): Promise<Site> {
+export async function startSite(createConsole?: typeof openLabConsole): Promise<Site> {
   const letter = process.env.EVENKEEL_SITE ?? "";
   const lab = letter === "" ? await startLab("blank") : await reinstallHosts(letter);
   const [first, second, third] = lab.hosts.filter(({ name }) => name.startsWith(letter)).map(describeHost);
   if (!first || !second || !third) throw new Error(`the lab has no three hosts whose names begin with "${letter}"`);
   const hosts = [first, second, third] as const;
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-site-"));
-  const consoles: Console[] = [];
+  const consoles: LabConsole[] = [];
 
   const wrapScript = (host: SiteHost, script: string): string => {
     const addresses = hosts.map(({ address }, index) => `ADDRESS${index + 1}=${address}`).join(" ");

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { parseServiceControl } from "../../../main/engine/shared/service-control";
-import { outcome, verdict, type Console } from "../../../tools/lab/console";
-import { findLeader, refusal, untilHealthy, untilStopped } from "./etcd-zookeeper";
-import { dockerRun, openSite, whyNoSite, type Site } from "./site";
+import { summarizeRun, summarizeFindings, type LabConsole } from "../../../tools/lab/console";
+import { findLeader, getRefusalText, waitUntilHealthy, waitUntilStopped } from "./etcd-zookeeper";
+import { dockerRun, openSite, siteSkipReason, type Site } from "./site";
 
 const restart = "zookeeper/restart-server";
 const classPath = ["zookeeper", "servlet-api", "slf4j-simple"].map((name) => `/usr/share/java/${name}.jar`).join(":");
@@ -16,16 +16,16 @@ const unpack = `mkdir -p /opt/zookeeper/{bin,conf,logs} /data/zookeeper; cd /opt
     'JAVA=java CLASSPATH=${classPath} JVMFLAGS="${jvmFlags}"' >bin/zkEnv.sh
   chown -R zookeeper /opt/zookeeper /data/zookeeper`;
 
-async function addEnsemble(site: Site, account: string): Promise<Console> {
+async function addEnsemble(site: Site, account: string): Promise<LabConsole> {
   for (const host of site.hosts) await site.waitFor(host, "echo srvr | nc -N 127.0.0.1 2181", "Mode");
   const app = site.openConsole({ account });
   await app.findAndKeep(site.hosts[0].name, "zookeeper");
   expect(app.cluster().members).toHaveLength(3);
-  await untilHealthy(app);
+  await waitUntilHealthy(app);
   return app;
 }
 
-describe.skipIf(whyNoSite !== null)("ZooKeeper installations", { timeout: 400_000 }, () => {
+describe.skipIf(siteSkipReason !== null)("ZooKeeper installations", { timeout: 400_000 }, () => {
   it("15: started by zkServer.sh with the default whitelist, added by an account with sudo", async () => {
     const site = await openSite();
     await site.runOnAll(`${unpack}; echo $N >/data/zookeeper/myid; printf '%s\\n' ${basics} dataDir=/data/zookeeper ${servers} >conf/zoo.cfg
@@ -37,20 +37,20 @@ describe.skipIf(whyNoSite !== null)("ZooKeeper installations", { timeout: 400_00
     });
     const leader = await findLeader(app);
     await site.lab.run(leader, "kill -9 $(pidof java)");
-    expect(verdict(await untilStopped(app, "zookeeper/ServerStopped"))).toContain("degraded zookeeper/ServerStopped");
+    expect(summarizeFindings(await waitUntilStopped(app, "zookeeper/ServerStopped"))).toContain("degraded zookeeper/ServerStopped");
     await findLeader(app);
-    expect(outcome(await app.recover(restart, leader))).toBe("done");
+    expect(summarizeRun(await app.recover(restart, leader))).toBe("done");
     const state = await site.lab.run(
       leader,
       "p=$(cat /data/zookeeper/zookeeper_server.pid); stat -c %U /proc/$p; readlink /proc/$p/fd/1",
     );
     expect(state).toMatch(/^zookeeper\n\/opt\/zookeeper\/logs\/zookeeper-.*\.out/);
 
-    await untilHealthy(app);
+    await waitUntilHealthy(app);
     await site.lab.run(leader, "chmod -x /opt/zookeeper/bin/zkServer.sh");
-    expect(await refusal(app, restart, leader)).toMatch(/zkServer.sh is missing or not executable/);
+    expect(await getRefusalText(app, restart, leader)).toMatch(/zkServer.sh is missing or not executable/);
     await site.lab.run(leader, "chmod +x /opt/zookeeper/bin/zkServer.sh");
-    expect(outcome(await app.recover(restart, leader))).toBe("done");
+    expect(summarizeRun(await app.recover(restart, leader))).toBe("done");
   });
 
   it("as a single server with a relative configuration path; a failed start shows the configuration error", async () => {
@@ -65,9 +65,9 @@ describe.skipIf(whyNoSite !== null)("ZooKeeper installations", { timeout: 400_00
     const app = site.openConsole();
     await app.findAndKeep(host.name, "zookeeper");
     await app.read();
-    expect(outcome(await app.recover(restart, host.name))).toBe("done");
+    expect(summarizeRun(await app.recover(restart, host.name))).toBe("done");
     await site.run(host, "kill -9 $(pidof java); echo tickTime=soon >>/opt/zookeeper/conf/one.cfg");
-    await untilStopped(app, "zookeeper/ServerStopped");
+    await waitUntilStopped(app, "zookeeper/ServerStopped");
     const run = await app.recover(restart, host.name);
     expect(run).toMatchObject({ state: "failed", verdict: { code: "control/exited" } });
     expect(run.steps[0].output).toMatch(/NumberFormatException/);
@@ -85,11 +85,11 @@ describe.skipIf(whyNoSite !== null)("ZooKeeper installations", { timeout: 400_00
     expect(await app.explained()).toContain("zookeeper/log.election");
     const leader = await findLeader(app);
     await site.lab.run(leader, "docker kill zk");
-    await untilStopped(app, "zookeeper/ServerStopped");
+    await waitUntilStopped(app, "zookeeper/ServerStopped");
     await findLeader(app);
-    expect(outcome(await app.recover(restart, leader))).toBe("done");
-    await untilHealthy(app);
-    expect(outcome(await app.recover("zookeeper/resync-server", leader))).toBe("done");
+    expect(summarizeRun(await app.recover(restart, leader))).toBe("done");
+    await waitUntilHealthy(app);
+    expect(summarizeRun(await app.recover("zookeeper/resync-server", leader))).toBe("done");
     expect(await site.lab.run(leader, "ls /srv/zk")).toMatch(/version-2\.kept-/);
   });
 });

@@ -7,7 +7,7 @@ import { checkChannel, isLiteralSecret } from "../../../main/alerts/channel-chec
 import { createDispatcher } from "../../../main/alerts/dispatcher";
 import { alertStateSchema, emptyAlertState } from "../../../main/alerts/state";
 import { catalogues } from "../../../main/core/catalogue";
-import { withFinding } from "../store/assessments";
+import { buildFindingAssessment } from "../store/assessments";
 import { startReceiver } from "./receiver";
 
 const wording = { has: (code) => code in catalogues.en, format: (message) => formatMessage(catalogues.en, "en", message) };
@@ -42,7 +42,7 @@ function openWorld(given, clusters = [makeCluster("db")]) {
     dispatcher: start(),
     clusters,
     poll: (level, { cluster = clusters[0], isMuted = false, isQuiet = false, ...assessment } = {}) =>
-      world.dispatcher.notePoll({ cluster, isMuted, isQuiet, assessment: withFinding(world.nowMs, level, assessment) }),
+      world.dispatcher.notePoll({ cluster, isMuted, isQuiet, assessment: buildFindingAssessment(world.nowMs, level, assessment) }),
     pass: async (seconds) => {
       for (let second = 0; second < seconds; second += 1) {
         world.nowMs += 1_000;
@@ -76,7 +76,7 @@ describe("an alert", () => {
   it("does not resolve when its hosts stop responding, when it becomes unconfirmed, or during maintenance", async () => {
     const receiver = await startReceiver();
     const world = openWorld({ url: receiver.url });
-    const { nodes, findings } = withFinding(0, "critical");
+    const { nodes, findings } = buildFindingAssessment(0, "critical");
     const unreachable = nodes.map((node) => ({ ...node, reachability: { state: "unreachable" } }));
     world.poll("critical");
     for (const [level, assessment] of [
@@ -92,7 +92,7 @@ describe("an alert", () => {
   it("waits for confirmation: a second poll if critical, 15 seconds if degraded", async () => {
     const receiver = await startReceiver();
     const world = openWorld({ url: receiver.url });
-    const [finding] = withFinding(world.nowMs, "degraded").findings;
+    const [finding] = buildFindingAssessment(world.nowMs, "degraded").findings;
     world.poll("unknown", {
       findings: [{ ...finding, level: "unknown", mayBeCritical: true, reason: createMessage("assess/seen-once.reason") }],
     });
@@ -129,7 +129,7 @@ describe("an alert", () => {
       ...route,
     }));
     const world = openWorld(channels, [makeCluster("a", "staging"), makeCluster("b")]);
-    world.poll("degraded", { findings: withFinding(0, "degraded").findings });
+    world.poll("degraded", { findings: buildFindingAssessment(0, "degraded").findings });
     world.poll("critical", { cluster: world.clusters[1] });
     await world.pass(7);
     const received = receiver.requests.map(
@@ -251,7 +251,7 @@ describe("alert services", () => {
   it("PagerDuty: resolves an incident only after its last alert is resolved", async () => {
     const receiver = await startReceiver(() => [202, "{}"]);
     const world = openWorld({ kind: "pagerduty", url: receiver.url, key: "routing" });
-    const [one] = withFinding(0, "critical").findings;
+    const [one] = buildFindingAssessment(0, "critical").findings;
     for (const findings of [[one, { ...one, code: "postgresql/TwoPrimaries" }], [one], [one], [], []]) {
       world.poll("critical", { findings });
       await world.pass(8);

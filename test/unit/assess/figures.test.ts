@@ -5,13 +5,13 @@ import { listRedisClusterMembers } from "../../../main/engine/redis-cluster/memb
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../main/engine/redis-cluster/snapshot";
-import { replay } from "../../../tools/record/case";
+import { replayCase } from "../../../tools/record/case";
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 
 function figures(name: string): ReadonlyMap<string, Readonly<Record<string, string>>> {
   const members = listRedisClusterMembers(
-    buildRedisClusterSnapshot(replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name)),
+    buildRedisClusterSnapshot(replayCase(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name)),
   );
   return new Map(
     members.map(({ member, figures: all }) => [

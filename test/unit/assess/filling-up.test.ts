@@ -8,7 +8,7 @@ import type { ClusterMetrics } from "../../../main/assess/watched-figures";
 import { catalogues } from "../../../main/core/catalogue";
 import { etcd } from "../../../main/engine/etcd";
 import { hostEngine } from "../../../main/engine/registry";
-import { replay } from "../../../tools/record/case";
+import { replayCase } from "../../../tools/record/case";
 
 const dayMs = 86_400_000;
 
@@ -45,7 +45,7 @@ it("gives no forecast from too few days or from days with too few readings", () 
  * Returns the forecasts if the selected metrics grew linearly over the last eight days and will reach their limit in
  * five.
  */
-function foretold(shown: ClusterMetrics, isGrowing: (who: string) => boolean): readonly (readonly string[])[] {
+function listForecasts(shown: ClusterMetrics, isGrowing: (who: string) => boolean): readonly (readonly string[])[] {
   const days = new Map(
     listCapacityMetrics(shown).flatMap(({ series, who, figure }) => {
       const ratio = figure.state === "known" ? Number(figure.value) : NaN;
@@ -59,15 +59,15 @@ function foretold(shown: ClusterMetrics, isGrowing: (who: string) => boolean): r
 }
 
 it("reports the host whose disk is filling up, with the forecast range, and skips hosts without history", () => {
-  const nodes = hostEngine.open((host) => host.members(host.snapshot(replay(host, "healthy"))));
+  const nodes = hostEngine.open((host) => host.members(host.snapshot(replayCase(host, "healthy"))));
   const first = nodes[0]?.node ?? "";
   const told = `The fullest disk of ${first} will be full in about 5 d (5 d to 5 d).`;
-  expect(foretold({ members: [], nodes }, (who) => who === first)).toEqual([["assess/DiskFilling", told]]);
+  expect(listForecasts({ members: [], nodes }, (who) => who === first)).toEqual([["assess/DiskFilling", told]]);
 });
 
 it("reports one finding for a resource that fills up on all members alike, such as etcd's quota", () => {
-  const members = etcd.open((engine) => engine.members(engine.snapshot(replay(engine, "healthy"))));
-  const found = foretold({ members, nodes: [] }, () => true);
+  const members = etcd.open((engine) => engine.members(engine.snapshot(replayCase(engine, "healthy"))));
+  const found = listForecasts({ members, nodes: [] }, () => true);
   expect(found).toEqual([
     ["assess/FillingUp", expect.stringMatching(/^Quota used on \S+ will reach 100% in about 5 d \(5 d to 5 d\)\.$/)],
   ]);

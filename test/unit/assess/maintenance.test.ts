@@ -4,7 +4,7 @@ import { listChangedMembers, type Maintenance } from "../../../contract/model/ma
 import { getActiveMaintenance } from "../../../main/assess/maintenance";
 import { engines } from "../../../main/engine/registry";
 import { findAutoRecoveryBlocker } from "../../../main/recovery/automatic/policy";
-import { replay } from "../../../tools/record/case";
+import { replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/judged";
 
 const on = (node: string, untilMs: number): Maintenance => ({
@@ -19,7 +19,7 @@ const on = (node: string, untilMs: number): Maintenance => ({
 function assessed(engine: string, name: string, work: readonly Maintenance[], nowMs = 1_000): Assessment {
   const found = engines.find(({ id }) => id === engine);
   if (found === undefined) throw new Error(`there is no engine ${engine}`);
-  return found.open((one) => assessMembers(one, name, replay(one, name), getActiveMaintenance(work, nowMs)));
+  return found.open((one) => assessMembers(one, name, replayCase(one, name), getActiveMaintenance(work, nowMs)));
 }
 
 const codes = (findings: Assessment["findings"]): readonly string[] => findings.map(({ code }) => code);

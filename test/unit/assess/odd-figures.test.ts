@@ -10,7 +10,7 @@ import { detectAnomalies, anomalyRules, type AnomalyHistory, type AnomalyDetecti
 import { computeBaseline } from "../../../main/assess/usual";
 import { listWatchedMetrics, appendMetricSamples, type PolledMetrics, type RecentSamples } from "../../../main/assess/watched-figures";
 import { catalogues } from "../../../main/core/catalogue";
-import { fakeCluster, fakeEngine } from "../../support/fake-service";
+import { fakeCluster, createFakeEngine } from "../../support/fake-service";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 const paceMs = 5_000;
@@ -128,7 +128,7 @@ function rounds(
 
 /** Builds the assessment that the window, the report and the command line receive. */
 function assessed(now: PolledMetrics, before: AnomalyHistory): Assessment {
-  return fakeEngine([]).open((engine) =>
+  return createFakeEngine([]).open((engine) =>
     buildAssessment({
       cluster: fakeCluster,
       engine: { ...engine, members: () => now.members },

@@ -5,7 +5,7 @@ import type { HealthLevel } from "../../../contract/model/health";
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { buildAssessment } from "../../../main/assess/assess";
 import { readinessRules } from "../../../main/assess/readiness";
-import { fakeCluster, fakeEngine } from "../../support/fake-service";
+import { fakeCluster, createFakeEngine } from "../../support/fake-service";
 
 const ifGone = (...levels: readonly HealthLevel[]): readonly FailureImpact[] =>
   levels.map((level, at) => ({ member: `r${at + 1}`, level, outcome: { code: "assess/stop.unknown", facts: {} } }));
@@ -32,7 +32,7 @@ it("reports nothing if the state was the same yesterday or yesterday's state is 
 
 it("appears in the assessment of an otherwise healthy cluster, but not alongside a worse finding", () => {
   const seen = (finding: HealthLevel | null, previous: Assessment | null = null): Assessment =>
-    fakeEngine([]).open((engine) =>
+    createFakeEngine([]).open((engine) =>
       buildAssessment({
         cluster: fakeCluster,
         engine: {

@@ -10,7 +10,7 @@ import { catalogues } from "../../../main/core/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { openAuditLog } from "../../../main/store/audit-log";
-import { world } from "../recovery/world";
+import { createRunnerHarness } from "../recovery/world";
 
 let data: string;
 const cluster: Cluster = {
@@ -81,7 +81,7 @@ it("renames and removes a cluster, but refuses both while a recovery is open", a
   expect(kept().map(({ name }) => name)).toEqual(["other"]);
   expect(changes().map(([name]) => name)).toEqual(["orders", "sales"]);
 
-  const here = world([{ name: "a", undo: "by" }]);
+  const here = createRunnerHarness([{ name: "a", undo: "by" }]);
   await here.run();
   writeFileSync(join(data, "inventory.json"), JSON.stringify([{ ...cluster, clusterId: here.last().clusterId }]));
   const journal = openJournal(join(data, "journal.log"), systemClock);

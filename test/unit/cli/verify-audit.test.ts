@@ -6,7 +6,7 @@ import type { RunRecord } from "../../../contract/model/recovery";
 import { runCommand } from "../../../main/cli/command";
 import { systemClock } from "../../../main/clock";
 import { openJournal } from "../../../main/recovery/journal/journal";
-import { world } from "../recovery/world";
+import { createRunnerHarness } from "../recovery/world";
 
 /** The tests use a real journal file that contains a run and its undo, as the runner writes them. */
 describe("evenkeel verify-audit", () => {
@@ -18,7 +18,7 @@ describe("evenkeel verify-audit", () => {
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "evenkeel-audit-"));
     path = join(directory, "journal.log");
-    const here = world([
+    const here = createRunnerHarness([
       { name: "a", undo: "by" },
       { name: "b", undo: "by" },
     ]);

@@ -5,7 +5,7 @@ import { engines } from "../../../main/engine/registry";
 import { catalogues } from "../../../main/core/catalogue";
 import { assessCase } from "../../../tools/record/judged";
 
-function actsOf(engine: string, name: string, of = listSuggestedActions): readonly string[] {
+function listActionLabels(engine: string, name: string, of = listSuggestedActions): readonly string[] {
   const found = engines.find(({ id }) => id === engine)!;
   const { findings, recoveries } = found.open((opened) => assessCase(opened, name));
   return of(listRootFindings(findings)[0]!, findings, recoveries).map(
@@ -15,7 +15,7 @@ function actsOf(engine: string, name: string, of = listSuggestedActions): readon
 
 describe("the suggested actions for a finding", () => {
   it("list available actions first, then blocked actions with their reasons", () => {
-    expect(actsOf("postgresql", "primary-killed")).toEqual([
+    expect(listActionLabels("postgresql", "primary-killed")).toEqual([
       "start-primary pg-1",
       "failover pg-2",
       "failover-on-attestation pg-2",
@@ -24,13 +24,13 @@ describe("the suggested actions for a finding", () => {
       "not rebuild-from-primary pg-1",
       "not point-at-primary pg-2",
     ]);
-    expect(actsOf("postgresql", "standby-stopped")[0]).toBe("start-standby pg-3");
-    expect(actsOf("redis-cluster", "master-killed")[0]).toBe("forced-failover r5");
+    expect(listActionLabels("postgresql", "standby-stopped")[0]).toBe("start-standby pg-3");
+    expect(listActionLabels("redis-cluster", "master-killed")[0]).toBe("forced-failover r5");
   });
 
   it("omit follow-up actions from the short list, and omit data-loss actions if a safe one exists", () => {
-    expect(actsOf("postgresql", "primary-killed", selectTopActions)).toEqual(["start-primary pg-1", "failover pg-2"]);
-    expect(actsOf("redis-cluster", "majority-killed", selectTopActions).join()).toMatch(/(?<!not )takeover/);
+    expect(listActionLabels("postgresql", "primary-killed", selectTopActions)).toEqual(["start-primary pg-1", "failover pg-2"]);
+    expect(listActionLabels("redis-cluster", "majority-killed", selectTopActions).join()).toMatch(/(?<!not )takeover/);
   });
 
   it("target the finding's own subject", () => {

@@ -4,7 +4,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { assessHostStop } from "../../../contract/logic/host-stop";
 import type { HealthLevel } from "../../../contract/model/health";
 import { engines } from "../../../main/engine/registry";
-import { replay } from "../../../tools/record/case";
+import { replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/judged";
 import { chooseLength } from "../../../tools/setup/property-runs";
 
@@ -33,7 +33,7 @@ const placings = engines
   .filter(({ id }) => id in oracles)
   .map((engine) =>
     engine.open((opened) => {
-      const recorded = replay(opened, "healthy");
+      const recorded = replayCase(opened, "healthy");
       return (nextHost: () => string): Assessment => {
         const members = recorded.map((one) => ({ ...one, memberConfig: { ...one.memberConfig, node: nextHost() } }));
         return { ...assessMembers(opened, engine.id, members), staleAfterMs: 10_000 };

@@ -6,7 +6,7 @@ import { engines } from "../../../main/engine/registry";
 import { assessCase } from "../../../tools/record/judged";
 
 /** Returns the impact of stopping one host of a recorded cluster that was polled recently. */
-function told(engineId: string, name: string, node: string, nowMs = 1_000): readonly string[] {
+function describeHostStop(engineId: string, name: string, node: string, nowMs = 1_000): readonly string[] {
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
   const assessment = { ...engine.open((opened) => assessCase(opened, name)), staleAfterMs: 10_000 };
@@ -19,16 +19,16 @@ function told(engineId: string, name: string, node: string, nowMs = 1_000): read
 
 it("reports the impact of stopping a host on all its servers, and the actions that hand over their roles", () => {
   expect({
-    etcd: told("etcd", "healthy", "e3"),
-    hdfs: told("hdfs", "healthy", "h1"),
-    kafka: told("kafka", "healthy", "q1"),
-    patroni: told("patroni", "healthy", "t2"),
-    postgresql: told("postgresql", "healthy", "pg-1"),
-    "redis-cluster": told("redis-cluster", "healthy", "r1"),
-    "redis-sentinel": told("redis-sentinel", "healthy", "s1"),
-    zookeeper: told("zookeeper", "healthy", "z3"),
-    "zookeeper, a server that stopped": told("zookeeper", "leader-killed", "z3"),
-    "redis-sentinel, no quorum": told("redis-sentinel", "no-quorum", "s3"),
+    etcd: describeHostStop("etcd", "healthy", "e3"),
+    hdfs: describeHostStop("hdfs", "healthy", "h1"),
+    kafka: describeHostStop("kafka", "healthy", "q1"),
+    patroni: describeHostStop("patroni", "healthy", "t2"),
+    postgresql: describeHostStop("postgresql", "healthy", "pg-1"),
+    "redis-cluster": describeHostStop("redis-cluster", "healthy", "r1"),
+    "redis-sentinel": describeHostStop("redis-sentinel", "healthy", "s1"),
+    zookeeper: describeHostStop("zookeeper", "healthy", "z3"),
+    "zookeeper, a server that stopped": describeHostStop("zookeeper", "leader-killed", "z3"),
+    "redis-sentinel, no quorum": describeHostStop("redis-sentinel", "no-quorum", "s3"),
   }).toMatchInlineSnapshot(`
     {
       "etcd": [
@@ -88,7 +88,7 @@ it("reports the impact of stopping a host on all its servers, and the actions th
 });
 
 it("predicts nothing from stale readings", () => {
-  expect(told("postgresql", "healthy", "pg-1", 60_000)).toEqual([
+  expect(describeHostStop("postgresql", "healthy", "pg-1", 60_000)).toEqual([
     "unknown",
     "pg-1: unknown: cannot be told: its last reading is too old",
   ]);

@@ -8,7 +8,7 @@ import { assessCase } from "../../../tools/record/judged";
  * Formats the topology as text: `a→b` is replicating, `a✗b` is broken and `a?b` is unknown. A star marks the failover
  * candidate.
  */
-function drawn(engine: string, name: string): readonly string[] {
+function describeTopology(engine: string, name: string): readonly string[] {
   const found = engines.find(({ id }) => id === engine)!;
   const { groups } = buildTopology(found.open((opened) => assessCase(opened, name)));
   const signs = { flows: "→", cut: "✗", unknown: "?" };
@@ -33,7 +33,7 @@ describe("the replication topology", () => {
     ["yarn", "healthy", ["y1:resourcemanager,y2:resourcemanager", "y1:nodemanager,y2:nodemanager,y3:nodemanager"]],
     ["cassandra", "node-killed", ["cs1,cs2,cs3"]],
     ["etcd", "quorum-lost", ["e1", "e2", "e3"]],
-  ])("is built correctly for %s, %s", (engine, name, expected) => expect(drawn(engine, name)).toEqual(expected));
+  ])("is built correctly for %s, %s", (engine, name, expected) => expect(describeTopology(engine, name)).toEqual(expected));
 
   it("omits healthy members if not all members fit", () => {
     expect(takeMostSevere([1, 2, 3, 4], 2, (one) => (one === 4 ? "critical" : "ok"))).toEqual([1, 4]);

@@ -9,7 +9,7 @@ import { catalogues } from "../../../main/core/catalogue";
 import { findActiveMute, replaceMute } from "../../../main/core/handlers/mutes";
 import { buildClusterSummary } from "../../../main/core/summary";
 import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
-import { withFinding } from "../store/assessments";
+import { buildFindingAssessment } from "../store/assessments";
 
 const cluster: Cluster = { clusterId: "one", name: "db", engine: "postgresql", nodes: [], members: [], addedAt: 0 };
 
@@ -29,13 +29,13 @@ it("notifies once when a cluster becomes critical and once when it recovers, but
     null,
     null,
   ] as const;
-  const given = levels.map((level, at) => alarms(withFinding(at * 5_000, level))?.kind ?? null);
+  const given = levels.map((level, at) => alarms(buildFindingAssessment(at * 5_000, level))?.kind ?? null);
   expect(given).toEqual([null, null, "critical", null, null, null, null, null, "critical-over", null]);
 });
 
 it("does not notify for a single poll, or for readings taken before the computer slept", () => {
   const alarms = createAlarms(never, never);
-  const seen = withFinding(0, "critical");
+  const seen = buildFindingAssessment(0, "critical");
   const once = seen.findings.map((one) => ({ ...one, reason: createMessage("assess/seen-once.reason") }));
   expect(alarms({ ...seen, findings: once })).toBeNull();
   expect(alarms({ ...seen, staleAfterMs: 0 })).toBeNull();
@@ -86,27 +86,27 @@ it("notifies of a second outage even if a host stayed unreachable after the firs
 
 it("does not report a problem as resolved just because the affected host became unreachable", () => {
   const alarms = createAlarms(never, never);
-  alarms(withFinding(0, "critical"));
-  expect([5_000, 10_000].map((atMs) => alarms(withFinding(atMs, "degraded", { nodes: [] })))).toEqual([null, null]);
+  alarms(buildFindingAssessment(0, "critical"));
+  expect([5_000, 10_000].map((atMs) => alarms(buildFindingAssessment(atMs, "degraded", { nodes: [] })))).toEqual([null, null]);
 });
 
 it("notifies after quiet hours of a problem that started during them and persists", () => {
   let isQuiet = true;
   const alarms = createAlarms(() => isQuiet, never);
-  expect(alarms(withFinding(0, "critical"))).toBeNull();
+  expect(alarms(buildFindingAssessment(0, "critical"))).toBeNull();
   isQuiet = false;
-  const alarm = alarms(withFinding(5_000, "critical"));
+  const alarm = alarms(buildFindingAssessment(5_000, "critical"));
   expect(alarm && buildAlarmNotification(alarm, catalogues.en, "en")).toMatchObject({ clusterId: "one", title: "db is critical" });
 });
 
 it("notifies again when a mute ends and the problem persists", () => {
   let isMuted = false;
   const alarms = createAlarms(never, () => isMuted);
-  expect(alarms(withFinding(0, "critical"))?.kind).toBe("critical");
+  expect(alarms(buildFindingAssessment(0, "critical"))?.kind).toBe("critical");
   isMuted = true;
-  expect(alarms(withFinding(5_000, "critical"))).toBeNull();
+  expect(alarms(buildFindingAssessment(5_000, "critical"))).toBeNull();
   isMuted = false;
-  expect(alarms(withFinding(10_000, "critical"))?.kind).toBe("critical");
+  expect(alarms(buildFindingAssessment(10_000, "critical"))?.kind).toBe("critical");
 });
 
 it("a mute ends when it expires, is cancelled or is replaced, and is saved for the report", () => {
@@ -144,12 +144,12 @@ it.each([
   ["what is down alone", ["critical", "unknown", "watch", null], ["critical", 1, "1 down, 2 to look at"]],
   ["what needs a look", ["watch", "unknown", null], ["unknown", 2, "0 down, 2 to look at"]],
 ] as const)("the tray icon counts %s", (_what, levels, expected) => {
-  const fleet = levels.map((level) => buildClusterSummary(cluster, withFinding(0, level), null));
+  const fleet = levels.map((level) => buildClusterSummary(cluster, buildFindingAssessment(0, level), null));
   const { level, count, title } = buildAttentionSummary(fleet, 1_000, catalogues.en, "en");
   expect([level, count, title]).toEqual(expected);
 });
 
 it("a healthy cluster with stale readings is counted as needing attention", () => {
-  const fleet = [buildClusterSummary(cluster, withFinding(0, null), null)];
+  const fleet = [buildClusterSummary(cluster, buildFindingAssessment(0, null), null)];
   expect(buildAttentionSummary(fleet, 3_600_000, catalogues.en, "en")).toMatchObject({ level: "unknown", count: 1 });
 });

@@ -7,18 +7,18 @@ import type { Message } from "../../../contract/i18n/message";
 import { createSavedSecretPrompter, type SavedSecretPrompter } from "../../../main/core/credentials/kept-secrets";
 import type { PrompterResult } from "../../../main/ssh/prompter";
 import { createSecretVault, type KeyStorage, type SecretVault } from "../../../main/store/secrets";
-import { fakeKeyStorage } from "../../support/fake-key-storage";
-import { createPerson, type Person } from "../../integration/ssh/person";
+import { createFakeKeyStorage } from "../../support/fake-key-storage";
+import { createFakeUser, type FakeUser } from "../../integration/ssh/person";
 
 let directory: string;
 let vault: SecretVault;
-let person: Person;
+let person: FakeUser;
 let desk: SavedSecretPrompter;
 let notKept: Message[];
 
-function start(answer: PromptResponse = typed("typed", false, false), storage: KeyStorage = fakeKeyStorage("me")): void {
+function start(answer: PromptResponse = typed("typed", false, false), storage: KeyStorage = createFakeKeyStorage("me")): void {
   vault = createSecretVault({ path: join(directory, "secrets.json"), storage, nowMs: () => 1 });
-  person = createPerson(() => answer);
+  person = createFakeUser(() => answer);
   notKept = [];
   desk = createSavedSecretPrompter(person, vault, (why) => notKept.push(why));
 }
@@ -110,7 +110,7 @@ describe("a secret that the user chose to save", () => {
   });
 
   it("still works for this session if saving fails, and the failure is reported", async () => {
-    const storage = fakeKeyStorage("me");
+    const storage = createFakeKeyStorage("me");
     storage.is = { kind: "none", why: "unavailable" };
     start(typed("right"), storage);
     const given = await desk.ask(password("db-1"));

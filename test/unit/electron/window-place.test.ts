@@ -6,12 +6,12 @@ const screens = [
   { x: 0, y: 0, width: 1920, height: 1040 },
   { x: 1920, y: 200, width: 1280, height: 1024 },
 ];
-const kept = { width: 1000, height: 700, x: 50, y: 60, isMaximized: false };
+const savedBounds = { width: 1000, height: 700, x: 50, y: 60, isMaximized: false };
 
 describe("the restored window", () => {
   it("has its saved position, on any screen", () => {
-    expect(restoreWindowBounds(kept, screens)).toEqual(kept);
-    expect(restoreWindowBounds({ ...kept, x: 2000, y: 300 }, screens)).toMatchObject({ x: 2000, y: 300 });
+    expect(restoreWindowBounds(savedBounds, screens)).toEqual(savedBounds);
+    expect(restoreWindowBounds({ ...savedBounds, x: 2000, y: 300 }, screens)).toMatchObject({ x: 2000, y: 300 });
   });
 
   it.each([
@@ -20,11 +20,11 @@ describe("the restored window", () => {
     ["below every screen", { x: 50, y: 1500 }],
     ["left of every screen", { x: -990, y: 60 }],
   ])("keeps its size and lets the window manager position it if it was %s", (_where, at) => {
-    expect(restoreWindowBounds({ ...kept, ...at }, screens)).toEqual({ width: 1000, height: 700, isMaximized: false });
+    expect(restoreWindowBounds({ ...savedBounds, ...at }, screens)).toEqual({ width: 1000, height: 700, isMaximized: false });
   });
 
   it("is never smaller than the app's minimum size", () => {
-    expect(restoreWindowBounds({ ...kept, width: 10, height: 10 }, screens)).toMatchObject({ width: 900, height: 600 });
+    expect(restoreWindowBounds({ ...savedBounds, width: 10, height: 10 }, screens)).toMatchObject({ width: 900, height: 600 });
   });
 
   it("has valid bounds for any saved value", () => {

@@ -9,16 +9,16 @@ import { ValueUnavailableError, ParseError } from "../../../main/probe/probe";
 import { buildMemberConfig } from "../../../main/monitor/gather";
 import { chooseLength } from "../../../tools/setup/property-runs";
 import {
-  casesOf,
-  neutralRoot,
+  listCaseNames,
+  recordingRootPlaceholder,
   readCase,
   readExpected,
   readResponse,
-  replay,
+  replayCase,
   writeExpected,
 } from "../../../tools/record/case";
 import { casesRoot, readSections } from "../../../tools/record/case-file";
-import { assessCase, judge, type Judged } from "../../../tools/record/judged";
+import { assessCase, evaluateCase, type CaseResult } from "../../../tools/record/judged";
 
 const needed = ["healthy", "one-node-silent", "refused", "garbled"];
 /**
@@ -34,14 +34,14 @@ function notRecorded(engine: string): Readonly<Record<string, string>> {
 }
 
 describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine })))("$id", ({ id, engine }) => {
-  const names = casesOf(id);
+  const names = listCaseNames(id);
 
   it("has the cases that every engine needs", () => {
     expect(needed.filter((name) => !names.includes(name))).toEqual([]);
   });
 
   it.each(names)("%s is assessed as expected", (name) => {
-    const judged = engine.open((opened) => judge(opened, name));
+    const judged = engine.open((opened) => evaluateCase(opened, name));
     // Equivalent files are not rewritten, so that the diff shows only real changes.
     if (writes && !isDeepStrictEqual(JSON.parse(JSON.stringify(judged)), expected(id, name)))
       writeExpected(id, name, judged);
@@ -60,7 +60,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
       // The pattern is quadratic in the length of a word, so it runs only on files that can match.
       .filter((text) => text.includes("/node_modules/"))
       .flatMap((text) => text.match(/[^\s"'=]*\/node_modules\//g) ?? []);
-    expect(paths.filter((path) => !path.startsWith(neutralRoot))).toEqual([]);
+    expect(paths.filter((path) => !path.startsWith(recordingRootPlaceholder))).toEqual([]);
   });
 
   it("is green only for healthy recordings", () => {
@@ -86,7 +86,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
 
   it.each(names)("%s: no step's postconditions are already satisfied by its preconditions", (name) => {
     const judgedBefore = engine.open((opened) => {
-      const snapshot = opened.snapshot(replay(opened, name));
+      const snapshot = opened.snapshot(replayCase(opened, name));
       return opened.recoveries.flatMap((recovery) =>
         recovery.objections(snapshot).length > 0
           ? []
@@ -130,8 +130,8 @@ function leavesSomething({ changes, undo }: Step): boolean {
   return changes && undo.kind !== "needless";
 }
 
-function expected(engine: string, name: string): Judged | null {
-  return readExpected(engine, name) as Judged | null;
+function expected(engine: string, name: string): CaseResult | null {
+  return readExpected(engine, name) as CaseResult | null;
 }
 
 const cutsPerRecording = chooseLength({ short: 16, long: 200 });

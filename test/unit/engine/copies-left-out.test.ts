@@ -12,7 +12,7 @@ import { createSentinelProbes, type RedisSentinelProbes } from "../../../main/en
 import { emergencyFailoverAction } from "../../../main/engine/redis-sentinel/recovery/failover";
 import { redisSentinelSettings } from "../../../main/engine/redis-sentinel/settings";
 import { buildSentinelSnapshot } from "../../../main/engine/redis-sentinel/snapshot";
-import { replay } from "../../../tools/record/case";
+import { replayCase } from "../../../tools/record/case";
 
 /** Returns the plan's warning about replicas that do not respond, and the plan's risk. */
 const told = ({ warnings, risk }: PlannedSteps): unknown => [
@@ -24,7 +24,7 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
   it("for a PostgreSQL standby that crashed with its primary", () => {
     const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
     const recorded = (name: string): readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] =>
-      replay(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
+      replayCase(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
     const killed = recorded("primary-killed");
     const crashed = recorded("standby-stopped").find(({ memberConfig }) => memberConfig.member === "pg-3");
     const both = buildServersSnapshot(killed.map((one) => (one.memberConfig.member === "pg-3" ? (crashed ?? one) : one)));
@@ -36,7 +36,7 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
 
   it("for a Redis replica that failed with its master, but not for one that failed long before", () => {
     const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
-    const killed: readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[] = replay(
+    const killed: readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[] = replayCase(
       parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
       "master-killed",
     );
@@ -62,7 +62,7 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
 
   it("for a replica that no sentinel can promote", () => {
     const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
-    const killed: readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] = replay(
+    const killed: readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] = replayCase(
       parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
       "no-quorum-master-killed",
     );

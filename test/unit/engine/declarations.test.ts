@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
 import { listVersionBlockers } from "../../../main/engine/shared/versions";
-import { casesOf, replay } from "../../../tools/record/case";
+import { listCaseNames, replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/judged";
 
 const manual = readFileSync(new URL("../../../docs/discovery.md", import.meta.url), "utf8");
@@ -17,9 +17,9 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ en
 
   it("reads a supported version from a recorded cluster", () => {
     const isRead = engine.open((opened) =>
-      ["healthy", ...casesOf(engine.id)].some(
+      ["healthy", ...listCaseNames(engine.id)].some(
         (name) =>
-          opened.versions && listVersionBlockers(opened.versions, opened.snapshot(replay(opened, name))).length === 0,
+          opened.versions && listVersionBlockers(opened.versions, opened.snapshot(replayCase(opened, name))).length === 0,
       ),
     );
     expect(isRead).toBe(true);
@@ -28,7 +28,7 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ en
   it("reports an unmonitored member, and is not green if any one member is missing", () => {
     engine.open((opened) => {
       const codes = opened.health.filter(({ findsUnmonitored }) => findsUnmonitored).map(({ code }) => code);
-      const members = replay(opened, "healthy");
+      const members = replayCase(opened, "healthy");
       const assessments = members.map((omitted) => ({
         omitted: omitted.memberConfig.member,
         ...assessMembers(

@@ -2,14 +2,14 @@ import { expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
 import { engines } from "../../../main/engine/registry";
 import type { Reading } from "../../../main/probe/probe";
-import { replay } from "../../../tools/record/case";
+import { replayCase } from "../../../tools/record/case";
 
 /** Returns the targets offered for an action when one probe of a member fails, or all its probes if none is named. */
 function offeredWithout(engineId: string, name: string, action: string, member = "", probe = ""): readonly string[] {
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
   return engine.open((opened) => {
-    const members = replay(opened, name).map((one) => {
+    const members = replayCase(opened, name).map((one) => {
       if (one.memberConfig.member !== member) return one;
       const reason = createMessage("ssh/deadline", { node: one.memberConfig.node, deadlineMs: 5_000 });
       const readings = Object.entries<Reading<unknown>>(one.readings).map(([name, reading]) => [

@@ -5,7 +5,7 @@ import { buildMemberConfig } from "../../../main/monitor/gather";
 import type { RedisReply } from "../../../main/probe/parse/redis-reply";
 import { ValueUnavailableError, ParseError } from "../../../main/probe/probe";
 import { createRespParser } from "../../../main/probe/wire/redis-reply-reader";
-import { casesOf, readCase, readResponse } from "../../../tools/record/case";
+import { listCaseNames, readCase, readResponse } from "../../../tools/record/case";
 
 /** Values that a broken, unrelated or malicious service might return in place of the expected ones. */
 const odd = fc.constantFrom(
@@ -54,7 +54,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
   it("parses any mutated recording to a value, a failure reason or a ParseError", () => {
     // Uses one recording per probe, from the first case that has the probe.
     const recorded = new Map<string, { readonly raw: string; readonly parse: (text: string) => unknown }>();
-    for (const name of casesOf(id))
+    for (const name of listCaseNames(id))
       for (const { member, probes } of readCase(id, name).members)
         engine.open((opened) => {
           for (const [probe, { parse }] of Object.entries(opened.probes(buildMemberConfig(opened, member))))

@@ -3,8 +3,8 @@ import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { hdfs } from "../../../main/engine/hdfs";
 import { yarn } from "../../../main/engine/yarn";
-import { offered } from "../../support/altered";
-import { editCase, explainLogLine, listLevels, listObjections, readAdvice } from "../../support/field-cases";
+import { listOfferedActions } from "../../support/altered";
+import { editCase, explainLogLine, listFindingLevels, listBlockerCodes, readAdvice } from "../../support/field-cases";
 
 const setNumbers = (raw: string, values: Record<string, number>) =>
   Object.entries(values).reduce(
@@ -36,13 +36,13 @@ describe("HDFS availability", () => {
     const seen = withoutHa(noDataNodes)
       .keep(/namenode/)
       .assess();
-    expect(listLevels(seen)).toEqual(["critical hdfs/NoDataNode"]);
+    expect(listFindingLevels(seen)).toEqual(["critical hdfs/NoDataNode"]);
     expect(seen.tolerances.at(-1)).toMatchObject({ has: 0, tolerates: -1 });
   });
 
   it("is critical as soon as all DataNodes are stopped, while the NameNode still lists them", () => {
     expect(
-      listLevels(
+      listFindingLevels(
         withoutHa()
           .kill(/datanode/)
           .assess(),
@@ -67,9 +67,9 @@ describe("HDFS availability", () => {
         .kill(/h[23]:datanode/)
         .assess();
     expect(
-      listLevels(twoDown((raw) => setNumbers(raw, { BlocksTotal: 7 }).replace(/(numBlocks\\":)\d+/g, "$17"))),
+      listFindingLevels(twoDown((raw) => setNumbers(raw, { BlocksTotal: 7 }).replace(/(numBlocks\\":)\d+/g, "$17"))),
     ).toContain("unknown hdfs/BlocksUnavailable");
-    expect(listLevels(twoDown((raw) => setNumbers(raw, { BlocksTotal: 10 })))).toContain(
+    expect(listFindingLevels(twoDown((raw) => setNumbers(raw, { BlocksTotal: 10 })))).toContain(
       "critical hdfs/BlocksUnavailable",
     );
   });
@@ -80,11 +80,11 @@ describe("HDFS availability", () => {
       .kill(/datanode/)
       .answer(/datanode/, "storedIds", "clusterID=CID-old\n")
       .assess();
-    expect(new Set(listLevels(seen))).toEqual(
+    expect(new Set(listFindingLevels(seen))).toEqual(
       new Set(["critical hdfs/NoDataNode", "degraded hdfs/DataNodeOfOtherCluster"]),
     );
     expect(readAdvice(seen)).toContain("CID-old");
-    expect(offered(seen).filter((one) => one.endsWith("datanode"))).toEqual([]);
+    expect(listOfferedActions(seen).filter((one) => one.endsWith("datanode"))).toEqual([]);
     expect(
       explainLogLine(hdfs, "java.io.IOException: Incompatible clusterIDs in /data/1: namenode clusterID = a"),
     ).toBe("hdfs/log.cluster-id-mismatch");
@@ -92,7 +92,7 @@ describe("HDFS availability", () => {
 
   it("reports a DataNode that is not monitored", () => {
     expect(
-      listLevels(
+      listFindingLevels(
         withoutHa()
           .keep(/^h[12]/)
           .assess(),
@@ -106,7 +106,7 @@ describe("HDFS blocks", () => {
     const seen = withNameNode((raw) =>
       setNumbers(raw, { PendingReconstructionBlocks: 5, PendingReplicationBlocks: 5 }),
     ).assess();
-    expect(listObjections(seen, "hdfs/restart-daemon", "h3:datanode")).toEqual(["hdfs/blocks-not-whole"]);
+    expect(listBlockerCodes(seen, "hdfs/restart-daemon", "h3:datanode")).toEqual(["hdfs/blocks-not-whole"]);
     expect(seen.tolerances[2]?.tolerates).toBe(0);
   });
 
@@ -121,7 +121,7 @@ describe("HDFS blocks", () => {
     const coded = (raw: string) =>
       setNumbers(raw, { TotalECBlockGroups: 4 }).replaceAll("RS-6-3-1024k", "XOR-2-1-1024k");
     const seen = withNameNode(coded, "healthy-two-replicas").assess();
-    expect(listObjections(seen, "hdfs/empty-datanode", "h3:datanode")).toEqual(["hdfs/too-few-for-erasure-coding"]);
+    expect(listBlockerCodes(seen, "hdfs/empty-datanode", "h3:datanode")).toEqual(["hdfs/too-few-for-erasure-coding"]);
   });
 });
 
@@ -137,12 +137,12 @@ describe("an observer NameNode", () => {
     }).assess();
 
   it("is degraded when it lags", () => {
-    expect(listLevels(observe(3_600_000, "999"))).toEqual(["degraded hdfs/StandbyBehind"]);
+    expect(listFindingLevels(observe(3_600_000, "999"))).toEqual(["degraded hdfs/StandbyBehind"]);
   });
 
   it("can be restarted, and blocks a rolling restart only if there is no standby", () => {
-    expect(offered(observe(0, ""))).toContain("hdfs/restart-daemon h2:namenode");
-    expect(listObjections(observe(0, ""), "hdfs/rolling-restart", "all")).toEqual(["recovery/nobody-takes-over"]);
+    expect(listOfferedActions(observe(0, ""))).toContain("hdfs/restart-daemon h2:namenode");
+    expect(listBlockerCodes(observe(0, ""), "hdfs/rolling-restart", "all")).toEqual(["recovery/nobody-takes-over"]);
   });
 });
 
@@ -150,7 +150,7 @@ describe("HDFS without high availability", () => {
   it("is healthy, has no JournalNode tolerance, and restarts its NameNode with a warning", () => {
     const seen = withoutHa().assess();
     expect([seen.level, seen.tolerances.length]).toEqual(["ok", 2]);
-    expect(offered(seen)).toEqual(
+    expect(listOfferedActions(seen)).toEqual(
       expect.arrayContaining(["hdfs/restart-daemon h1:namenode", "hdfs/rolling-restart all"]),
     );
     expect(withoutHa().plan("hdfs/restart-daemon", "h1:namenode").warnings).toMatchObject([
@@ -162,7 +162,7 @@ describe("HDFS without high availability", () => {
     const seen = withoutHa()
       .kill(/h3:datanode/)
       .assess();
-    expect(listObjections(seen, "hdfs/restart-daemon", "h1:namenode")).toEqual(["hdfs/would-stay-in-safe-mode"]);
+    expect(listBlockerCodes(seen, "hdfs/restart-daemon", "h1:namenode")).toEqual(["hdfs/would-stay-in-safe-mode"]);
   });
 
   it("gets no advice about failover when its NameNode is down", () => {
@@ -184,7 +184,7 @@ describe("HDFS without high availability", () => {
     const free = (kb: number) =>
       low().answer(/namenode/, "freeBytes", `/dev/sda1 1046528 946000 ${kb} 91% /var/lib/hadoop\n`);
     const objections = (one: ReturnType<typeof low>) =>
-      listObjections(one.assess(), "hdfs/leave-safe-mode", "h1:namenode");
+      listBlockerCodes(one.assess(), "hdfs/leave-safe-mode", "h1:namenode");
     expect([low().fail(/namenode/, ["freeBytes"], "ssh/deadline"), free(528), free(500_000)].map(objections)).toEqual([
       ["hdfs/free-space-unread"],
       ["hdfs/disk-still-low"],
@@ -203,8 +203,8 @@ describe("HDFS without high availability", () => {
     const seen = secondary()
       .kill(/h3:journalnode/)
       .assess();
-    expect(listLevels(seen)).toContain("degraded hdfs/SecondaryStopped");
-    expect(offered(seen)).toContain("hdfs/restart-daemon h3:journalnode");
+    expect(listFindingLevels(seen)).toContain("degraded hdfs/SecondaryStopped");
+    expect(listOfferedActions(seen)).toContain("hdfs/restart-daemon h3:journalnode");
   });
 });
 
@@ -234,8 +234,8 @@ describe("older Hadoop releases", () => {
     ],
   ])("are healthy and can be restarted without the fields that %s lacks", (_, fields) => {
     const seen = editCase(hdfs, "healthy", (raw) => hide(raw, ...fields)).assess();
-    expect(listLevels(seen)).toEqual([]);
-    expect(offered(seen)).toEqual(expect.arrayContaining(["hdfs/rolling-restart all", "hdfs/failover h2:namenode"]));
+    expect(listFindingLevels(seen)).toEqual([]);
+    expect(listOfferedActions(seen)).toEqual(expect.arrayContaining(["hdfs/rolling-restart all", "hdfs/failover h2:namenode"]));
   });
 
   it("are read with a NaN among their metrics", () => {
@@ -252,7 +252,7 @@ describe("older Hadoop releases", () => {
         "ApplicationsRunning",
       ),
     ).assess();
-    expect([listLevels(seen), seen.tolerances[0]?.has]).toEqual([[], 2]);
+    expect([listFindingLevels(seen), seen.tolerances[0]?.has]).toEqual([[], 2]);
   });
 });
 
@@ -263,7 +263,7 @@ it.each([
     (raw: string) => raw.replace(/<property><name>dfs.ha.automatic-failover.*/, '<xi:include href="ha.xml"/>'),
   ],
 ])("reports a dead failover controller if the setting %s", (_, change) => {
-  expect(listLevels(editCase(hdfs, "controller-killed", change).assess())).toContain(
+  expect(listFindingLevels(editCase(hdfs, "controller-killed", change).assess())).toContain(
     "degraded hdfs/FailoverControllerStopped",
   );
 });
@@ -279,8 +279,8 @@ describe("YARN", () => {
       .assess();
 
   it("uses an application's age as its wait time only if it never ran", () => {
-    expect(listLevels(waiting({ launchTime: 0 }))).toEqual(["degraded yarn/ApplicationsWait"]);
-    expect([listLevels(waiting({ launchTime: 1 })), listLevels(waiting({}))]).toEqual([[], []]);
+    expect(listFindingLevels(waiting({ launchTime: 0 }))).toEqual(["degraded yarn/ApplicationsWait"]);
+    expect([listFindingLevels(waiting({ launchTime: 1 })), listFindingLevels(waiting({}))]).toEqual([[], []]);
   });
 
   it("is read when the fair scheduler reports negative memory", () => {
@@ -289,7 +289,7 @@ describe("YARN", () => {
 
   it("reports a NodeManager that is not monitored", () => {
     expect(
-      listLevels(
+      listFindingLevels(
         editCase(yarn, "healthy")
           .keep(/^y[12]/)
           .assess(),
@@ -311,7 +311,7 @@ describe("YARN", () => {
 it("reports a DataNode and a NodeManager that are registered under a loopback address", () => {
   const dataNode = withNameNode((raw) => raw.replace(/(xferaddr\\":\\")[\d.]+/, "$1127.0.1.1"));
   const nodeManager = editCase(yarn, "healthy", (raw) => raw.replace('HostName\\":\\"y3', 'HostName\\":\\"localhost'));
-  expect([dataNode, nodeManager].map((cluster) => listLevels(cluster.assess()))).toEqual([
+  expect([dataNode, nodeManager].map((cluster) => listFindingLevels(cluster.assess()))).toEqual([
     ["degraded hdfs/AdvertisesLoopback"],
     ["degraded yarn/AdvertisesLoopback"],
   ]);
@@ -324,6 +324,6 @@ it("still shows the other DataNodes when one has unusable metrics", () => {
 
 it("does not stop a DataNode or JournalNode that is shared with another nameservice", () => {
   const seen = editCase(hdfs, "healthy").set(/./, { otherNameNodes: "h9:8020" }).assess();
-  expect(offered(seen).filter((one) => /datanode|journalnode|rolling/.test(one))).toEqual([]);
-  expect(offered(seen)).toContain("hdfs/failover h2:namenode");
+  expect(listOfferedActions(seen).filter((one) => /datanode|journalnode|rolling/.test(one))).toEqual([]);
+  expect(listOfferedActions(seen)).toContain("hdfs/failover h2:namenode");
 });

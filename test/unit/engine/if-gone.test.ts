@@ -5,7 +5,7 @@ import { catalogues } from "../../../main/core/catalogue";
 import type { AnyEngine } from "../../../main/engine/engine";
 import { engines } from "../../../main/engine/registry";
 import { assessAltered } from "../../support/altered";
-import { replay } from "../../../tools/record/case";
+import { replayCase } from "../../../tools/record/case";
 import { assessCase } from "../../../tools/record/judged";
 
 function told(engineId: string, name: string): readonly string[] {
@@ -202,7 +202,7 @@ it("reports the impact of a further loss in clusters that are already degraded",
 it("reports an outage for every engine if all its servers are lost", () => {
   const without = (engine: AnyEngine): string =>
     engine.open((opened) => {
-      const snapshot = opened.snapshot(replay(opened, "healthy"));
+      const snapshot = opened.snapshot(replayCase(opened, "healthy"));
       const all = new Set(opened.members(snapshot).map(({ member }) => member));
       return getMostSevereLevel(opened.ifGone(snapshot, all));
     });

@@ -6,8 +6,8 @@ import type { AnyEngine } from "../../../main/engine/engine";
 import { engines } from "../../../main/engine/registry";
 import { parseProbeResponse } from "../../../main/probe/run-probes";
 import { chooseLength } from "../../../tools/setup/property-runs";
-import { casesOf, findResponse, replay } from "../../../tools/record/case";
-import type { Parsed } from "../../support/field-cases";
+import { listCaseNames, findResponse, replayCase } from "../../../tools/record/case";
+import type { UntypedValue } from "../../support/field-cases";
 import { assessMembers } from "../../../tools/record/judged";
 
 /**
@@ -44,10 +44,10 @@ function listSourceWords(id: string): ReadonlySet<string> {
 
 /** Assesses a case with each field removed in turn from all members' responses, as an older release might omit it. */
 function removeEachField(engine: AnyEngine, name: string, words: ReadonlySet<string>) {
-  return engine.open((opened: Parsed) => {
-    const members: Parsed[] = [...replay(opened, name)];
+  return engine.open((opened: UntypedValue) => {
+    const members: UntypedValue[] = [...replayCase(opened, name)];
     const answers = members.flatMap((member) =>
-      Object.entries<Parsed>(opened.probes(member.memberConfig)).flatMap(([probe, definition]) => {
+      Object.entries<UntypedValue>(opened.probes(member.memberConfig)).flatMap(([probe, definition]) => {
         const raw = findResponse(engine.id, name, member.memberConfig.member, probe);
         if (member.readings[probe].kind !== "value" || ["read", "run"].includes(definition.ask.kind) || raw === null)
           return [];
@@ -97,7 +97,7 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ id
     expect(wrong).toEqual([]);
   });
 
-  const all = casesOf(id).filter((name) => !/^(healthy|after-)/.test(name));
+  const all = listCaseNames(id).filter((name) => !/^(healthy|after-)/.test(name));
   const faulty = chooseLength({ short: all.filter((name) => /^(leader|node)-killed$/.test(name)), long: all });
   it.each(faulty)("does not turn green in %s when any one field is missing", (name) => {
     const { recorded, results } = removeEachField(engine, name, words);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { assessRefusing, codesOf } from "../../support/altered";
+import { assessRefusing, listFindingCodes } from "../../support/altered";
 
 const found = ({ findings }: Assessment): readonly unknown[] =>
   findings
@@ -14,7 +14,7 @@ describe("a server that has run out of connections", () => {
   it("is reported as an outage for new clients, not as a missing primary, if it is PostgreSQL's primary", () => {
     const said = full("postgresql", "pg-1", "sorry, too many clients already");
     expect(found(said)).toEqual([["critical", "pg-1"]]);
-    expect(codesOf(said)).not.toContain("postgresql/NoPrimary");
+    expect(listFindingCodes(said)).not.toContain("postgresql/NoPrimary");
   });
 
   it("is only degraded if its files show that it is a standby", () => {

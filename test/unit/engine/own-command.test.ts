@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
 import { listRebootBlockers, supportsCustomCommand, insertCustomCommand } from "../../../main/recovery/plan/own-command";
-import { replay } from "../../../tools/record/case";
+import { replayCase } from "../../../tools/record/case";
 
 /** The available actions and their steps for every engine's healthy cluster. */
 const plans = engines.flatMap((engine) =>
   engine.open((one) => {
-    const snapshot = one.snapshot(replay(one, "healthy"));
+    const snapshot = one.snapshot(replayCase(one, "healthy"));
     return one.recoveries
       .filter((recovery) => recovery.objections(snapshot).length === 0)
       .flatMap((recovery) => {

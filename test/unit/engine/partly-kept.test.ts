@@ -1,17 +1,17 @@
 import { expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
-import { casesOf, replay } from "../../../tools/record/case";
+import { listCaseNames, replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/judged";
 
 const healthy = engines.flatMap((engine) =>
-  casesOf(engine.id)
+  listCaseNames(engine.id)
     .filter((name) => name.startsWith("healthy"))
     .map((name) => ({ engine, id: engine.id, name })),
 );
 
 it.each(healthy)("$id, $name: a member missing from the inventory does not make a healthy cluster look worse", ({ engine, name }) => {
   engine.open((opened) => {
-    const all = replay(opened, name);
+    const all = replayCase(opened, name);
     for (const { memberConfig } of all) {
       const kept = all.filter((one) => one.memberConfig.member !== memberConfig.member);
       if (kept.length === 0) continue;

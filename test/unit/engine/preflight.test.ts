@@ -3,16 +3,16 @@ import { chooseTrials } from "../../../main/core/handlers/preflight-checks";
 import type { AnyEngine } from "../../../main/engine/engine";
 import { engines } from "../../../main/engine/registry";
 import { createObservation } from "../../../main/recovery/execute/look";
-import { replay, type Alter } from "../../../tools/record/case";
+import { replayCase, type ResponseModifier } from "../../../tools/record/case";
 
 /**
  * Returns the blocker codes of each trial plan, by recovery. A trial without blockers must have steps and satisfy its
  * own assumptions.
  */
-function planTrials(engine: AnyEngine, name: string, alter?: Alter): Record<string, readonly (readonly string[])[]> {
+function planTrials(engine: AnyEngine, name: string, alter?: ResponseModifier): Record<string, readonly (readonly string[])[]> {
   return engine.open((opened) =>
     Object.fromEntries(
-      chooseTrials(opened, replay(opened, name, alter)).map(({ action, trials, blockers }) => {
+      chooseTrials(opened, replayCase(opened, name, alter)).map(({ action, trials, blockers }) => {
         const recovery = opened.recoveries.find((one) => one.action === action);
         const results = trials.map(({ target, snapshot }) => {
           const own = recovery?.targets(snapshot).find((one) => one.target === target);

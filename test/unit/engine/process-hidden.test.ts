@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
-import { assessAltered, offered } from "../../support/altered";
+import { assessAltered, listOfferedActions } from "../../support/altered";
 
 /**
  * Simulates the process probes' output for an SSH user who cannot see other users' processes, as when /proc is mounted
@@ -16,7 +16,7 @@ const hidden = (raw: string, probe: string): string =>
 it("offers no restart if processes are hidden, because the stop could not be verified", () => {
   const stopping = (alter?: typeof hidden): readonly string[] =>
     engines.flatMap(({ id }) =>
-      offered(assessAltered(id, "healthy", alter ?? ((raw) => raw)))
+      listOfferedActions(assessAltered(id, "healthy", alter ?? ((raw) => raw)))
         // Patroni restarts its own server.
         .filter(
           (one) =>

@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest";
 import { capacityRules } from "../../../main/assess/filling-up";
 import type { AnyEngine } from "../../../main/engine/engine";
 import { engines, hostEngine } from "../../../main/engine/registry";
-import { casesOf, readExpected } from "../../../tools/record/case";
-import { changedAnswers, type Changed } from "../../support/changed-answers";
+import { listCaseNames, readExpected } from "../../../tools/record/case";
+import { modifiedResponses, type ModifiedResponse } from "../../support/changed-answers";
 import { assessCase } from "../../../tools/record/judged";
 
 const all: readonly AnyEngine[] = [hostEngine, ...engines];
@@ -16,7 +16,7 @@ function engineOf(finding: string): AnyEngine {
   return found;
 }
 
-function findingsWith({ finding, recording, probe, figure, member }: Changed): readonly string[] {
+function findingsWith({ finding, recording, probe, figure, member }: ModifiedResponse): readonly string[] {
   const [there, instead] = figure;
   let count = 0;
   const assessment = engineOf(finding).open((engine) =>
@@ -32,7 +32,7 @@ function findingsWith({ finding, recording, probe, figure, member }: Changed): r
 }
 
 describe("problems that the lab cannot produce on demand", () => {
-  it.each(changedAnswers)("$finding is reported after one value is changed, and not for the original recording", (changed) => {
+  it.each(modifiedResponses)("$finding is reported after one value is changed, and not for the original recording", (changed) => {
     expect(findingsWith({ ...changed, figure: [changed.figure[0], "$&"] })).not.toContain(changed.finding);
     expect(findingsWith(changed)).toContain(changed.finding);
   });
@@ -40,9 +40,9 @@ describe("problems that the lab cannot produce on demand", () => {
 
 /** The findings that are covered by a recorded case of any engine with the rule, or by a modified response. */
 const shown = new Set([
-  ...changedAnswers.map(({ finding }) => nameOf(finding)),
+  ...modifiedResponses.map(({ finding }) => nameOf(finding)),
   ...all.flatMap(({ id }) =>
-    casesOf(id).flatMap((name) => {
+    listCaseNames(id).flatMap((name) => {
       const expected = readExpected(id, name) as { readonly findings: readonly { code: string }[] };
       return expected.findings.map(({ code }) => nameOf(code));
     }),

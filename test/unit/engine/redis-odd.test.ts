@@ -5,8 +5,8 @@ import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../main/engine/redis-cluster/snapshot";
 import type { Engine } from "../../../main/engine/engine";
-import { assessAltered, codesOf } from "../../support/altered";
-import { replay, type Alter } from "../../../tools/record/case";
+import { assessAltered, listFindingCodes } from "../../support/altered";
+import { replayCase, type ResponseModifier } from "../../../tools/record/case";
 
 /** Replaces the value of one line in an INFO response. */
 const withLine = (raw: string, name: string, value: string): string =>
@@ -17,7 +17,7 @@ const factsOf = ({ findings }: Assessment, code: string): readonly unknown[] =>
 
 describe("a failed save on a master", () => {
   const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
-  const failing = replay(
+  const failing = replayCase(
     parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
     "healthy",
     (raw, probe, member) =>
@@ -49,11 +49,11 @@ it.each([
 ])(
   "%s: a replica in its initial sync is reported as syncing, not as having a wrong password",
   (id, replica) => {
-    const copying: Alter = (raw, probe, member) =>
+    const copying: ResponseModifier = (raw, probe, member) =>
       probe === "info" && member === replica
         ? withLine(withLine(raw, "master_link_status", "down"), "master_sync_in_progress", "1")
         : raw;
-    const codes = codesOf(assessAltered(id, "healthy", copying));
+    const codes = listFindingCodes(assessAltered(id, "healthy", copying));
     expect(codes).toContain(`${id}/ReplicaCopying`);
     expect(codes).not.toContain(`${id}/ReplicaLinkDown`);
   },

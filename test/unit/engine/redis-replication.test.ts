@@ -1,23 +1,23 @@
 import { describe, expect, it } from "vitest";
 import { redisReplicationEngine } from "../../../main/engine/redis-replication";
-import { assessAltered, codesOf, offered } from "../../support/altered";
-import { replay, type Alter } from "../../../tools/record/case";
+import { assessAltered, listFindingCodes, listOfferedActions } from "../../support/altered";
+import { replayCase, type ResponseModifier } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/judged";
 
 const id = "redis-replication";
 
-function plan(name: string, action: string, target: string, alter?: Alter) {
+function plan(name: string, action: string, target: string, alter?: ResponseModifier) {
   return redisReplicationEngine.open((engine) =>
     engine.recoveries
       .find((recovery) => recovery.action === `${id}/${action}`)!
-      .plan(engine.snapshot(replay(engine, name, alter)), target),
+      .plan(engine.snapshot(replayCase(engine, name, alter)), target),
   );
 }
 
 const listTitles = ({ steps }: ReturnType<typeof plan>) =>
   steps.map(({ title }) => title.code.replace(`${id}/step.`, ""));
-const listFailovers = (alter: Alter) =>
-  offered(assessAltered(id, "leader-killed", alter)).filter((offer) => offer.includes("/failover"));
+const listFailovers = (alter: ResponseModifier) =>
+  listOfferedActions(assessAltered(id, "leader-killed", alter)).filter((offer) => offer.includes("/failover"));
 const findCandidate = () => listFailovers((raw) => raw)[0]!.split(" ")[1]!;
 
 describe("a switchover", () => {
@@ -52,16 +52,16 @@ describe("a switchover", () => {
   });
 
   it("is a critical finding if it is still pending at the second poll", () => {
-    const alter: Alter = (raw, _, member) => (member === "g1" ? raw.replace("no-failover", "waiting-for-sync") : raw);
-    expect(codesOf(assessAltered(id, "healthy", alter))).toEqual([]);
+    const alter: ResponseModifier = (raw, _, member) => (member === "g1" ? raw.replace("no-failover", "waiting-for-sync") : raw);
+    expect(listFindingCodes(assessAltered(id, "healthy", alter))).toEqual([]);
     const twice = redisReplicationEngine.open((engine) =>
       assessMembers(
         engine,
         "healthy",
-        replay(engine, "healthy", alter).map((one) => ({ ...one, previous: one.readings })),
+        replayCase(engine, "healthy", alter).map((one) => ({ ...one, previous: one.readings })),
       ),
     );
-    expect(codesOf(twice)).toEqual([`${id}/SwitchoverPending`]);
+    expect(listFindingCodes(twice)).toEqual([`${id}/SwitchoverPending`]);
   });
 });
 
@@ -96,9 +96,9 @@ describe("a failover", () => {
 
 it("a single server is green and tolerates no failure", () => {
   const single = redisReplicationEngine.open((engine) => {
-    const members = replay(engine, "healthy", (raw) => raw.replace(/slave\d:ip=[^\\]*\\r\\n/g, ""));
+    const members = replayCase(engine, "healthy", (raw) => raw.replace(/slave\d:ip=[^\\]*\\r\\n/g, ""));
     return assessMembers(engine, "healthy", members.slice(0, 1));
   });
   expect([single.level, ...single.tolerances.map(({ tolerates }) => tolerates)]).toEqual(["ok", 0, 0]);
-  expect(offered(single)).toEqual([`${id}/restart-server g1`]);
+  expect(listOfferedActions(single)).toEqual([`${id}/restart-server g1`]);
 });

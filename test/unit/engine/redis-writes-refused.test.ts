@@ -6,13 +6,13 @@ import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../main/engine/redis-cluster/snapshot";
 import { assessAltered } from "../../support/altered";
-import { replay } from "../../../tools/record/case";
+import { replayCase } from "../../../tools/record/case";
 
 type Member = MemberReadings<typeof redisClusterSettings, RedisClusterProbes>;
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 /** r1 has one good replica and requires two. */
-const recorded: readonly Member[] = replay(
+const recorded: readonly Member[] = replayCase(
   parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
   "writes-refused",
 );

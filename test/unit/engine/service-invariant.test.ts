@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import { engines } from "../../../main/engine/registry";
 import { chooseLength } from "../../../tools/setup/property-runs";
-import { casesOf } from "../../../tools/record/case";
+import { listCaseNames } from "../../../tools/record/case";
 import { editCase } from "../../support/field-cases";
 
 /** Counts the members that are up and whose name and role match. */
@@ -63,7 +63,7 @@ describe.each(engines.filter(({ id }) => id in canServe).map((engine) => ({ id: 
     });
 
     it("raises an alarm in every recorded case in which the members that are proven down stop the service", () => {
-      const wrong = casesOf(id).filter((name) => {
+      const wrong = listCaseNames(id).filter((name) => {
         const seen = editCase(engine, name).assess();
         const members = describeMembers(seen);
         const isAllRead = members.every(({ text }) => !text.endsWith("unread"));

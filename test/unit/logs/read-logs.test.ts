@@ -13,7 +13,7 @@ import { readLogs } from "../../../main/logs/read-logs";
 import { buildMemberConfig } from "../../../main/monitor/gather";
 import type { SshAccess, CommandEnding, NodeAccess } from "../../../main/ssh/access";
 import { SshError } from "../../../main/ssh/ssh-error";
-import { fakeClock } from "../../support/fake-clock";
+import { createFakeClock } from "../../support/fake-clock";
 
 /**
  * Mimics journalctl 252: returns the last messages without a cursor, and the first messages after the cursor otherwise.
@@ -60,7 +60,7 @@ function fakeHost(nowMs: () => number) {
 describe("reading member logs", () => {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-logs-"));
   const path = join(directory, "zookeeper.log");
-  const clock = fakeClock();
+  const clock = createFakeClock();
   const write = (from: number, until: number): void =>
     appendFileSync(path, Array.from({ length: until - from }, (_, at) => `line ${from + at}\n`).join(""));
   const members = ["z1", "z2"].map((member) => ({ member, node: member, settings: { logFile: path } }));

@@ -6,7 +6,7 @@ import { ValueUnavailableError, ParseError, type Probe } from "../../../main/pro
 import { createProbeRunner } from "../../../main/probe/run-probes";
 import type { SshAccess } from "../../../main/ssh/access";
 import { SshError } from "../../../main/ssh/ssh-error";
-import { fakeClock } from "../../support/fake-clock";
+import { createFakeClock } from "../../support/fake-clock";
 
 const count: Probe<string> = { ask: { kind: "read", script: "count" }, everyMs: 30_000, parse: (text) => text };
 const probes = { count, pulse: { ...count, everyMs: 0 } };
@@ -14,7 +14,7 @@ type Counts = GatheredReadings<SettingFields, typeof probes>;
 
 describe("the previous reading used for comparison", () => {
   it("is the last successful reading, also in cycles that reuse a cached reading", async () => {
-    const clock = fakeClock();
+    const clock = createFakeClock();
     let asked = 0;
     let fails = false;
     const read = (): Promise<unknown> =>
@@ -47,7 +47,7 @@ describe("the previous reading used for comparison", () => {
   });
 
   it("comes from the same node, even if members on several nodes share a name", async () => {
-    const clock = fakeClock();
+    const clock = createFakeClock();
     let round = 0;
     const node = (name: string): unknown => ({
       node: name,
@@ -65,7 +65,7 @@ describe("the previous reading used for comparison", () => {
   });
 
   it("is read again if the local clock was set back to before it", async () => {
-    const clock = fakeClock();
+    const clock = createFakeClock();
     let asked = 0;
     const node = {
       node: "n1",
@@ -93,7 +93,7 @@ describe("a reading without a value", () => {
     passes: readonly number[],
     everyMs = 30_000,
   ): Promise<readonly unknown[]> {
-    const clock = fakeClock();
+    const clock = createFakeClock();
     let count = 0;
     const node = {
       node: "n1",

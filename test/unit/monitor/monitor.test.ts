@@ -5,24 +5,24 @@ import { getFindingMessage } from "../../../contract/logic/findings";
 import { defineEngine, type AnyEngine } from "../../../main/engine/engine";
 import { createMonitor, type Monitor } from "../../../main/monitor/monitor";
 import type { SshAccess } from "../../../main/ssh/access";
-import { fakeClock } from "../../support/fake-clock";
-import { fakeCluster, fakeEngine } from "../../support/fake-service";
+import { createFakeClock } from "../../support/fake-clock";
+import { fakeCluster, createFakeEngine } from "../../support/fake-service";
 
 /** Creates a monitor for one cluster, whose polls complete only when the test lets them. */
-function watching(options: {
+function createTestMonitor(options: {
   readonly watch: boolean;
   readonly pauseMs?: () => number;
   /** Whether the cluster has a critical finding. */
   readonly isLost?: () => boolean;
 }): {
   readonly monitor: Monitor;
-  readonly clock: ReturnType<typeof fakeClock>;
+  readonly clock: ReturnType<typeof createFakeClock>;
   readonly announced: Assessment[];
   /** Completes the pending polls, either normally or with an exception. */
   readonly read: (how?: "throws") => Promise<void>;
   readonly begun: () => number;
 } {
-  const clock = fakeClock();
+  const clock = createFakeClock();
   const announced: Assessment[] = [];
   const waiting: { resolve: (taken: Record<string, never>) => void; reject: (error: Error) => void }[] = [];
   let begun = 0;
@@ -37,7 +37,7 @@ function watching(options: {
       }),
     inMaintenance: () => new Map(),
     engineOf: () => engineThatSees(options.isLost ?? (() => false)),
-    host: fakeEngine([]),
+    host: createFakeEngine([]),
     pastFigures: () => Promise.resolve({ days: new Map(), usual: new Map() }),
     pauseMs: options.pauseMs ?? (() => 3_600_000),
     usedMs: () => 0,
@@ -61,7 +61,7 @@ function watching(options: {
 }
 
 function engineThatSees(isLost: () => boolean): AnyEngine {
-  return fakeEngine([]).open((engine) =>
+  return createFakeEngine([]).open((engine) =>
     defineEngine({
       ...engine,
       health: [
@@ -80,7 +80,7 @@ describe("a new critical finding", () => {
 
   it("is unconfirmed after one poll, and critical after a second poll that follows immediately", async () => {
     let isLost = false;
-    const { monitor, announced, read } = watching({ watch: false, isLost: () => isLost });
+    const { monitor, announced, read } = createTestMonitor({ watch: false, isLost: () => isLost });
     monitor.add(fakeCluster);
     const looks = async (count: number): Promise<void> => {
       const told = announced.length + count;
@@ -107,7 +107,7 @@ describe("a new critical finding", () => {
 
   it("is never reported as critical if only one poll shows it", async () => {
     let looks = 0;
-    const { monitor, announced, read } = watching({ watch: false, isLost: () => (looks += 1) === 1 });
+    const { monitor, announced, read } = createTestMonitor({ watch: false, isLost: () => (looks += 1) === 1 });
     monitor.add(fakeCluster);
     const refreshed = monitor.refresh(fakeCluster.clusterId);
     await read();
@@ -126,7 +126,7 @@ describe("a new critical finding", () => {
 
 describe("a reading taken before the computer slept", () => {
   it("is stale even if it is published after waking, and the next poll is fresh", async () => {
-    const { monitor, clock, announced, read } = watching({ watch: true });
+    const { monitor, clock, announced, read } = createTestMonitor({ watch: true });
     monitor.add(fakeCluster);
     await turn();
     clock.pass(1_000);
@@ -143,7 +143,7 @@ describe("a reading taken before the computer slept", () => {
   });
 
   it("is repeated once the connections have been verified", async () => {
-    const { monitor, announced, begun, read } = watching({ watch: true });
+    const { monitor, announced, begun, read } = createTestMonitor({ watch: true });
     monitor.add(fakeCluster);
     await read();
     let prove = (): void => undefined;
@@ -167,7 +167,7 @@ describe("a reading taken before the computer slept", () => {
     const told = vi.spyOn(console, "error").mockImplementation(() => undefined);
     process.on("unhandledRejection", hear);
     try {
-      const { monitor, read } = watching({ watch: true });
+      const { monitor, read } = createTestMonitor({ watch: true });
       monitor.add(fakeCluster);
       await read();
       monitor.distrust();
@@ -188,7 +188,7 @@ describe("unreadable preferences", () => {
   it("leave the last known poll interval in effect, and polling continues for every cluster", async () => {
     const told = vi.spyOn(console, "error").mockImplementation(() => undefined);
     let isReadable = true;
-    const { monitor, announced, read, begun } = watching({
+    const { monitor, announced, read, begun } = createTestMonitor({
       watch: true,
       pauseMs: () => {
         if (!isReadable) throw new Error("permission denied");
@@ -213,7 +213,7 @@ describe("unreadable preferences", () => {
 describe("in a fleet of two thousand servers", () => {
   it("a healthy cluster is polled once a minute, and an unhealthy cluster at the normal interval", async () => {
     let isLost = false;
-    const { monitor, announced, read } = watching({ watch: true, pauseMs: () => 30, isLost: () => isLost });
+    const { monitor, announced, read } = createTestMonitor({ watch: true, pauseMs: () => 30, isLost: () => isLost });
     const others = Array.from({ length: 2_000 }, (_, at) => ({ member: `m${at}`, node: "n1", settings: {} }));
     monitor.add(fakeCluster);
     monitor.add({ ...fakeCluster, clusterId: "others", members: others });

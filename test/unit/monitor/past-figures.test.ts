@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { createMetricHistoryCache } from "../../../main/monitor/past-figures";
 import { createMetricHistoryStore } from "../../../main/store/history";
-import { fakeClock } from "../../support/fake-clock";
-import { assessmentAt, cpu, lag } from "../store/assessments";
+import { createFakeClock } from "../../support/fake-clock";
+import { buildLagAssessment, cpuSeriesId, lagSeriesId } from "../store/assessments";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 
 it("computes the current baseline from a cluster's stored history, and reloads it once an hour", async () => {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-past-"));
-  const clock = fakeClock();
+  const clock = createFakeClock();
   const began = clock.nowMs();
   const history = createMetricHistoryStore({
     path: join(directory, "history.sqlite"),
@@ -20,7 +20,7 @@ it("computes the current baseline from a cluster's stored history, and reloads i
   });
   // Marks the metrics as an engine would: a higher lag is worse, and for this test the CPU counts as an exhaustible
   // resource.
-  const { members, nodes } = assessmentAt(began, 0);
+  const { members, nodes } = buildLagAssessment(began, 0);
   const shown = {
     members: members.map((one) => ({ ...one, figures: one.figures.map((of) => ({ ...of, notableRise: 1 })) })),
     nodes: nodes.map((one) => ({ ...one, figures: one.figures.map((of) => ({ ...of, fillsUp: true as const })) })),
@@ -36,15 +36,15 @@ it("computes the current baseline from a cluster's stored history, and reloads i
   // Records four days with a different lag each day. The lag is 50% higher for one minute of each hour.
   for (let day = 0; day < 4; day += 1) {
     for (let minute = 0; minute < 24 * 60; minute += 1) {
-      history.note(assessmentAt(clock.nowMs(), (10 + day) * (minute % 60 === 7 ? 1.5 : 1)));
+      history.note(buildLagAssessment(clock.nowMs(), (10 + day) * (minute % 60 === 7 ? 1.5 : 1)));
       clock.pass(minuteMs);
     }
-    await history.hours("one", [lag]);
+    await history.hours("one", [lagSeriesId]);
   }
   const { usual, days } = await pastFigures("one", () => shown);
   // The highest of the four days is excluded.
-  expect(usual.get(lag)).toEqual({ low: 10, high: 18 });
-  expect(days.get(cpu)?.filter(({ coverage }) => coverage === 1)).toHaveLength(4);
+  expect(usual.get(lagSeriesId)).toEqual({ low: 10, high: 18 });
+  expect(days.get(cpuSeriesId)?.filter(({ coverage }) => coverage === 1)).toHaveLength(4);
   clock.pass(hourMs - 1);
   await pastFigures("one", () => shown);
   expect(reads).toBe(1);

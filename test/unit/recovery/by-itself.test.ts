@@ -9,14 +9,14 @@ import { buildClusterSummary } from "../../../main/core/summary";
 import { findAutoRecoveryBlocker, chooseAutoRecovery } from "../../../main/recovery/automatic/policy";
 import { updateFailoverReadiness, type FailoverReadiness } from "../../../main/recovery/automatic/failover-readiness";
 import { assessCase } from "../../../tools/record/judged";
-import type { Alter } from "../../../tools/record/case";
+import type { ResponseModifier } from "../../../tools/record/case";
 import { fakeCluster } from "../../support/fake-service";
-import { withFinding } from "../store/assessments";
-import { world, type World } from "./world";
+import { buildFindingAssessment } from "../store/assessments";
+import { createRunnerHarness, type RunnerHarness } from "./world";
 
 const all: AutoRecoveryPolicy = { fence: "on", start: "on", rejoin: "on", "fail-over": "on" };
 
-function recorded(id: string, name: string, alter?: Alter): Assessment {
+function recorded(id: string, name: string, alter?: ResponseModifier): Assessment {
   const engine = engines.find((one) => one.id === id);
   if (engine === undefined) throw new Error(`there is no engine ${id}`);
   return engine.open((one) => assessCase(one, name, alter));
@@ -24,7 +24,7 @@ function recorded(id: string, name: string, alter?: Alter): Assessment {
 
 type Around = Parameters<typeof findAutoRecoveryBlocker>[1];
 const finding = { firstSeenAt: 0 } as Parameters<typeof findAutoRecoveryBlocker>[0]["finding"];
-const heldOn = (assessment: Assessment, more: Partial<Around> = {}): string | undefined =>
+const getHoldReason = (assessment: Assessment, more: Partial<Around> = {}): string | undefined =>
   findAutoRecoveryBlocker({ kind: "start", finding }, { assessment, fleet: [], runs: [], ready: null, nowMs: 0, ...more })?.code;
 
 describe("the automatic recovery policy", () => {
@@ -44,7 +44,7 @@ describe("the automatic recovery policy", () => {
     const assessment = recorded(engine, name);
     expect(chooseAutoRecovery(assessment, all)).toMatchObject({ action, target });
     expect(chooseAutoRecovery(assessment, {})).toBeNull();
-    expect(heldOn(assessment)).toBeUndefined();
+    expect(getHoldReason(assessment)).toBeUndefined();
   });
 
   it("fences a leader only after another member holds the leader key", () => {
@@ -55,7 +55,7 @@ describe("the automatic recovery policy", () => {
     expect(chooseAutoRecovery(recorded("patroni", "leader-hung"), all)).toBeNull();
   });
 
-  it.each<readonly [string, Alter]>([
+  it.each<readonly [string, ResponseModifier]>([
     ["began an empty cluster", (raw) => raw.replaceAll(/"timeline": \d+/g, '"timeline": 1')],
     ["was promoted during a pause", (raw, probe) => (probe === "cluster" ? raw.replace("{", '{"pause": true, ') : raw)],
     [
@@ -81,7 +81,7 @@ describe("the automatic recovery policy", () => {
     ["redis-cluster", "majority-killed"],
     ["redis-sentinel", "no-quorum"],
   ])("waits for the operator if several members of %s stopped: %s", (engine, name) => {
-    expect(heldOn(recorded(engine, name))).toBe("recovery/held.several-down");
+    expect(getHoldReason(recorded(engine, name))).toBe("recovery/held.several-down");
   });
 
   it("waits while a host is unreachable, or if another cluster has just gone down", () => {
@@ -89,14 +89,14 @@ describe("the automatic recovery policy", () => {
     const reason = { code: "ssh/unreachable", facts: {} };
     const reachability = { state: "unreachable", reason, since: 0 } as const;
     const unseen = { node: "z9", address: "", level: "unknown" as const, transport: null, figures: [], reachability };
-    expect(heldOn({ ...assessment, nodes: [unseen] })).toBe("recovery/held.hosts-silent");
+    expect(getHoldReason({ ...assessment, nodes: [unseen] })).toBe("recovery/held.hosts-silent");
     const other = (takenAt: number): ClusterSummary =>
-      buildClusterSummary({ ...fakeCluster, clusterId: "one" }, withFinding(takenAt, "critical"), null);
-    expect(heldOn(assessment, { fleet: [other(0)], nowMs: 1_000 })).toBe("recovery/held.others-down");
+      buildClusterSummary({ ...fakeCluster, clusterId: "one" }, buildFindingAssessment(takenAt, "critical"), null);
+    expect(getHoldReason(assessment, { fleet: [other(0)], nowMs: 1_000 })).toBe("recovery/held.others-down");
     // The other cluster is still down hours later.
     const still = { ...other(3_600_000), worstFinding: other(0).worstFinding };
-    expect(heldOn(assessment, { fleet: [still], nowMs: 3_600_000 })).toBe("recovery/held.others-down");
-    expect(heldOn(assessment, { fleet: [other(3_600_000)], nowMs: 3_600_000 })).toBeUndefined();
+    expect(getHoldReason(assessment, { fleet: [still], nowMs: 3_600_000 })).toBe("recovery/held.others-down");
+    expect(getHoldReason(assessment, { fleet: [other(3_600_000)], nowMs: 3_600_000 })).toBeUndefined();
   });
 });
 
@@ -109,7 +109,7 @@ describe("an automatic failover", () => {
     );
   const unfed = recorded("postgresql", "healthy", (raw) => raw.replace(/("receiver_status":)"streaming"/, "$1null"));
   /** Returns the reason for holding back the failover if the primary is found dead after these polls. */
-  const heldAfter = (...looks: readonly Assessment[]): string | undefined => {
+  const getHoldReasonAfter = (...looks: readonly Assessment[]): string | undefined => {
     const planRequest = chooseAutoRecovery(killed, { "fail-over": "on" });
     if (planRequest === null) throw new Error("no failover would help");
     const ready = [...looks, killed].reduce<FailoverReadiness | null>(updateFailoverReadiness, null);
@@ -117,11 +117,11 @@ describe("an automatic failover", () => {
   };
 
   it("starts if a standby had little lag just before the failure", () => {
-    expect(heldAfter(healthy)).toBeUndefined();
-    expect(heldAfter(unfed, behind(2 ** 20))).toBeUndefined();
+    expect(getHoldReasonAfter(healthy)).toBeUndefined();
+    expect(getHoldReasonAfter(unfed, behind(2 ** 20))).toBeUndefined();
     // The last poll may have run while the failure was in progress.
-    expect(heldAfter(healthy, unfed)).toBeUndefined();
-    expect(heldAfter(healthy, unseen, unseen, unseen)).toBeUndefined();
+    expect(getHoldReasonAfter(healthy, unfed)).toBeUndefined();
+    expect(getHoldReasonAfter(healthy, unseen, unseen, unseen)).toBeUndefined();
   });
 
   it.each<readonly [string, readonly Assessment[]]>([
@@ -131,13 +131,13 @@ describe("an automatic failover", () => {
     ["nobody saw the primary at work", []],
     ["the desktop slept since it did", [{ ...healthy, takenAt: -3_600_000 }]],
   ])("is left to the operator if %s", (_, looks) => {
-    expect(heldAfter(...looks)).toBe("recovery/held.loss-unknown");
+    expect(getHoldReasonAfter(...looks)).toBe("recovery/held.loss-unknown");
   });
 });
 
 describe("an automatic recovery that the operator enabled", () => {
-  let here: World;
-  let desk: AutoRecoveryScheduler;
+  let harness: RunnerHarness;
+  let scheduler: AutoRecoveryScheduler;
   let records: AutoRecoveryRecord[];
   let calls: string[];
   let ended: ExitReason;
@@ -148,7 +148,7 @@ describe("an automatic recovery that the operator enabled", () => {
   let crashedAt = 0;
 
   const stopped = (level: "critical" | "unknown" | null = "critical"): Assessment => {
-    const seen = withFinding(here.clock.nowMs(), level);
+    const seen = buildFindingAssessment(harness.clock.nowMs(), level);
     const answers = seen.findings.map(({ code }) => code);
     const [target, offer] = [
       { target: "n1", objections: [] },
@@ -172,29 +172,29 @@ describe("an automatic recovery that the operator enabled", () => {
     };
   };
   /** Polls the given number of times, one cycle apart. */
-  const look = async (times: number, level?: "unknown" | null): Promise<void> => {
+  const poll = async (times: number, level?: "unknown" | null): Promise<void> => {
     for (let at = 0; at < times; at += 1) {
-      await desk.seen(stopped(level));
+      await scheduler.seen(stopped(level));
       for (let beat = 0; beat < 10; beat += 1) {
-        here.clock.pass(500);
-        here.trust.beat();
+        harness.clock.pass(500);
+        harness.trust.beat();
       }
-      await here.idle();
+      await harness.idle();
     }
   };
-  const told = (): readonly string[] => records.map(({ what, reason }) => (reason === null ? what : reason.code));
+  const listEvents = (): readonly string[] => records.map(({ what, reason }) => (reason === null ? what : reason.code));
 
   beforeEach(() => {
-    here = world([{ name: "a", undo: "by" }]);
+    harness = createRunnerHarness([{ name: "a", undo: "by" }]);
     [records, calls, ended, isOff, mode, isFull, isMaintained] = [[], [], "crashed", false, "on", false, false];
-    desk = open();
+    scheduler = open();
   });
 
   const missing = { state: "missing", reason: createMessage("probe/fault"), evidence: "" } as const;
   const open = (): AutoRecoveryScheduler =>
     createAutoRecoveryScheduler({
-      clock: here.clock,
-      runner: here.runner,
+      clock: harness.clock,
+      runner: harness.runner,
       log: {
         append: (record) => {
           if (isFull) throw Object.assign(new Error("full"), { sentence: { code: "store/unwritable", facts: {} } });
@@ -214,177 +214,177 @@ describe("an automatic recovery that the operator enabled", () => {
     });
 
   it("is announced first, then started through the runner and marked as automatic", async () => {
-    await look(1);
-    expect(here.service.sends).toEqual([]);
-    expect(desk.read({ ...fakeCluster, automatic: all }).upcoming).toMatchObject({ target: "n1", heldBy: null });
-    await look(8);
-    expect(here.service.sends).toEqual(["turn on a"]);
-    expect(here.last()).toMatchObject({ isAutomatic: true, state: "done", operator: "Evenkeel (operator)" });
-    expect(told()).toEqual(["announced", "began"]);
-    desk.told(here.last());
+    await poll(1);
+    expect(harness.service.sends).toEqual([]);
+    expect(scheduler.read({ ...fakeCluster, automatic: all }).upcoming).toMatchObject({ target: "n1", heldBy: null });
+    await poll(8);
+    expect(harness.service.sends).toEqual(["turn on a"]);
+    expect(harness.last()).toMatchObject({ isAutomatic: true, state: "done", operator: "Evenkeel (operator)" });
+    expect(listEvents()).toEqual(["announced", "began"]);
+    scheduler.told(harness.last());
     // Acknowledging the run does not trigger another notification.
-    desk.told(here.last());
+    scheduler.told(harness.last());
     expect(calls).toEqual(["request/by-itself-soon", "request/by-itself-done"]);
   });
 
   it("only reports its intended action, once, in dry-run mode", async () => {
     mode = "dry-run";
-    await look(20);
-    expect([told(), here.service.sends, here.journal.lines]).toEqual([["announced", "would"], [], []]);
+    await poll(20);
+    expect([listEvents(), harness.service.sends, harness.journal.lines]).toEqual([["announced", "would"], [], []]);
   });
 
   it("does not start if the operator cancels it or the problem clears first", async () => {
-    await look(2);
-    desk.stop("fake");
-    await look(10);
-    expect(told()).toEqual(["announced", "stopped"]);
-    await look(3, null);
-    await look(2);
+    await poll(2);
+    scheduler.stop("fake");
+    await poll(10);
+    expect(listEvents()).toEqual(["announced", "stopped"]);
+    await poll(3, null);
+    await poll(2);
     // A single reading without the finding does not mean that the problem has cleared.
-    await look(1, null);
-    await look(1);
-    await look(2, null);
-    expect(told()).toEqual(["announced", "stopped", "over", "announced", "over"]);
-    expect(here.service.sends).toEqual([]);
+    await poll(1, null);
+    await poll(1);
+    await poll(2, null);
+    expect(listEvents()).toEqual(["announced", "stopped", "over", "announced", "over"]);
+    expect(harness.service.sends).toEqual([]);
   });
 
   it.each(["asked", "kept-down", "starting", "untold"] as const)(
     "does not start a member that was stopped deliberately: %s",
     async (how) => {
       ended = how;
-      await look(30);
-      expect([told(), here.service.sends]).toEqual([["announced", `recovery/ended.${how}`], []]);
+      await poll(30);
+      expect([listEvents(), harness.service.sends]).toEqual([["announced", `recovery/ended.${how}`], []]);
     },
   );
 
   it("does not start if it is cancelled or disabled, even at the last moment", async () => {
-    await look(5);
-    here.service.onLook = () => desk.stop("fake");
-    await look(5);
-    expect([told(), here.service.sends]).toEqual([["announced", "stopped"], []]);
+    await poll(5);
+    harness.service.onLook = () => scheduler.stop("fake");
+    await poll(5);
+    expect([listEvents(), harness.service.sends]).toEqual([["announced", "stopped"], []]);
   });
 
   it("stays cancelled across an app restart, until a reading shows that the problem has cleared", async () => {
-    await look(2);
-    desk.stop("fake");
+    await poll(2);
+    scheduler.stop("fake");
     // An unreachable host shows no finding, which does not mean that the problem has cleared.
     const seen = stopped(null);
     const hidden = { ...seen, members: seen.members.map((one) => ({ ...one, role: missing })) };
-    for (let at = 0; at < 5; at += 1) await desk.seen(hidden);
-    desk = open();
-    await look(20);
-    expect([told(), here.service.sends]).toEqual([["announced", "stopped"], []]);
+    for (let at = 0; at < 5; at += 1) await scheduler.seen(hidden);
+    scheduler = open();
+    await poll(20);
+    expect([listEvents(), harness.service.sends]).toEqual([["announced", "stopped"], []]);
   });
 
   it("is announced again after the computer slept or after the recovery was held back", async () => {
-    await look(5);
-    desk.distrust();
-    await look(5);
-    expect(here.service.sends).toEqual([]);
+    await poll(5);
+    scheduler.distrust();
+    await poll(5);
+    expect(harness.service.sends).toEqual([]);
     ended = "starting";
-    await look(20);
+    await poll(20);
     ended = "crashed";
     calls.splice(0);
-    while (calls.length === 0) await look(1);
-    expect([calls, here.service.sends]).toEqual([["request/by-itself-soon"], []]);
-    await look(8);
-    expect(here.service.sends).toEqual(["turn on a"]);
+    while (calls.length === 0) await poll(1);
+    expect([calls, harness.service.sends]).toEqual([["request/by-itself-soon"], []]);
+    await poll(8);
+    expect(harness.service.sends).toEqual(["turn on a"]);
   });
 
   it("detects a recurrence after one healthy reading, and then waits for the operator's acknowledgement", async () => {
-    await look(9);
-    await look(1, null);
+    await poll(9);
+    await poll(1, null);
     crashedAt += 1;
-    here.service.switches["a"] = false;
-    await look(9);
-    expect(told()).toEqual(["announced", "began", "over", "announced", "recovery/cooldown"]);
+    harness.service.switches["a"] = false;
+    await poll(9);
+    expect(listEvents()).toEqual(["announced", "began", "over", "announced", "recovery/cooldown"]);
   });
 
   it("withdraws its announcement with a reason if it does not start", async () => {
     ended = "asked";
-    await look(30);
+    await poll(30);
     expect(calls).toEqual(["request/by-itself-soon", "request/by-itself-waits", "recovery/ended.asked"]);
   });
 
   it("is not announced if it is held back from the start", async () => {
-    await look(9);
-    await look(3, null);
-    here.service.switches["a"] = false;
+    await poll(9);
+    await poll(3, null);
+    harness.service.switches["a"] = false;
     calls.splice(0);
-    await look(1);
-    expect([calls, desk.upcoming()["fake"]?.heldBy?.code]).toEqual([[], "recovery/cooldown"]);
+    await poll(1);
+    expect([calls, scheduler.upcoming()["fake"]?.heldBy?.code]).toEqual([[], "recovery/cooldown"]);
   });
 
   it("is announced again after another operator's run blocked it", async () => {
-    here.options.heldFor = "a colleague's";
-    await look(9);
-    expect(told()).toEqual(["announced", "recovery/lease-held"]);
-    here.options.heldFor = null;
+    harness.options.heldFor = "a colleague's";
+    await poll(9);
+    expect(listEvents()).toEqual(["announced", "recovery/lease-held"]);
+    harness.options.heldFor = null;
     calls.splice(0);
-    for (let looks = 0; looks < 30 && calls.length + here.service.sends.length === 0; looks += 1) await look(1);
-    expect([calls, here.service.sends]).toEqual([["request/by-itself-soon"], []]);
-    await look(8);
-    expect(here.service.sends).toEqual(["turn on a"]);
+    for (let looks = 0; looks < 30 && calls.length + harness.service.sends.length === 0; looks += 1) await poll(1);
+    expect([calls, harness.service.sends]).toEqual([["request/by-itself-soon"], []]);
+    await poll(8);
+    expect(harness.service.sends).toEqual(["turn on a"]);
   });
 
   it("is no longer pending once disabled, and gets a full notice period when enabled again", async () => {
-    await look(2);
+    await poll(2);
     mode = null;
-    await look(10);
-    expect(desk.upcoming()).toEqual({});
+    await poll(10);
+    expect(scheduler.upcoming()).toEqual({});
     mode = "on";
-    await look(5);
-    expect(here.service.sends).toEqual([]);
+    await poll(5);
+    expect(harness.service.sends).toEqual([]);
   });
 
   it("does not start on an announcement made before a long period of unknown state", async () => {
-    await look(2);
-    await look(20, "unknown");
-    expect(desk.upcoming()["fake"]?.heldBy?.code).toBe("recovery/held.in-doubt");
-    await look(5);
-    expect(here.service.sends).toEqual([]);
-    await look(4);
-    expect(here.service.sends).toEqual(["turn on a"]);
+    await poll(2);
+    await poll(20, "unknown");
+    expect(scheduler.upcoming()["fake"]?.heldBy?.code).toBe("recovery/held.in-doubt");
+    await poll(5);
+    expect(harness.service.sends).toEqual([]);
+    await poll(4);
+    expect(harness.service.sends).toEqual(["turn on a"]);
   });
 
   it("can run again after an earlier failed run was acknowledged", async () => {
-    await look(9);
-    await look(3, null);
-    desk.told({ ...here.last(), state: "failed" });
-    here.runner.acknowledge(here.last().runId, "seen");
-    await look(2, null);
-    here.service.switches["a"] = false;
-    await look(9);
-    expect(here.service.sends).toHaveLength(2);
+    await poll(9);
+    await poll(3, null);
+    scheduler.told({ ...harness.last(), state: "failed" });
+    harness.runner.acknowledge(harness.last().runId, "seen");
+    await poll(2, null);
+    harness.service.switches["a"] = false;
+    await poll(9);
+    expect(harness.service.sends).toHaveLength(2);
   });
 
   it("does nothing while automatic recovery is turned off globally", async () => {
     isOff = true;
-    await look(10);
-    expect([told(), here.service.sends]).toEqual([[], []]);
+    await poll(10);
+    expect([listEvents(), harness.service.sends]).toEqual([[], []]);
   });
 
   it("does not start if it cannot be logged, and reports this once", async () => {
     isFull = true;
-    await look(10);
-    expect([calls, here.service.sends]).toEqual([["store/unwritable"], []]);
+    await poll(10);
+    expect([calls, harness.service.sends]).toEqual([["store/unwritable"], []]);
   });
 
   it("has a one-hour cooldown, and is left to the operator after the second run in a day", async () => {
-    await look(9);
-    await look(3, null);
-    here.service.switches["a"] = false;
-    await look(9);
-    expect(told().slice(2)).toEqual(["over", "announced", "recovery/cooldown"]);
-    expect(here.service.sends).toHaveLength(1);
-    here.runner.acknowledge(here.last().runId, "seen");
-    await look(20);
-    expect(here.service.sends).toHaveLength(2);
-    here.runner.acknowledge(here.last().runId, "seen");
-    await look(3, null);
-    here.service.switches["a"] = false;
-    await look(9);
-    expect(told().at(-1)).toBe("recovery/for-a-person");
-    expect(here.service.sends).toHaveLength(2);
+    await poll(9);
+    await poll(3, null);
+    harness.service.switches["a"] = false;
+    await poll(9);
+    expect(listEvents().slice(2)).toEqual(["over", "announced", "recovery/cooldown"]);
+    expect(harness.service.sends).toHaveLength(1);
+    harness.runner.acknowledge(harness.last().runId, "seen");
+    await poll(20);
+    expect(harness.service.sends).toHaveLength(2);
+    harness.runner.acknowledge(harness.last().runId, "seen");
+    await poll(3, null);
+    harness.service.switches["a"] = false;
+    await poll(9);
+    expect(listEvents().at(-1)).toBe("recovery/for-a-person");
+    expect(harness.service.sends).toHaveLength(2);
   });
 });

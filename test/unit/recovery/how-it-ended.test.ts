@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { performDurably } from "../../../main/recovery/execute/perform-durably";
 import type { DurableState, NodeAccess } from "../../../main/ssh/access";
-import { fakeClock } from "../../support/fake-clock";
+import { createFakeClock } from "../../support/fake-clock";
 
 it("a Java tool's error is quoted with its message but without the stack trace", async () => {
   // nodetool of Cassandra 5.0.9
@@ -17,7 +17,7 @@ java.lang.UnsupportedOperationException: Node /198.18.1.133:7000 is alive and ow
       Promise.resolve({ kind: "done", ending: { kind: "exited", code: 2 }, by: "itself", output, droppedBytes: 0 }),
   } as Partial<NodeAccess> as NodeAccess;
   const ended = await performDurably(
-    { access, clock: fakeClock(), retryNow: () => undefined },
+    { access, clock: createFakeClock(), retryNow: () => undefined },
     "r.0",
     { argv: ["x"] },
     1,
@@ -56,7 +56,7 @@ it.each<[string, DurableState[], object]>([
 ])("a reboot %s", async (_, states, wanted) => {
   const next = (): Promise<DurableState> => Promise.resolve(states.shift() ?? { kind: "unseen" });
   const fakeAccess = { node: "e1", runDurably: next, reattach: next } as Partial<NodeAccess> as NodeAccess;
-  const clock = { ...fakeClock(), monotonicMs: () => (states.length > 0 ? 0 : Infinity) };
+  const clock = { ...createFakeClock(), monotonicMs: () => (states.length > 0 ? 0 : Infinity) };
   const parts = { access: fakeAccess, clock, retryNow: () => undefined, reboots: true } as const;
   expect([await performDurably(parts, "r.0", { argv: ["reboot"] }, 1), states]).toMatchObject([wanted, []]);
 });

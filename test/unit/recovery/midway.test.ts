@@ -4,8 +4,8 @@ import { createMessage } from "../../../contract/i18n/message";
 import { createConditionEvaluator, defineEngine, type AnyEngine, type SettingFields, type Step } from "../../../main/engine/engine";
 import type { Probes } from "../../../main/probe/probe";
 import { RecoveryError } from "../../../main/recovery/recovery-error";
-import { clusterOf, desktopIn, journalInMemory, randomFrom, Timeline, type Race, type RacingHost } from "./racing";
-import { readsNothing } from "../../support/reads-nothing";
+import { buildRaceCluster, createRacingInstance, createMemoryJournal, createSeededRandom, SimulatedTime, type RaceEnvironment, type SimulatedHost } from "./racing";
+import { emptyEngineDefaults } from "../../support/reads-nothing";
 import { chooseLength } from "../../../tools/setup/property-runs";
 
 const rounds = chooseLength({
@@ -13,14 +13,14 @@ const rounds = chooseLength({
   long: { rough: 10_000, "taken-over": 10_000, "target-only": 2_000 },
 });
 const hosts = ["h1", "h2", "h3"];
-const cluster = clusterOf(hosts);
+const cluster = buildRaceCluster(hosts);
 /** How long a host must be unreachable to count as lost. */
 const hostLostMs = 15_000;
 const linkLost = createMessage("fake/link-lost");
 
 type Server = "primary" | "standby" | "stopped";
 /** A host that has been unreachable for a while is absent. A host that did not respond in this poll is null. */
-type Seen = Readonly<Record<string, Server | null | undefined>>;
+type ObservedServers = Readonly<Record<string, Server | null | undefined>>;
 
 const is = (host: string, state: Server) => createMessage("fake/is", { host, state });
 const noPrimary = createMessage("fake/no-primary");
@@ -73,7 +73,7 @@ function recovery(action: string, stepsTo: (target: string) => readonly Step[]) 
     verifyWithinMs: 5_000,
     objections: () => [],
     targets: () => ["h2", "h3"].map((target) => ({ target, objections: [] })),
-    plan: (_now: Seen, target: string) => ({
+    plan: (_now: ObservedServers, target: string) => ({
       steps: stepsTo(target),
       warnings: [],
       assumptions: [...(stepsTo(target)[0]?.preconditions ?? [])],
@@ -82,9 +82,9 @@ function recovery(action: string, stepsTo: (target: string) => readonly Step[]) 
   } as const;
 }
 
-const engine: AnyEngine = defineEngine<SettingFields, Probes, Seen>({
-  ...readsNothing,
-  judge: createConditionEvaluator<Seen>({
+const engine: AnyEngine = defineEngine<SettingFields, Probes, ObservedServers>({
+  ...emptyEngineDefaults,
+  judge: createConditionEvaluator<ObservedServers>({
     "fake/is": (now, { host, state }) => (now[String(host)] === state ? null : createMessage("fake/other")),
     // As in PostgreSQL, a promotion must read all servers, but a rollback needs only those whose hosts are not lost.
     "fake/no-other": (now) =>
@@ -100,7 +100,7 @@ const engine: AnyEngine = defineEngine<SettingFields, Probes, Seen>({
   ],
 });
 
-interface Host extends RacingHost {
+interface Host extends SimulatedHost {
   server: Server;
 }
 
@@ -117,16 +117,16 @@ interface Round {
  * faults can hit everything, an external tool ignores the lease and promotes a standby as soon as the primary stops,
  * and every third host response is missing.
  */
-type Luck = keyof typeof rounds;
+type FaultProfile = keyof typeof rounds;
 
 /**
  * Runs one race. One Evenkeel instance switches the primary to h2, while another sees no primary and promotes h3.
  * Either instance may permanently lose a host, and the first may crash and restart. Each command may be delayed, lost
  * or never sent.
  */
-async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
-  const random = randomFrom(seed);
-  const timeline = new Timeline();
+async function race(seed: number, luck: FaultProfile, isLeased = true): Promise<Round> {
+  const random = createSeededRandom(seed);
+  const timeline = new SimulatedTime();
   const isRough = luck !== "target-only";
   const isTakenOver = luck === "taken-over";
   const state = new Map(
@@ -162,7 +162,7 @@ async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
   let pauses = 0;
   let ids = 0;
   let isPromotionSent = false;
-  const shared: Race = {
+  const shared: RaceEnvironment = {
     timeline,
     random,
     cluster,
@@ -209,11 +209,11 @@ async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
   };
 
   const over = new Set<string>();
-  const journal = journalInMemory();
+  const journal = createMemoryJournal();
   const recover = async (name: string, action: string, target: string): Promise<void> => {
     const isFirst = name === "a";
     const ended = ({ endedAt }: RunRecord): void => void (endedAt !== null && over.add(name));
-    const runner = desktopIn(shared, name, ended, isFirst ? journal : journalInMemory(), isFirst ? diesAt : Infinity);
+    const runner = createRacingInstance(shared, name, ended, isFirst ? journal : createMemoryJournal(), isFirst ? diesAt : Infinity);
     for (let tries = 0; tries < 20 && !over.has(name); tries += 1)
       try {
         const answer = await runner.plan(cluster, action, target);
@@ -230,7 +230,7 @@ async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
   void timeline.wait(random() * 20_000).then(() => recover("b", "fake/failover", "h3"));
   if (diesAt < Infinity)
     void timeline.wait(diesAt + random() * (isRough ? 90_000 : 20_000)).then(async () => {
-      await desktopIn(shared, "a", () => undefined, journal).takeUpLeft();
+      await createRacingInstance(shared, "a", () => undefined, journal).takeUpLeft();
       over.add("a").add("a again");
     });
   await timeline.runUntil(() => over.size === (diesAt < Infinity ? 3 : 2));
@@ -244,7 +244,7 @@ async function race(seed: number, luck: Luck, isLeased = true): Promise<Round> {
 
 /** Counts the switchovers by outcome. */
 async function count(
-  luck: Luck,
+  luck: FaultProfile,
   judge: (seed: number, round: Round) => void,
 ): Promise<Readonly<Record<string, number>>> {
   const ends: Record<string, number> = {};

@@ -3,15 +3,15 @@ import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
 import type { StepOutcome } from "../../../main/recovery/ports";
 import { canTransition, wasSent } from "../../../main/recovery/journal/run-state";
-import { Killed } from "../../support/fake-journal";
-import { type Fault, type FakeStep } from "../../support/fake-service";
+import { SimulatedCrashError } from "../../support/fake-journal";
+import { type SendFault, type FakeStep } from "../../support/fake-service";
 import { chooseLength } from "../../../tools/setup/property-runs";
-import { world, type Standing, type World } from "./world";
+import { createRunnerHarness, type HarnessState, type RunnerHarness } from "./world";
 
 /** An event that may happen next. `answer` completes a pending send. */
 type Event =
   | { readonly kind: "approve" | "undo" | "stop" | "kill" | "resolve" | "acknowledge" | "land" }
-  | { readonly kind: "answer"; readonly fault: Fault };
+  | { readonly kind: "answer"; readonly fault: SendFault };
 
 const others: readonly Event[] = (["approve", "undo", "stop", "kill", "resolve", "acknowledge", "land"] as const).map(
   (kind) => ({ kind }),
@@ -22,18 +22,18 @@ const answers: readonly Event[] = (
 ).map((fault) => ({ kind: "answer", fault }));
 
 /** A test harness whose sends wait for an `answer` event. All invariants are checked after every event. */
-interface Table {
-  readonly here: World;
-  pending: { readonly line: string; readonly settle: (fault: Fault) => void } | null;
+interface Simulation {
+  readonly here: RunnerHarness;
+  pending: { readonly line: string; readonly settle: (fault: SendFault) => void } | null;
   /** A command that was sent and lost, and may still take effect. */
   lost: string | null;
   readonly breaches: string[];
 }
 
-function lay(steps: readonly FakeStep[]): Table {
-  const here = world(steps);
+function createSimulation(steps: readonly FakeStep[]): Simulation {
+  const here = createRunnerHarness(steps);
   const { service } = here;
-  const table: Table = { here, pending: null, lost: null, breaches: [] };
+  const table: Simulation = { here, pending: null, lost: null, breaches: [] };
   service.onSend = (line) => {
     const last = here.journal.lines.at(-1);
     if (last?.steps.filter(({ state, step }) => state === "sent" && step.shown === line).length !== 1)
@@ -57,7 +57,7 @@ function lay(steps: readonly FakeStep[]): Table {
   return table;
 }
 
-async function happen(table: Table, event: Event): Promise<void> {
+async function happen(table: Simulation, event: Event): Promise<void> {
   const { here } = table;
   const run = here.runner.runs("fake").at(-1);
   switch (event.kind) {
@@ -92,7 +92,7 @@ async function happen(table: Table, event: Event): Promise<void> {
       table.pending = null;
       here.journal.killAt = { write: here.journal.lines.length + 1_000_000, when: "before" };
       here.journal.write = () => {
-        throw new Killed();
+        throw new SimulatedCrashError();
       };
       here.restart();
       break;
@@ -110,7 +110,7 @@ async function attempt(act: () => Promise<unknown>): Promise<void> {
 }
 
 /** Checks the whole journal and lists the violated invariants. */
-function breaches({ here, breaches: seen }: Table): readonly string[] {
+function breaches({ here, breaches: seen }: Simulation): readonly string[] {
   const found = [...seen];
   const before = new Map<string, RunRecord>();
   const sentOnce = new Map<string, number>();
@@ -152,7 +152,7 @@ function breaches({ here, breaches: seen }: Table): readonly string[] {
  * Lists newly reported states that are false. Earlier states are not checked, because a lost command may have changed
  * things since.
  */
-function untruths({ here, pending }: Table, said: ReadonlyMap<string, string>): readonly string[] {
+function listFalseStates({ here, pending }: Simulation, said: ReadonlyMap<string, string>): readonly string[] {
   const run = here.runner.runs("fake").at(-1);
   if (run === undefined || pending !== null) return [];
   const { switches } = here.service;
@@ -173,7 +173,7 @@ function untruths({ here, pending }: Table, said: ReadonlyMap<string, string>): 
 }
 
 /** Returns the state of every run and step, keyed by run or step. */
-function sayingsOf({ here }: Table): ReadonlyMap<string, string> {
+function collectStates({ here }: Simulation): ReadonlyMap<string, string> {
   return new Map(
     here.journal
       .runs()
@@ -184,7 +184,7 @@ function sayingsOf({ here }: Table): ReadonlyMap<string, string> {
   );
 }
 
-function keyOf({ here, pending, lost }: Table): string {
+function keyOf({ here, pending, lost }: Simulation): string {
   const runs = here.journal
     .runs()
     .map(({ state, steps, acts, acknowledgement, needsAcknowledgement }) => [
@@ -199,13 +199,13 @@ function keyOf({ here, pending, lost }: Table): string {
 
 /** A path consists of a saved state with nothing pending, and the events since then. */
 interface Path {
-  readonly from: { readonly memberState: Standing; readonly lost: string | null } | null;
+  readonly from: { readonly memberState: HarnessState; readonly lost: string | null } | null;
   readonly since: readonly Event[];
   readonly whole: readonly Event[];
 }
 
-async function layAt(steps: readonly FakeStep[], { from, since }: Path): Promise<Table> {
-  const table = lay(steps);
+async function replayPath(steps: readonly FakeStep[], { from, since }: Path): Promise<Simulation> {
+  const table = createSimulation(steps);
   if (from !== null) {
     table.here.resume(from.memberState);
     table.lost = from.lost;
@@ -214,11 +214,11 @@ async function layAt(steps: readonly FakeStep[], { from, since }: Path): Promise
   return table;
 }
 
-function pathOn({ here, pending, lost }: Table, before: Path, event: Event): Path {
+function pathOn({ here, pending, lost }: Simulation, before: Path, event: Event): Path {
   const whole = [...before.whole, event];
   const isUnderWay = pending !== null || here.journal.runs().some(({ endedAt }) => endedAt === null);
   if (isUnderWay) return { from: before.from, since: [...before.since, event], whole };
-  const memberState: Standing = {
+  const memberState: HarnessState = {
     lines: [...here.journal.lines],
     switches: { ...here.service.switches },
     sends: [...here.service.sends],
@@ -234,7 +234,7 @@ interface Limits {
   readonly undos: number;
 }
 
-function isPossible({ here, pending, lost }: Table, event: Event, { approvals, undos }: Limits): boolean {
+function isPossible({ here, pending, lost }: Simulation, event: Event, { approvals, undos }: Limits): boolean {
   const acts = here.journal.runs().flatMap((run) => run.acts.map(({ kind }) => kind));
   switch (event.kind) {
     case "answer":
@@ -264,14 +264,14 @@ async function walk(
     const next: Path[] = [];
     for (const path of level) {
       // Replaying a path is the main cost, so it is replayed only for the events that can follow it.
-      const first = await layAt(steps, path);
+      const first = await replayPath(steps, path);
       const events = [...others, ...answers].filter((event) => isPossible(first, event, limits));
       for (const event of events) {
-        const table = event === events[0] ? first : await layAt(steps, path);
-        const said = sayingsOf(table);
+        const table = event === events[0] ? first : await replayPath(steps, path);
+        const said = collectStates(table);
         await happen(table, event);
         orders += 1;
-        const found = [...breaches(table), ...untruths(table, said)];
+        const found = [...breaches(table), ...listFalseStates(table, said)];
         if (found.length > 0)
           return { orders, states: known.size, found: [...found, JSON.stringify([...path.whole, event])] };
         const key = keyOf(table);
@@ -308,7 +308,7 @@ describe("every order of approve, respond, stop, kill, resolve, acknowledge and 
 
 describe("an undo", () => {
   it("is refused if a step that took effect cannot be rolled back", async () => {
-    const here = world([
+    const here = createRunnerHarness([
       { name: "a", undo: "by" },
       { name: "b", undo: "none" },
     ]);
@@ -318,7 +318,7 @@ describe("an undo", () => {
   });
 
   it("is refused after a day, because the earlier state is out of date", async () => {
-    const here = world([{ name: "a", undo: "by" }]);
+    const here = createRunnerHarness([{ name: "a", undo: "by" }]);
     const { runId, undoObstacle } = await here.run();
     expect(undoObstacle).toBeNull();
     here.clock.pass(25 * 3_600_000);

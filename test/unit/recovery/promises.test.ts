@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 
-interface Promised {
+interface TestReference {
   readonly promise: string;
   /** The path relative to `test/`. */
   readonly file: string;
@@ -15,9 +15,9 @@ interface Promised {
  * Parses table rows in which a guarantee is followed by test files and title fragments, such as:
  * `live/etcd.test.ts`, `live/zookeeper.test.ts`: leader-silent; `ssh/lease.test.ts`: "part of a title"
  */
-function promisesOf(page: string): readonly Promised[] {
+function parseTestReferences(page: string): readonly TestReference[] {
   const rows = page.split("\n").filter((line) => line.startsWith("| ") && !/^\| (?:promise|word|-+) /.test(line));
-  return rows.flatMap((row): readonly Promised[] => {
+  return rows.flatMap((row): readonly TestReference[] => {
     const cells = row.split("|").map((cell) => cell.trim());
     const [promise = "", shownBy = ""] = [cells[1], cells.at(-2)];
     return shownBy.split(/;\s(?=`)/).flatMap((part) => {
@@ -31,7 +31,7 @@ function promisesOf(page: string): readonly Promised[] {
 }
 
 it("every guarantee in docs/recovery.md refers to an existing test", () => {
-  const promises = promisesOf(readFileSync("docs/recovery.md", "utf8"));
+  const promises = parseTestReferences(readFileSync("docs/recovery.md", "utf8"));
   expect(promises.length).toBeGreaterThan(20);
   const unshown = promises.filter(
     ({ file, words }) => file === "" || !words.every((one) => readFileSync(`test/${file}`, "utf8").includes(one)),

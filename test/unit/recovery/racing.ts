@@ -11,7 +11,7 @@ import { createRunner, type Runner } from "../../../main/recovery/runner";
 import { fakeLeases } from "../../support/fake-leases";
 
 /** A seeded generator (mulberry32), so that the rounds are reproducible. */
-export function randomFrom(seed: number): () => number {
+export function createSeededRandom(seed: number): () => number {
   let state = seed;
   return () => {
     state = (state + 0x6d2b79f5) | 0;
@@ -25,7 +25,7 @@ export function randomFrom(seed: number): () => number {
  * Simulated time that advances only when all participants are waiting. A sleeping instance receives its results after
  * it wakes.
  */
-export class Timeline {
+export class SimulatedTime {
   now = 0;
   readonly #waiting: { readonly at: number; readonly wake: () => void }[] = [];
 
@@ -50,34 +50,34 @@ export class Timeline {
 }
 
 /** Models a host's lease handling. `test/ssh/lease.test.ts` tests the same behaviour in the real script. */
-export interface RacingHost {
+export interface SimulatedHost {
   lease: { id: string; since: number; until: number; holder: LeaseHolder } | null;
   /** Whether a command of the lease's run is executing, which keeps the lease alive. */
   isWorking?: boolean;
 }
 
-export function isHeld({ lease, isWorking = false }: RacingHost, id: string, now: number): boolean {
+export function isLeaseHeld({ lease, isWorking = false }: SimulatedHost, id: string, now: number): boolean {
   return lease !== null && lease.id === id && (isWorking || lease.until > now);
 }
 
 function answerOf(
-  host: RacingHost,
+  host: SimulatedHost,
   act: "take" | "keep" | "end",
   id: string,
   holder: LeaseHolder,
   now: number,
 ): LeaseResponse {
   const { lease } = host;
-  if (lease !== null && lease.id !== id && isHeld(host, lease.id, now))
+  if (lease !== null && lease.id !== id && isLeaseHeld(host, lease.id, now))
     return { kind: "other", id: lease.id, ageMs: now - lease.since, holder: lease.holder, stuck: null };
-  const isMine = isHeld(host, id, now);
+  const isMine = isLeaseHeld(host, id, now);
   if (!isMine && act !== "take") return { kind: "ended" };
   const since = isMine && lease !== null ? lease.since : now;
   host.lease = { id, since, until: act === "end" ? 0 : now + leaseTtlMs, holder };
   return { kind: "held" };
 }
 
-export function journalInMemory(): Journal {
+export function createMemoryJournal(): Journal {
   const runs = new Map<string, RunRecord>();
   return {
     write: (run) => void runs.set(run.runId, run),
@@ -89,13 +89,13 @@ export function journalInMemory(): Journal {
 }
 
 /** The state that two racing Evenkeel instances share, and the faults that affect them. */
-export interface Race {
-  readonly timeline: Timeline;
+export interface RaceEnvironment {
+  readonly timeline: SimulatedTime;
   readonly random: () => number;
   readonly cluster: Cluster;
   readonly engine: AnyEngine;
   readonly isLeased: boolean;
-  readonly hostOf: (node: string) => RacingHost;
+  readonly hostOf: (node: string) => SimulatedHost;
   /** Polls the cluster for one instance, one host at a time while time advances. */
   readonly look: (desktop: string, hop: (ms?: number) => Promise<void>) => unknown;
   readonly reaches: (desktop: string, node: string) => boolean;
@@ -118,11 +118,11 @@ export interface Race {
  * Creates one Evenkeel instance in a race. Anything it awaits may be delayed or lost, or may find it suspended for up
  * to three lease lifetimes. The instance never detects a suspension.
  */
-export function desktopIn(
-  race: Race,
+export function createRacingInstance(
+  race: RaceEnvironment,
   name: string,
   announce: (run: RunRecord) => void,
-  journal: Journal = journalInMemory(),
+  journal: Journal = createMemoryJournal(),
   diesAt = Infinity,
 ): Runner {
   const { timeline, random, hostOf, reaches } = race;
@@ -191,7 +191,7 @@ export function desktopIn(
       perform: async (id, { node }, effect, leaseId) => {
         // A command may be in transit for any length of time, so only the node's own lease check can reject it.
         await hop();
-        if (race.isLeased && !isHeld(hostOf(node), leaseId, timeline.now))
+        if (race.isLeased && !isLeaseHeld(hostOf(node), leaseId, timeline.now))
           return { kind: "not-sent", reason: createMessage("fake/not-sent") };
         if (race.memories.has(id)) return { kind: "not-sent", reason: createMessage("fake/not-sent") };
         return race.carryOut(id, node, effect, hop);
@@ -218,7 +218,7 @@ export function desktopIn(
 }
 
 /** Builds a cluster of hosts without members. The fake engine reads their state from the race. */
-export function clusterOf(hosts: readonly string[]): Cluster {
+export function buildRaceCluster(hosts: readonly string[]): Cluster {
   return {
     clusterId: "fake",
     name: "fake",

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { createLeases } from "../../../main/recovery/lease/lease";
-import { fakeClock } from "../../support/fake-clock";
+import { createFakeClock } from "../../support/fake-clock";
 import { fakeCluster } from "../../support/fake-service";
 
 it("a run is refused if a killed command still holds a host, and the refusal names its process, age and owner", async () => {
-  const clock = fakeClock();
+  const clock = createFakeClock();
   const holder = { runId: "r1", operator: "ann", desktop: "desk", action: "fake/turn-all-on", cluster: "orders" };
   const stuck = { pid: 4711, name: "cp", ageMs: 300_000 };
   const leases = createLeases({

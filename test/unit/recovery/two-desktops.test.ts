@@ -3,15 +3,15 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import { createConditionEvaluator, defineEngine, type AnyEngine, type SettingFields, type Step } from "../../../main/engine/engine";
 import type { Probes } from "../../../main/probe/probe";
 import { RecoveryError } from "../../../main/recovery/recovery-error";
-import { clusterOf, desktopIn, randomFrom, Timeline, type Race, type RacingHost } from "./racing";
-import { readsNothing } from "../../support/reads-nothing";
+import { buildRaceCluster, createRacingInstance, createSeededRandom, SimulatedTime, type RaceEnvironment, type SimulatedHost } from "./racing";
+import { emptyEngineDefaults } from "../../support/reads-nothing";
 import { chooseLength } from "../../../tools/setup/property-runs";
 
 const rounds = chooseLength({ short: 3_000, long: 10_000 });
 const hosts = ["h1", "h2", "h3"];
 const failover = "fake/failover";
 
-interface FakeHost extends RacingHost {
+interface FakeHost extends SimulatedHost {
   isPrimary: boolean;
 }
 
@@ -19,7 +19,7 @@ type Primaries = Readonly<Record<string, boolean | undefined>>;
 
 /** A fake engine that promotes a standby in two steps, provided that no primary is seen and every standby was read. */
 const engine: AnyEngine = defineEngine<SettingFields, Probes, Primaries>({
-  ...readsNothing,
+  ...emptyEngineDefaults,
   judge: createConditionEvaluator<Primaries>({
     "fake/none": (now) => (["h2", "h3"].every((host) => now[host] === false) ? null : createMessage("fake/other")),
     "fake/is-primary": (now, { host }) => (now[String(host)] === true ? null : createMessage("fake/other")),
@@ -51,7 +51,7 @@ const engine: AnyEngine = defineEngine<SettingFields, Probes, Primaries>({
   ],
 });
 
-const cluster = clusterOf(hosts);
+const cluster = buildRaceCluster(hosts);
 
 interface Round {
   readonly primaries: number;
@@ -69,8 +69,8 @@ interface Round {
  * detects a suspension.
  */
 async function race(seed: number, isLeased: boolean): Promise<Round> {
-  const random = randomFrom(seed);
-  const timeline = new Timeline();
+  const random = createSeededRandom(seed);
+  const timeline = new SimulatedTime();
   const state = new Map(hosts.map((host): [string, FakeHost] => [host, { lease: null, isPrimary: false }]));
   const effects: string[] = [];
   let pauses = 0;
@@ -81,7 +81,7 @@ async function race(seed: number, isLeased: boolean): Promise<Round> {
     return host;
   };
 
-  const shared: Race = {
+  const shared: RaceEnvironment = {
     timeline,
     random,
     cluster,
@@ -105,7 +105,7 @@ async function race(seed: number, isLeased: boolean): Promise<Round> {
   const ends: string[] = [];
   const told: string[] = [];
   const recover = async (name: string, target: string): Promise<void> => {
-    const runner = desktopIn(shared, name, ({ endedAt, state, verdict }) => {
+    const runner = createRacingInstance(shared, name, ({ endedAt, state, verdict }) => {
       if (endedAt === null) return;
       ends.push(state);
       told.push(wordsOf(verdict));

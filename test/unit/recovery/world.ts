@@ -6,22 +6,22 @@ import type { AnyEngine } from "../../../main/engine/engine";
 import type { Lease } from "../../../main/recovery/ports";
 import { createRunner, type Runner } from "../../../main/recovery/runner";
 import { createFreshnessTracker, type FreshnessTracker } from "../../../main/recovery/execute/trust";
-import { fakeClock, type FakeClock } from "../../support/fake-clock";
-import { fakeJournal, type FakeJournal } from "../../support/fake-journal";
+import { createFakeClock, type FakeClock } from "../../support/fake-clock";
+import { createFakeJournal, type FakeJournal } from "../../support/fake-journal";
 import { fakeLease, fakeLeases } from "../../support/fake-leases";
 import {
   fakeCluster,
-  fakeEngine,
-  fakeService,
+  createFakeEngine,
+  createFakeService,
   type FakeService,
   type FakeStep,
-  type Switches,
+  type FakeClusterState,
 } from "../../support/fake-service";
 
 /** The complete state of a harness between two runs. */
-export interface Standing {
+export interface HarnessState {
   readonly lines: readonly RunRecord[];
-  readonly switches: Switches;
+  readonly switches: FakeClusterState;
   readonly sends: readonly string[];
   readonly monotonicMs: number;
 }
@@ -30,7 +30,7 @@ export interface Standing {
  * A recovery runner with fake dependencies that can fail at any point. All its effects appear in `service.sends` and
  * `journal.lines`.
  */
-export interface World {
+export interface RunnerHarness {
   readonly clock: FakeClock;
   readonly journal: FakeJournal;
   readonly service: FakeService;
@@ -58,7 +58,7 @@ export interface World {
   /** Simulates a process restart with the same disk and cluster. With "full", every journal write fails. */
   restart(disk?: "full"): void;
   /** Continues from the saved state of another, idle harness. */
-  resume(from: Standing): void;
+  resume(from: HarnessState): void;
   /** Waits until all pending work has finished. */
   idle(): Promise<void>;
   /** Plans and approves a run, then waits for it to finish. */
@@ -66,13 +66,13 @@ export interface World {
   last(): RunRecord;
 }
 
-export function world(steps: readonly FakeStep[], switches: Switches = {}, rests: Switches = {}): World {
-  const clock = fakeClock();
-  const start: Switches = { ...Object.fromEntries(steps.map(({ name }) => [name, false])), ...switches };
-  const service = fakeService(clock, start);
-  const engine = fakeEngine(steps, rests);
+export function createRunnerHarness(steps: readonly FakeStep[], switches: FakeClusterState = {}, rests: FakeClusterState = {}): RunnerHarness {
+  const clock = createFakeClock();
+  const start: FakeClusterState = { ...Object.fromEntries(steps.map(({ name }) => [name, false])), ...switches };
+  const service = createFakeService(clock, start);
+  const engine = createFakeEngine(steps, rests);
   const told: RunRecord[] = [];
-  const options: World["options"] = {
+  const options: RunnerHarness["options"] = {
     isReadOnly: false,
     reachedAs: "root@n1:22",
     cluster: fakeCluster,
@@ -91,7 +91,7 @@ export function world(steps: readonly FakeStep[], switches: Switches = {}, rests
     },
   };
   let ids = 0;
-  let journal = fakeJournal();
+  let journal = createFakeJournal();
 
   function build(): { runner: Runner; trust: FreshnessTracker } {
     const trust = createFreshnessTracker({ clock, tilted: () => runner.dropPlans() });
@@ -127,7 +127,7 @@ export function world(steps: readonly FakeStep[], switches: Switches = {}, rests
     return { runner, trust };
   }
 
-  const made: World = {
+  const made: RunnerHarness = {
     clock,
     get journal() {
       return journal;
@@ -137,12 +137,12 @@ export function world(steps: readonly FakeStep[], switches: Switches = {}, rests
     told,
     options,
     ...build(),
-    plan: async () => planOf(await made.runner.plan(fakeCluster, "fake/turn-all-on", "n1")),
-    planUndo: async (runId) => planOf(await made.runner.planUndo(runId)),
+    plan: async () => requirePlan(await made.runner.plan(fakeCluster, "fake/turn-all-on", "n1")),
+    planUndo: async (runId) => requirePlan(await made.runner.planUndo(runId)),
     approve: ({ planId, fingerprint, confirmation }) =>
       made.runner.approve(planId, fingerprint, confirmation.kind === "type" ? confirmation.text : "", "a reason"),
     restart: (disk) => {
-      journal = fakeJournal([...journal.lines]);
+      journal = createFakeJournal([...journal.lines]);
       if (disk === "full") journal.fullFrom = 1;
       Object.assign(made, build());
     },
@@ -151,7 +151,7 @@ export function world(steps: readonly FakeStep[], switches: Switches = {}, rests
       ids = lines.length * 10;
       Object.assign(service.switches, were);
       service.sends.splice(0, Infinity, ...sends);
-      journal = fakeJournal([...lines]);
+      journal = createFakeJournal([...lines]);
       Object.assign(made, build());
     },
     idle: async () => {
@@ -176,7 +176,7 @@ export function world(steps: readonly FakeStep[], switches: Switches = {}, rests
   return made;
 }
 
-function planOf(answer: Awaited<ReturnType<Runner["plan"]>>): Plan {
+function requirePlan(answer: Awaited<ReturnType<Runner["plan"]>>): Plan {
   if (answer.state === "refused") throw new Error(answer.objections.map(({ code }) => code).join(", "));
   return answer.plan;
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { levelsByRank } from "../../../contract/model/history";
 import { listMetrics } from "../../../contract/logic/metrics";
 import { findTimeGaps, buildLevelSpans, splitAtGaps } from "../../../renderer/charts/history-model";
-import { assessmentAt } from "../store/assessments";
+import { buildLagAssessment } from "../store/assessments";
 
 const point = (atMs: number, value = 1) => ({ atMs, low: value, mean: value, high: value });
 
@@ -34,7 +34,7 @@ describe("a metric's history", () => {
   });
 
   it("lists every numeric metric, including a charted metric that is currently missing", () => {
-    const assessment = assessmentAt(0, 1);
+    const assessment = buildLagAssessment(0, 1);
     const [member] = assessment.members;
     const figure = { state: "missing", reason: { code: "probe/not-told", facts: {} }, evidence: null } as const;
     const listWith = (more: object) =>

@@ -18,7 +18,7 @@ import { buildReport, type ReportInput } from "../../../main/report/build-report
 import { anonymiseReports } from "../../../main/report/replace-names";
 import { assessCase } from "../../../tools/record/judged";
 
-function reportOf(name: string, given: Partial<ReportInput> = {}): Report {
+function buildCaseReport(name: string, given: Partial<ReportInput> = {}): Report {
   const assessment = redisClusterEngine.open((opened) => assessCase(opened, name));
   return buildReport({
     cluster: { clusterId: "case", name, engine: "redis-cluster", nodes: [], members: [], addedAt: 0 },
@@ -43,17 +43,17 @@ it.each([
   ["desktop-with-minority", "degraded", 9, ["degraded ▲ Degraded", "unknown ? 9 unknown"]],
   ["keys-evicted", "watch", 0, ["watch ◔ Needs attention"]],
 ])("for %s shows the level %s, with an equally prominent count of unknowns", (name, level, unknowns, verdicts) => {
-  const report = reportOf(name);
+  const report = buildCaseReport(name);
   expect([report.assessment.level, report.assessment.unknowns]).toEqual([level, unknowns]);
   const said = renderHtmlReport(report, catalogues.en).matchAll(/<p class="verdict (\w+)"><span>(.)<\/span> (.*?)<\/p>/g);
   expect([...said].map((found) => found.slice(1).join(" "))).toEqual(verdicts);
 });
 
 it("does not call the cluster healthy if the readings are stale", () => {
-  const html = renderHtmlReport(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en);
+  const html = renderHtmlReport(buildCaseReport("healthy", { generatedAt: 90_000 }), catalogues.en);
   expect(html).toContain('<p class="verdict unknown"><span>?</span> Unknown</p>');
   expect(html).toContain("out of date when the report was made: 1 min 30 s old,");
-  expect(renderHtmlReport(reportOf("healthy"), catalogues.en)).toContain("</span> Healthy</p>");
+  expect(renderHtmlReport(buildCaseReport("healthy"), catalogues.en)).toContain("</span> Healthy</p>");
 });
 
 it.each([
@@ -63,14 +63,14 @@ it.each([
 ])(
   "in JSON for %s, generated %i ms after the poll, has the current level %s",
   (name, generatedAt, levelNow, isStale) => {
-    const { report } = JSON.parse(formatJsonReport(reportOf(name, { generatedAt }))) as { report: Report };
+    const { report } = JSON.parse(formatJsonReport(buildCaseReport(name, { generatedAt }))) as { report: Report };
     expect(report).toMatchObject({ levelNow, isStale });
     expect(renderHtmlReport(report, catalogues.en)).toContain(`<p class="verdict ${levelNow}">`);
   },
 );
 
 it("includes a finding that is nested two levels deep", () => {
-  const report = reportOf("slots-unowned");
+  const report = buildCaseReport("slots-unowned");
   const { findings } = report.assessment;
   const byCode = new Map(findings.map((one) => [one.code as string, one]));
   const deep = findings.filter(({ explainedBy }) => (byCode.get(explainedBy ?? "")?.explainedBy ?? null) !== null);
@@ -81,7 +81,7 @@ it("includes a finding that is nested two levels deep", () => {
 
 it("explains why runs may be missing if the journal is incomplete, instead of reporting no runs", () => {
   const journalProblem = { code: "recovery/journal-damaged", facts: { path: "journal.log", line: 3 } };
-  const html = renderHtmlReport(reportOf("healthy", { journalProblem }), catalogues.en);
+  const html = renderHtmlReport(buildCaseReport("healthy", { journalProblem }), catalogues.en);
   expect(html).toContain("journal.log is damaged at line 3");
   expect(html).not.toContain(catalogues.en["report/no-runs"]);
 });
@@ -92,7 +92,7 @@ it.each([
   [null, "ops@n1:22"],
 ])("states that no connection was open only if that was recorded (%s)", (isConnected, said) => {
   const step = { ...defragment, isConnected };
-  const html = renderHtmlReport(reportOf("healthy", { runs: [runOf(step)] }), catalogues.en);
+  const html = renderHtmlReport(buildCaseReport("healthy", { runs: [runOf(step)] }), catalogues.en);
   expect(html).toContain(`<p class="small">n1 · ${said} · root</p>`);
 });
 
@@ -149,7 +149,7 @@ function runOf(step: PlanStep | null): RunRecord {
 const minuteMs = 60_000;
 
 /** Builds a report of a healthy cluster that had a four-minute outage an hour earlier. */
-function afterOutage(): Report {
+function buildOutageReport(): Report {
   const [from, until, end] = [10 * minuteMs, 14 * minuteMs, 70 * minuteMs];
   const over = { end: "over" } as const;
   const finding: Finding = {
@@ -161,7 +161,7 @@ function afterOutage(): Report {
     firstSeenAt: from,
     explainedBy: null,
   };
-  return reportOf("healthy", {
+  return buildCaseReport("healthy", {
     generatedAt: 0,
     past: {
       fromMs: 0,
@@ -197,7 +197,7 @@ function afterOutage(): Report {
 }
 
 it("starts with the incidents in the period, even if the cluster is healthy now", () => {
-  const html = renderHtmlReport(afterOutage(), catalogues.en);
+  const html = renderHtmlReport(buildOutageReport(), catalogues.en);
   const [answer] = /<p class="answer critical">.*?<\/p>/.exec(html) ?? [""];
   expect(answer).toContain("1 incident: critical for 4 min in all.");
   expect(html.indexOf(answer)).toBeLessThan(html.indexOf("</span> Healthy</p>"));
@@ -208,27 +208,27 @@ it("starts with the incidents in the period, even if the cluster is healthy now"
 });
 
 it("lists each run in the period once on the first page, including runs outside any incident", () => {
-  const report = afterOutage();
+  const report = buildOutageReport();
   const [first = ""] = renderHtmlReport(report, catalogues.en).split("</header>");
   for (const text of [first, formatMarkdownReport(report, catalogues.en), formatEventsCsv([report], catalogues.en)])
     expect(text.match(/(?:INC|CHG)-\d+/g)).toEqual(["INC-4417", "CHG-7"]);
 });
 
 it("splits a wide table so that no column runs off the page", () => {
-  const html = renderHtmlReport(reportOf("healthy"), catalogues.en);
+  const html = renderHtmlReport(buildCaseReport("healthy"), catalogues.en);
   const widths = [...html.matchAll(/<thead>.*?<\/thead>/g)].map(([head]) => head.split("<th>").length - 2);
-  const figures = reportOf("healthy").assessment.members[0]?.figures.length ?? 0;
+  const figures = buildCaseReport("healthy").assessment.members[0]?.figures.length ?? 0;
   expect(figures).toBeGreaterThan(9);
   expect(Math.max(...widths)).toBeLessThanOrEqual(9);
 });
 
 it("never reports an unmonitored period as healthy", () => {
-  const html = renderHtmlReport(reportOf("healthy"), catalogues.en);
+  const html = renderHtmlReport(buildCaseReport("healthy"), catalogues.en);
   expect(html).toContain('<p class="answer unknown"><span>?</span> Unknown: this desktop did not watch');
 });
 
 it("has the same content in Markdown and CSV, and escapes markup and formulas in text from hosts", () => {
-  const report = afterOutage();
+  const report = buildOutageReport();
   const markdown = formatMarkdownReport(report, catalogues.en);
   expect(markdown).toContain("**1 incident: critical for 4 min in all.** Now: Healthy.");
   expect(markdown).not.toContain("<b>");
@@ -239,7 +239,7 @@ it("has the same content in Markdown and CSV, and escapes markup and formulas in
 });
 
 it("exports every metric as CSV, with raw numbers and with empty cells for missing values", () => {
-  const report = reportOf("replica-killed");
+  const report = buildCaseReport("replica-killed");
   const rows = parse<Record<string, string>>(formatMetricsCsv([report], catalogues.en), { bom: true, columns: true });
   const named = (figure: string): readonly Record<string, string>[] => rows.filter((row) => row["Figure"] === figure);
   expect(named("Role").map((row) => row["Server"])).toEqual(report.assessment.members.map(({ member }) => member));
@@ -249,7 +249,7 @@ it("exports every metric as CSV, with raw numbers and with empty cells for missi
 });
 
 it("shows the time to recover, upcoming risks, pending decisions and muted periods", () => {
-  const down = reportOf("slots-unowned", {
+  const down = buildCaseReport("slots-unowned", {
     mutes: [{ clusterId: "case", fromMs: 0, untilMs: 60_000, operator: "ops", reason: "INC-4402" }],
   });
   const html = renderHtmlReport(down, catalogues.en);
@@ -257,14 +257,14 @@ it("shows the time to recover, upcoming risks, pending decisions and muted perio
   expect(first).toContain("Muted from 1970-01-01 00:00:00 UTC to 1970-01-01 00:01:00 UTC by ops. Reason: INC-4402");
   expect(first).toMatch(/To be decided<\/h2><ul><li><b>.+?<\/b> .+?<\/li>/);
   expect(first).toMatch(/At risk next<\/h2><ul><li>.+?<\/li>/);
-  expect(renderHtmlReport(afterOutage(), catalogues.en)).toContain("Time to recovery: 4 min.");
-  expect(renderHtmlReport(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en)).not.toContain(
+  expect(renderHtmlReport(buildOutageReport(), catalogues.en)).toContain("Time to recovery: 4 min.");
+  expect(renderHtmlReport(buildCaseReport("healthy", { generatedAt: 90_000 }), catalogues.en)).not.toContain(
     catalogues.en["report/risk-none"],
   );
 });
 
 it("combines several clusters in one report, worst first, each with its own summary page", () => {
-  const reports = [reportOf("healthy"), afterOutage()];
+  const reports = [buildCaseReport("healthy"), buildOutageReport()];
   const html = renderFleetHtml(reports, catalogues.en, []);
   expect(html).toContain("1 of 2 clusters had incidents: critical for 4 min in all. 1 was not watched");
   expect(html.match(/<h1>/g)).toHaveLength(3);
@@ -275,14 +275,14 @@ it("combines several clusters in one report, worst first, each with its own summ
 
 it("lists the changes since the last report, or states that there were none", () => {
   const changes = { sinceMs: 0, joined: ["r7", "<r8>"], left: [], others: [] };
-  const told = reportOf("healthy", { changes });
+  const told = buildCaseReport("healthy", { changes });
   expect(renderHtmlReport(told, catalogues.en)).toContain("<li>New: r7, &#60;r8&#62;.</li>");
   expect(formatMarkdownReport(told, catalogues.en)).toMatch(
     /^## Changed since the last report .*\n\n- New: r7, \\<r8\\>\.$/m,
   );
-  const same = reportOf("healthy", { changes: { ...changes, joined: [] } });
+  const same = buildCaseReport("healthy", { changes: { ...changes, joined: [] } });
   expect(formatMarkdownReport(same, catalogues.en)).toContain("- Nothing: the same members");
-  expect(formatMarkdownReport(reportOf("healthy"), catalogues.en)).not.toContain("Changed since");
+  expect(formatMarkdownReport(buildCaseReport("healthy"), catalogues.en)).not.toContain("Changed since");
 });
 
 it("does not rule out an outage while the primary's host was lost, and does not count that time as available", () => {
@@ -294,7 +294,7 @@ it("does not rule out an outage while the primary's host was lost, and does not 
     { ...lost, told: { kind: "level", level } },
     ...findings.map((finding): EventEpisode => ({ ...lost, told: { kind: "finding", finding } })),
   ];
-  const report = reportOf("healthy", {
+  const report = buildCaseReport("healthy", {
     past: { ...whole, watched: [whole], episodes, missingBeforeMs: null, problem: null },
   });
   const markdown = formatMarkdownReport(report, catalogues.en);
@@ -305,19 +305,19 @@ it("does not rule out an outage while the primary's host was lost, and does not 
 });
 
 it("lists the clusters that a fleet report omits, in every format", () => {
-  const reports = [afterOutage()];
+  const reports = [buildOutageReport()];
   for (const write of [renderFleetHtml, formatFleetMarkdown, formatEventsCsv, formatMetricsCsv])
     expect(write(reports, catalogues.en, ["billing"])).toContain("billing");
   expect(JSON.parse(formatFleetJson(reports, ["billing"]))).toMatchObject({ unread: ["billing"] });
 });
 
 it("also warns about stale readings in Markdown", () => {
-  expect(formatMarkdownReport(reportOf("healthy", { generatedAt: 90_000 }), catalogues.en)).toContain("out of date");
+  expect(formatMarkdownReport(buildCaseReport("healthy", { generatedAt: 90_000 }), catalogues.en)).toContain("out of date");
 });
 
 it("when anonymised, contains no host, jump host or account name that a run took from ssh_config", () => {
   const step = { ...defragment, reachedAs: "wanda@gate.example.com:22 > deploy@db7.example.org:2222" };
-  const shared = anonymiseReports([reportOf("healthy", { runs: [{ ...runOf(step), clusterName: "payroll" }] })]);
+  const shared = anonymiseReports([buildCaseReport("healthy", { runs: [{ ...runOf(step), clusterName: "payroll" }] })]);
   expect(JSON.stringify(shared).match(/wanda|gate\b|deploy|db7|example|payroll/g)).toBeNull();
 });
 
@@ -325,12 +325,12 @@ it("recommends no recovery while one is running or if the readings are stale", (
   const assessment = { ...postgresql.open((opened) => assessCase(opened, "primary-killed")), staleAfterMs: 1_000 };
   const running: RunRecord = { ...runOf(null), state: "running", endedAt: null };
   const advises = (given: Partial<ReportInput>): boolean =>
-    formatMarkdownReport(reportOf("healthy", { assessment, ...given }), catalogues.en).includes("Possible now");
+    formatMarkdownReport(buildCaseReport("healthy", { assessment, ...given }), catalogues.en).includes("Possible now");
   expect([{}, { runs: [running] }, { generatedAt: 90_000 }].map(advises)).toEqual([true, false, false]);
 });
 
 /** A healthy cluster that is critical for 14 s, beginning 2 s after a run was approved. */
-function afterRun(run: Partial<RunRecord>, before: "ok" | "degraded" = "ok"): Report {
+function buildRunReport(run: Partial<RunRecord>, before: "ok" | "degraded" = "ok"): Report {
   const span = (level: "ok" | "degraded" | "critical", fromMs: number, untilMs: number): EventEpisode => ({
     ...{ fromMs, untilMs, end: "over" },
     told: { kind: "level", level },
@@ -338,14 +338,14 @@ function afterRun(run: Partial<RunRecord>, before: "ok" | "degraded" = "ok"): Re
   const whole = { fromMs: 0, untilMs: 600_000 };
   const episodes = [span(before, 0, 102_000), span("critical", 102_000, 116_000), span("ok", 116_000, 600_000)];
   const switchover = { action: "postgresql/switchover", target: "p2", approvedAt: 100_000, endedAt: 118_000 };
-  return reportOf("healthy", {
+  return buildCaseReport("healthy", {
     past: { ...whole, watched: [whole], episodes, missingBeforeMs: null, problem: null },
     runs: [{ ...runOf(null), ...switchover, state: "done", ...run }],
   });
 }
 
 it("reports the write pause of a switchover as planned, and not as an incident", () => {
-  const report = afterRun({});
+  const report = buildRunReport({});
   expect([report.period.incidents.length, report.period.planned?.length]).toEqual([0, 1]);
   const text = formatMarkdownReport(report, catalogues.en);
   expect(text).toContain("No incident was seen. Planned work interrupted service for 14 s.");
@@ -359,23 +359,23 @@ it.each<[string, Partial<RunRecord>, ("ok" | "degraded")?]>([
   ["a run that interrupts nothing", { action: "postgresql/drop-slot" }],
   ["a failover of a degraded cluster", { action: "postgresql/failover" }, "degraded"],
 ])("reports an outage during %s as an incident, with that run", (_name, run, before = "ok") => {
-  const { period } = afterRun(run, before);
+  const { period } = buildRunReport(run, before);
   expect([period.planned, period.between.runs]).toEqual([[], []]);
   expect(period.incidents.map(({ runs }) => runs.length)).toEqual([1]);
 });
 
 it("summarizes with a timeline, the topology and bars, and without commands or raw responses", () => {
-  const html = renderHtmlSummary(afterRun({}), catalogues.en);
+  const html = renderHtmlSummary(buildRunReport({}), catalogues.en);
   expect(html.match(/<svg /g)).toHaveLength(3);
   for (const part of ["Topology", "replicates from r1", "Balanced.", "Consistent."]) expect(html).toContain(part);
   expect(html).not.toMatch(/<pre>|NaN/);
 });
 
 it("states balance and consistency in every format, and neither is green on stale readings", () => {
-  const uneven = reportOf("healthy-unbalanced");
+  const uneven = buildCaseReport("healthy-unbalanced");
   expect(uneven.status).toEqual({ health: "ok", balance: "degraded", consistency: "ok" });
   expect(formatMarkdownReport(uneven, catalogues.en)).toMatch(/To be decided\n\n- .*out of balance.* Possible now/);
-  const stale = reportOf("healthy", { generatedAt: 60_000 });
+  const stale = buildCaseReport("healthy", { generatedAt: 60_000 });
   expect(stale.status).toEqual({ health: "unknown", balance: "unknown", consistency: "unknown" });
   expect(renderHtmlSummary(stale, catalogues.en)).not.toMatch(/Balanced|Consistent\./);
 });

@@ -7,18 +7,18 @@ import { renderHtmlReport } from "../../../main/report/as-html";
 import { formatJsonReport } from "../../../main/report/as-json";
 import { buildReport } from "../../../main/report/build-report";
 import { assessCase } from "../../../tools/record/judged";
-import { world } from "../recovery/world";
+import { createRunnerHarness } from "../recovery/world";
 
 /** Characters that some syntax must escape. The canary follows them, so it leaks if redaction stops too early. */
-const odd = ["", "'", '"', "\\", " ", "=", "@", "%", "数", "$(x)"];
+const specialCharacters = ["", "'", '"', "\\", " ", "=", "@", "%", "数", "$(x)"];
 const canaries = Array.from({ length: 50 }, (_, at) => `K${String(at).padStart(2, "0")}`.repeat(3));
-const secrets = canaries.map((canary, at) => `a${odd[at % odd.length] ?? ""}b ${canary}`);
+const secrets = canaries.map((canary, at) => `a${specialCharacters[at % specialCharacters.length] ?? ""}b ${canary}`);
 
 const doubled = (text: string): string => text.replaceAll("'", "''");
 const escaped = (text: string): string => text.replace(/['\\]/g, String.raw`\$&`);
 
 /** Formats a secret in each kind of configuration syntax, as the real programs accept it. */
-const written: Readonly<Record<string, (secret: string) => string>> = {
+const secretFormats: Readonly<Record<string, (secret: string) => string>> = {
   "a connection string": (secret) => `host=p1 password='${escaped(secret)}' user=rep`,
   "postgresql.auto.conf": (secret) =>
     `primary_conninfo = '${doubled(`host=p1 password='${escaped(secret)}' user=rep`).replaceAll("\\", "\\\\")}'`,
@@ -32,7 +32,7 @@ const written: Readonly<Record<string, (secret: string) => string>> = {
   "a command": (secret) => `PGPASSWORD='${secret.replaceAll("'", String.raw`'\''`)}' psql -h p1`,
   "a logged statement": (secret) => `[7] STATEMENT:  ALTER ROLE rep PASSWORD '${doubled(secret)}'`,
 };
-const texts = Object.entries(written).flatMap(([where, write]) =>
+const texts = Object.entries(secretFormats).flatMap(([where, write]) =>
   secrets.map((secret, at) => ({ where, canary: canaries[at] ?? "", text: write(secret) })),
 );
 
@@ -40,7 +40,7 @@ const texts = Object.entries(written).flatMap(([where, write]) =>
  * Returns the canaries that appear in a text in any of six encodings. Quoting and percent-encoding do not change a
  * canary's letters.
  */
-function shownIn(text: string): readonly string[] {
+function findCanaries(text: string): readonly string[] {
   return canaries.filter((canary) => {
     const bytes = Buffer.from(canary);
     // The Base64 form of a substring depends on its byte offset.
@@ -67,19 +67,19 @@ beforeEach(() => {
 afterEach(() => vi.restoreAllMocks());
 
 it("detects a canary in every checked encoding, and in unredacted text", () => {
-  for (const { text, canary } of texts) expect(shownIn(text)).toContain(canary);
+  for (const { text, canary } of texts) expect(findCanaries(text)).toContain(canary);
 });
 
 it("none of 50 passwords, written in nine formats, appears in the evidence", () => {
   const leaks = texts.filter(
-    ({ text }) => shownIn(JSON.stringify(redactAll({ raw: text, rows: [{ text }] }))).length > 0,
+    ({ text }) => findCanaries(JSON.stringify(redactAll({ raw: text, rows: [{ text }] }))).length > 0,
   );
   expect(leaks).toEqual([]);
 });
 
 it("no password appears in a report, the journal or printed output", async () => {
   const raw = texts.map(({ text }) => text).join("\n");
-  const here = world([{ name: "a", undo: "by" }]);
+  const here = createRunnerHarness([{ name: "a", undo: "by" }]);
   here.service.output = raw;
   const run = await here.run();
   expect(run.state).toBe("done");
@@ -111,8 +111,8 @@ it("no password appears in a report, the journal or printed output", async () =>
     appVersion: "0",
     language: "en",
   });
-  expect(shownIn(renderHtmlReport(report, catalogues.en))).toEqual([]);
-  expect(shownIn(formatJsonReport(report))).toEqual([]);
-  expect(shownIn(JSON.stringify(here.journal.lines))).toEqual([]);
-  expect(shownIn(printed)).toEqual([]);
+  expect(findCanaries(renderHtmlReport(report, catalogues.en))).toEqual([]);
+  expect(findCanaries(formatJsonReport(report))).toEqual([]);
+  expect(findCanaries(JSON.stringify(here.journal.lines))).toEqual([]);
+  expect(findCanaries(printed)).toEqual([]);
 });

@@ -6,11 +6,11 @@ import { renderHtmlReport } from "../../../main/report/as-html";
 import { formatJsonReport } from "../../../main/report/as-json";
 import { buildReport } from "../../../main/report/build-report";
 import { anonymiseReports } from "../../../main/report/replace-names";
-import { casesOf, readCase } from "../../../tools/record/case";
+import { listCaseNames, readCase } from "../../../tools/record/case";
 import { assessCase } from "../../../tools/record/judged";
 
 /** Builds a report for a recorded case, with an operator name and with hosts that are reached by their own names. */
-function reportOf(engine: string, name: string) {
+function buildCaseReport(engine: string, name: string) {
   const { members } = readCase(engine, name);
   const nodes = [...new Set(members.map(({ member }) => member.node))];
   const cluster: Cluster = {
@@ -43,8 +43,8 @@ function reportOf(engine: string, name: string) {
 it.each(engines.map(({ id }) => id))(
   "an anonymised %s report keeps all findings but no host name, address or user name",
   (engine) => {
-    for (const name of casesOf(engine)) {
-      const report = reportOf(engine, name);
+    for (const name of listCaseNames(engine)) {
+      const report = buildCaseReport(engine, name);
       const [shared] = anonymiseReports([report]) as [typeof report];
       const hidden = ["orders-pg", "wanda", "example", "gone-7", ...report.cluster.nodes.map(({ node }) => node)];
       for (const text of [

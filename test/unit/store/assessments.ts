@@ -4,14 +4,14 @@ import type { Finding } from "../../../contract/model/health";
 import { buildSeriesId } from "../../../contract/model/history";
 import { createMessage } from "../../../contract/i18n/message";
 
-export const lag = buildSeriesId({ kind: "member", name: "db-2", figure: "postgresql/figure.lagBytes" });
-export const cpu = buildSeriesId({ kind: "node", name: "db-2", figure: "linux/figure.cpu" });
+export const lagSeriesId = buildSeriesId({ kind: "member", name: "db-2", figure: "postgresql/figure.lagBytes" });
+export const cpuSeriesId = buildSeriesId({ kind: "node", name: "db-2", figure: "linux/figure.cpu" });
 
 /**
  * Builds an assessment with one member's lag, which is missing if null, and one node's CPU metric, which is always
  * present.
  */
-export function assessmentAt(takenAt: number, lagBytes: number | null, clusterId = "one"): Assessment {
+export function buildLagAssessment(takenAt: number, lagBytes: number | null, clusterId = "one"): Assessment {
   const known = (value: number, unit: "bytes" | "ratio"): ObservedMetric => ({ state: "known", value, unit, evidence: "e" });
   return {
     clusterId,
@@ -65,7 +65,7 @@ export function assessmentAt(takenAt: number, lagBytes: number | null, clusterId
 /**
  * Builds an assessment with one finding, whose level is also the cluster's level. A null level means a healthy cluster.
  */
-export function withFinding(
+export function buildFindingAssessment(
   takenAt: number,
   level: Finding["level"] | null,
   given: Partial<Assessment> = {},
@@ -84,5 +84,5 @@ export function withFinding(
             explainedBy: null,
           },
         ];
-  return { ...assessmentAt(takenAt, 1), level: level ?? "ok", findings: [...findings], ...given };
+  return { ...buildLagAssessment(takenAt, 1), level: level ?? "ok", findings: [...findings], ...given };
 }

@@ -1,11 +1,11 @@
 import { createMetricHistoryStore } from "../../../main/store/history";
-import { assessmentAt } from "./assessments";
+import { buildLagAssessment } from "./assessments";
 
 /** Records one assessment per step and prints a line after each is on disk, until the process is killed. */
 const [path = ""] = process.argv.slice(2);
 const history = createMetricHistoryStore({ path, nowMs: Date.now, maxBytes: 2 ** 26 });
 for (let step = 0; ; step += 1) {
-  history.note(assessmentAt(step * 10_000, step));
+  history.note(buildLagAssessment(step * 10_000, step));
   await history.flush();
   process.stdout.write(`${step}\n`);
 }

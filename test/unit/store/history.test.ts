@@ -7,7 +7,7 @@ import { DatabaseSync } from "@photostructure/sqlite";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { levelsByRank, buildSeriesId } from "../../../contract/model/history";
 import { createMetricHistoryStore, type MetricHistoryStore } from "../../../main/store/history";
-import { assessmentAt, cpu, lag } from "./assessments";
+import { buildLagAssessment, cpuSeriesId, lagSeriesId } from "./assessments";
 
 const hourMs = 3_600_000;
 const start = 1_700_000_000_000 - (1_700_000_000_000 % 600_000);
@@ -31,13 +31,13 @@ describe("the metric history", () => {
       [5_000, 30],
       [10_000, 7],
     ] as const)
-      first.note(assessmentAt(start + after, value));
+      first.note(buildLagAssessment(start + after, value));
     await first.close();
     now = start + 60_000;
     const again = openAt();
     // After a restart within the same step, new samples are merged into that step.
-    again.note(assessmentAt(start + 12_000, 9));
-    const read = await again.read("one", [lag, cpu], start, 5_000);
+    again.note(buildLagAssessment(start + 12_000, 9));
+    const read = await again.read("one", [lagSeriesId, cpuSeriesId], start, 5_000);
     expect(read.problem).toBeNull();
     expect(read.series[0]?.points).toEqual([
       { atMs: start, low: 10, mean: 20, high: 30 },
@@ -53,9 +53,9 @@ describe("the metric history", () => {
     // Records a sample every ten minutes for two days, with doubled values on the second day, followed by half a day
     // without samples.
     for (let atMs = 0; atMs < 2 * dayMs; atMs += hourMs / 6)
-      history.note(assessmentAt(start + atMs, atMs < dayMs ? 10 : 20));
+      history.note(buildLagAssessment(start + atMs, atMs < dayMs ? 10 : 20));
     now = start + 2 * dayMs + 12 * hourMs;
-    const days = (await history.days("one", [lag, "node/unheard/of"])).get(lag) ?? [];
+    const days = (await history.days("one", [lagSeriesId, "node/unheard/of"])).get(lagSeriesId) ?? [];
     expect(
       days.map(({ daysAgo, mean, coverage }) => [daysAgo, Math.round(mean), Math.round(coverage * 10) / 10]),
     ).toEqual([
@@ -75,18 +75,18 @@ describe("the metric history", () => {
     for (let day = 0; day < 9; day += 1) {
       for (let second = 0; second < 3 * 3_600; second += 20) {
         const value = day + 10 * Math.floor(second / 3_600) + (second % 600 === 0 ? 1_000 : 0);
-        history.note(assessmentAt(midnight + day * 86_400_000 + 12 * hourMs + second * 1_000, value));
+        history.note(buildLagAssessment(midnight + day * 86_400_000 + 12 * hourMs + second * 1_000, value));
       }
       now = midnight + day * 86_400_000 + 16 * hourMs;
-      await history.hours("one", [lag]);
+      await history.hours("one", [lagSeriesId]);
     }
     now = midnight + 9 * 86_400_000 + 13.5 * hourMs;
-    const hours = (await history.hours("one", [lag, "node/unheard/of"])).get(lag) ?? [];
+    const hours = (await history.hours("one", [lagSeriesId, "node/unheard/of"])).get(lagSeriesId) ?? [];
     expect(hours).toHaveLength(27);
     expect(hours.at(-1)).toEqual({ atMs: midnight + 8 * 86_400_000 + 14 * hourMs, low: 28, high: 28 });
     now += 2 * hourMs;
     // At 15:30, the matching hours are those that started at 14:00.
-    expect((await history.hours("one", [lag])).get(lag)?.map(({ low }) => low)).toEqual([
+    expect((await history.hours("one", [lagSeriesId])).get(lagSeriesId)?.map(({ low }) => low)).toEqual([
       20, 21, 22, 23, 24, 25, 26, 27, 28,
     ]);
     await history.close();
@@ -94,9 +94,9 @@ describe("the metric history", () => {
 
   it("stores a missing value as a gap, never as zero, and stores a level for every cycle", async () => {
     const history = openAt();
-    [5, null, null, 6].forEach((value, at) => history.note(assessmentAt(start + at * 10_000, value)));
+    [5, null, null, 6].forEach((value, at) => history.note(buildLagAssessment(start + at * 10_000, value)));
     now = start + 40_000;
-    const read = await history.read("one", [lag, buildSeriesId({ kind: "level" })], start, 10_000);
+    const read = await history.read("one", [lagSeriesId, buildSeriesId({ kind: "level" })], start, 10_000);
     expect(read.series[0]?.points.map(({ atMs }) => atMs - start)).toEqual([0, 30_000]);
     expect(read.series[1]?.points.map(({ high }) => levelsByRank[high])).toEqual(["ok", "unknown", "unknown", "ok"]);
     await history.close();
@@ -104,10 +104,10 @@ describe("the metric history", () => {
 
   it("serves longer spans from a coarser ring buffer, and drops data older than its ring buffers", async () => {
     const history = openAt();
-    for (let at = 0; at <= 26 * hourMs; at += 20 * 60_000) history.note(assessmentAt(start + at, at));
+    for (let at = 0; at <= 26 * hourMs; at += 20 * 60_000) history.note(buildLagAssessment(start + at, at));
     now = start + 26 * hourMs;
     const spans = [hourMs, 24 * hourMs, 8 * 24 * hourMs];
-    const read = await Promise.all(spans.map((span) => history.read("one", [lag], now - span, 5_000)));
+    const read = await Promise.all(spans.map((span) => history.read("one", [lagSeriesId], now - span, 5_000)));
     expect(read.map(({ stepMs }) => stepMs)).toEqual([10_000, 60_000, 600_000]);
     expect(read.map(({ series }) => series[0]?.points.length)).toEqual([3, 72, 79]);
     await history.close();
@@ -118,7 +118,7 @@ describe("the metric history", () => {
     const sizes: number[] = [];
     for (let round = 0; round < 3; round += 1) {
       for (let step = 0; step < 1_000; step += 1)
-        history.note(assessmentAt(start + (round * 1_000 + step) * 10_000, step));
+        history.note(buildLagAssessment(start + (round * 1_000 + step) * 10_000, step));
       await history.flush();
       const database = new DatabaseSync(path, { readOnly: true });
       const { count } = database.prepare("SELECT count(*) AS count FROM step WHERE ring = 0").get() as {
@@ -134,12 +134,12 @@ describe("the metric history", () => {
 
   it("deletes one cluster's data without affecting other clusters", async () => {
     const history = openAt();
-    history.note(assessmentAt(start, 1, "one"));
-    history.note(assessmentAt(start, 2, "two"));
+    history.note(buildLagAssessment(start, 1, "one"));
+    history.note(buildLagAssessment(start, 2, "two"));
     await history.forget("one");
     now = start + 1_000;
-    expect((await history.read("one", [lag], start, 5_000)).series[0]?.points).toEqual([]);
-    expect((await history.read("two", [lag], start, 5_000)).series[0]?.points).toHaveLength(1);
+    expect((await history.read("one", [lagSeriesId], start, 5_000)).series[0]?.points).toEqual([]);
+    expect((await history.read("two", [lagSeriesId], start, 5_000)).series[0]?.points).toHaveLength(1);
     await history.close();
   });
 
@@ -159,7 +159,7 @@ describe("the metric history", () => {
       });
       now = written * 10_000 + 10_000;
       const history = openAt();
-      const read = await history.read("one", [lag], 0, 5_000);
+      const read = await history.read("one", [lagSeriesId], 0, 5_000);
       expect(read.problem).toBeNull();
       const kept = read.series[0]?.points.map(({ high }) => high) ?? [];
       expect(kept.slice(0, written + 1)).toEqual(Array.from({ length: written + 1 }, (_, at) => at));
@@ -172,12 +172,12 @@ describe("the metric history", () => {
     const history = openAt(60 * 4096);
     for (let round = 0; round < 40; round += 1) {
       for (let step = 0; step < 50; step += 1)
-        history.note(assessmentAt(start + step * 10_000, round, `cluster ${round}`));
+        history.note(buildLagAssessment(start + step * 10_000, round, `cluster ${round}`));
       await history.flush();
     }
     now = start + 500_000;
-    for (let step = 0; step < 300; step += 1) history.note(assessmentAt(start + step * 10_000, 1, "one more"));
-    const read = await history.read("cluster 0", [lag], start, 5_000);
+    for (let step = 0; step < 300; step += 1) history.note(buildLagAssessment(start + step * 10_000, 1, "one more"));
+    const read = await history.read("cluster 0", [lagSeriesId], start, 5_000);
     expect(read.problem?.code).toBe("store/history-unwritable");
     expect(read.series[0]?.points).toHaveLength(50);
     expect(statSync(path).size).toBeLessThanOrEqual(60 * 4096);
@@ -190,18 +190,18 @@ describe("the metric history", () => {
     for (let step = 0; step < steps; step += 1) {
       now = start + step * 600_000;
       for (let host = 0; host < 60; host += 1) {
-        const one = assessmentAt(now, step);
+        const one = buildLagAssessment(now, step);
         history.note({ ...one, nodes: one.nodes.map((node) => ({ ...node, node: `db-${host}` })) });
       }
       await history.flush();
     }
-    const { series, problem } = await history.read("one", [buildSeriesId({ kind: "level" }), lag], start, 5_000);
+    const { series, problem } = await history.read("one", [buildSeriesId({ kind: "level" }), lagSeriesId], start, 5_000);
     expect(problem).toBeNull();
     expect(series[0]?.points).toHaveLength(steps);
     expect(series[1]?.points.at(-1)?.high).toBe(steps - 1);
     expect(series[1]?.points.length).toBeLessThan(steps);
     expect(series[1]?.points.length).toBeGreaterThan(24);
-    const ofHours = await history.read("one", [lag], now - 24 * 600_000, 5_000);
+    const ofHours = await history.read("one", [lagSeriesId], now - 24 * 600_000, 5_000);
     expect(ofHours.series[0]?.points.length).toBeGreaterThanOrEqual(24);
     await history.close();
   });
@@ -211,7 +211,7 @@ describe("the metric history", () => {
     const fill = async (): Promise<void> => {
       for (let round = 0; round < 40; round += 1) {
         for (let step = 0; step < 50; step += 1)
-          history.note(assessmentAt(start + step * 10_000, round, `cluster ${round}`));
+          history.note(buildLagAssessment(start + step * 10_000, round, `cluster ${round}`));
         await history.flush();
       }
     };
@@ -219,11 +219,11 @@ describe("the metric history", () => {
     const again = start + 3_600_000;
     now = again + 1_000;
     // The finest ring buffer reuses its slots, and the coarser ones have free space in their pages.
-    history.note(assessmentAt(again, 7, "cluster 0"));
-    history.note(assessmentAt(again, null, "cluster 1"));
-    for (let step = 0; step < 300; step += 1) history.note(assessmentAt(again - step * 10_000, 1, "cluster new"));
+    history.note(buildLagAssessment(again, 7, "cluster 0"));
+    history.note(buildLagAssessment(again, null, "cluster 1"));
+    for (let step = 0; step < 300; step += 1) history.note(buildLagAssessment(again - step * 10_000, 1, "cluster new"));
     const [first, second] = await Promise.all(
-      ["cluster 0", "cluster 1"].map((cluster) => history.read(cluster, [lag, cpu], again, 5_000)),
+      ["cluster 0", "cluster 1"].map((cluster) => history.read(cluster, [lagSeriesId, cpuSeriesId], again, 5_000)),
     );
     expect(first?.problem?.code).toBe("store/history-unwritable");
     expect(first?.series.map(({ points }) => points.map(({ high }) => high))).toEqual([[7], [0.5]]);
@@ -245,14 +245,14 @@ describe("the metric history", () => {
     now = atMs;
     const history = openAt();
     for (const afterMs of [0, 10_000]) {
-      for (const cluster of clusters) history.note(assessmentAt(atMs + afterMs, 1, cluster));
+      for (const cluster of clusters) history.note(buildLagAssessment(atMs + afterMs, 1, cluster));
       await history.flush();
     }
     await history.close();
   };
   const pointsOf = async (cluster: string): Promise<number> => {
     const history = openAt();
-    const read = await history.read(cluster, [lag], now - 8 * dayMs, 5_000);
+    const read = await history.read(cluster, [lagSeriesId], now - 8 * dayMs, 5_000);
     await history.close();
     return read.series[0]?.points.length ?? 0;
   };
@@ -314,9 +314,9 @@ describe("the metric history", () => {
   it("moves a corrupt file aside, reports this once, and starts a new file", async () => {
     writeFileSync(path, Buffer.alloc(8_192, "not a database "));
     const history = openAt();
-    history.note(assessmentAt(start, 1));
+    history.note(buildLagAssessment(start, 1));
     now = start + 1_000;
-    const read = await history.read("one", [lag], start, 5_000);
+    const read = await history.read("one", [lagSeriesId], start, 5_000);
     expect(read.problem?.code).toBe("store/history-damaged");
     expect(read.series[0]?.points).toHaveLength(1);
     expect(readdirSync(join(directory, "damaged"))).toContain(`history.sqlite.${start + 1_000}`);
@@ -327,8 +327,8 @@ describe("the metric history", () => {
     writeFileSync(join(directory, "file"), "");
     path = join(directory, "file", "history.sqlite");
     const history = openAt();
-    history.note(assessmentAt(start, 1));
-    const read = await history.read("one", [lag], start, 5_000);
+    history.note(buildLagAssessment(start, 1));
+    const read = await history.read("one", [lagSeriesId], start, 5_000);
     expect(read.problem?.code).toBe("store/history-unwritable");
     expect(read.series[0]?.points).toEqual([]);
     await history.close();
@@ -342,21 +342,21 @@ describe("the metric history", () => {
     try {
       path = join(disk, "history.sqlite");
       history = openAt();
-      history.note(assessmentAt(start, 1));
+      history.note(buildLagAssessment(start, 1));
       await history.flush();
       const ballast = join(disk, "ballast");
       execFileSync("sh", ["-c", `head -c 2000000 /dev/zero >'${ballast}' 2>/dev/null || true`]);
       expect(existsSync(ballast)).toBe(true);
-      for (let cluster = 0; cluster < 60; cluster += 1) history.note(assessmentAt(start, 1, `cluster ${cluster}`));
+      for (let cluster = 0; cluster < 60; cluster += 1) history.note(buildLagAssessment(start, 1, `cluster ${cluster}`));
       now = start + 1_000;
-      expect(await history.read("one", [lag], start, 5_000)).toMatchObject({
+      expect(await history.read("one", [lagSeriesId], start, 5_000)).toMatchObject({
         problem: { code: "store/history-unwritable" },
         series: [{ points: [{ high: 1 }] }],
       });
       rmSync(ballast);
-      history.note(assessmentAt(start + 10_000, 2));
+      history.note(buildLagAssessment(start + 10_000, 2));
       now = start + 20_000;
-      const after = await history.read("one", [lag], start, 5_000);
+      const after = await history.read("one", [lagSeriesId], start, 5_000);
       expect(after.problem).toBeNull();
       expect(after.series[0]?.points.map(({ high }) => high)).toEqual([1, 2]);
     } finally {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { createAssessmentHistoryStore, type AssessmentHistoryStore } from "../../../main/store/known-then";
-import { assessmentAt } from "./assessments";
+import { buildLagAssessment } from "./assessments";
 
 const minuteMs = 60_000;
 let directory: string;
@@ -17,11 +17,11 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 it("returns the complete last assessment before a given time, also after an app restart", async () => {
   const first = openAt();
-  first.note(assessmentAt(minuteMs, 1), null);
-  first.note(assessmentAt(2 * minuteMs, 2), null);
-  first.note(assessmentAt(3 * minuteMs, 3), 2.5 * minuteMs);
-  first.note(assessmentAt(14 * minuteMs, 14), null);
-  first.note(assessmentAt(2 * minuteMs, 99, "two"), null);
+  first.note(buildLagAssessment(minuteMs, 1), null);
+  first.note(buildLagAssessment(2 * minuteMs, 2), null);
+  first.note(buildLagAssessment(3 * minuteMs, 3), 2.5 * minuteMs);
+  first.note(buildLagAssessment(14 * minuteMs, 14), null);
+  first.note(buildLagAssessment(2 * minuteMs, 99, "two"), null);
   await first.close();
   const then = openAt();
   const takenAt = async (atMs: number): Promise<number | undefined> =>
@@ -34,7 +34,7 @@ it("returns the complete last assessment before a given time, also after an app 
     14 * minuteMs,
   ]);
   const { assessment } = await then.read("one", 3 * minuteMs);
-  expect(assessment).toEqual(assessmentAt(3 * minuteMs, 3));
+  expect(assessment).toEqual(buildLagAssessment(3 * minuteMs, 3));
   await then.forget("one");
   expect(await takenAt(15 * minuteMs)).toBeUndefined();
   expect((await then.read("two", 15 * minuteMs)).assessment?.takenAt).toBe(2 * minuteMs);
@@ -43,7 +43,7 @@ it("returns the complete last assessment before a given time, also after an app 
 
 it("stays within its size limit and keeps the newest assessments", async () => {
   const then = openAt(2 ** 18);
-  for (let at = 1; at <= 400; at += 1) then.note(assessmentAt(at * 1_000, at), at * 1_000);
+  for (let at = 1; at <= 400; at += 1) then.note(buildLagAssessment(at * 1_000, at), at * 1_000);
   const { assessment, problem } = await then.read("one", 400_000);
   expect([assessment?.takenAt, problem]).toEqual([400_000, null]);
   await then.close();
@@ -56,7 +56,7 @@ it("reports why an earlier assessment is unavailable if the database path is unu
     nowMs: () => 0,
     maxBytes: 2 ** 20,
   });
-  then.note(assessmentAt(1_000, 1), 1_000);
+  then.note(buildLagAssessment(1_000, 1), 1_000);
   const { assessment, problem } = await then.read("one", 2_000);
   expect([assessment, problem?.code]).toEqual([null, "store/past-unwritable"]);
   await then.close();

@@ -17,7 +17,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Starts a process that runs until it is killed. */
-async function another(): Promise<ChildProcess> {
+async function startOtherProcess(): Promise<ChildProcess> {
   const child = spawn(process.execPath, ["-e", "console.log('up'); process.stdin.resume()"], {
     stdio: ["pipe", "pipe", "inherit"],
   });
@@ -46,7 +46,7 @@ describe("a lock", () => {
   it.skipIf(process.platform !== "linux")(
     "is respected while its process is alive, and taken over after the process is killed",
     async () => {
-      const child = await another();
+      const child = await startOtherProcess();
       const pid = child.pid ?? 0;
       writeFileSync(path, holder(pid, startOf(pid)));
       expect(tryAcquireLock(path, "one")).toMatchObject({ kind: "busy", by: { pid } });
@@ -59,7 +59,7 @@ describe("a lock", () => {
   it.skipIf(process.platform !== "linux")(
     "is taken over if its process is dead and the PID has been reused",
     async () => {
-      const child = await another();
+      const child = await startOtherProcess();
       writeFileSync(path, holder(child.pid ?? 0, "1"));
       expect(tryAcquireLock(path, "one").kind).toBe("held");
       child.kill();
@@ -82,7 +82,7 @@ describe.skipIf(!/^[0-9a-f]{32}$/.test(machine))("a lock on a machine with a mac
   it.skipIf(boot === null)(
     "is taken over when its process is dead, even if the machine was renamed since boot",
     async () => {
-      const child = await another();
+      const child = await startOtherProcess();
       const { pid = 0 } = child;
       const left = { host: "as-dhcp-named-it", machine, boot, pid, startedAt: startOf(pid), token: "x" };
       writeFileSync(path, JSON.stringify(left));

@@ -1,5 +1,5 @@
 import { createEventHistoryStore } from "../../../main/store/past";
-import { withFinding } from "./assessments";
+import { buildFindingAssessment } from "./assessments";
 
 /**
  * Records a finding that appears and clears repeatedly, and prints a line after each change is on disk, until the
@@ -8,7 +8,7 @@ import { withFinding } from "./assessments";
 const [path = ""] = process.argv.slice(2);
 const past = createEventHistoryStore({ path, nowMs: Date.now, maxBytes: 2 ** 26 });
 for (let step = 0; ; step += 1) {
-  past.note(withFinding(step * 10_000, step % 2 === 0 ? "watch" : null));
+  past.note(buildFindingAssessment(step * 10_000, step % 2 === 0 ? "watch" : null));
   await past.flush();
   process.stdout.write(`${step}\n`);
 }

@@ -8,7 +8,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { EventHistory } from "../../../contract/model/past";
 import { createMessage } from "../../../contract/i18n/message";
 import { createEventHistoryStore, type EventHistoryStore } from "../../../main/store/past";
-import { assessmentAt, withFinding } from "./assessments";
+import { buildLagAssessment, buildFindingAssessment } from "./assessments";
 
 const dayMs = 86_400_000;
 const start = 1_700_000_000_000;
@@ -26,7 +26,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Formats each finding and level as one line, with times in seconds since the start. */
-function told({ episodes }: EventHistory): readonly string[] {
+function formatEpisodes({ episodes }: EventHistory): readonly string[] {
   const after = (ms: number): number => (ms - start) / 1_000;
   return episodes.flatMap(({ told: one, fromMs, untilMs, end }) => {
     const what =
@@ -53,41 +53,41 @@ describe("the evidence of a past finding", () => {
 
   it("is the response from when the finding started, without secrets, and survives a restart", async () => {
     const first = openAt();
-    first.note(withFinding(start, "critical"), answer("password=hunter2 gone"));
-    first.note(withFinding(start + 5_000, "critical"), answer("later"));
-    first.note(withFinding(start + 10_000, null), answer("well"));
-    first.note(withFinding(start + 15_000, "critical"), answer(""));
-    first.note(withFinding(start + dayMs, null), answer("well"));
+    first.note(buildFindingAssessment(start, "critical"), answer("password=hunter2 gone"));
+    first.note(buildFindingAssessment(start + 5_000, "critical"), answer("later"));
+    first.note(buildFindingAssessment(start + 10_000, null), answer("well"));
+    first.note(buildFindingAssessment(start + 15_000, "critical"), answer(""));
+    first.note(buildFindingAssessment(start + dayMs, null), answer("well"));
     await first.close();
-    const past = openAt();
+    const eventHistory = openAt();
     const raws = [-1, 7_000, 10_000, 16_000, dayMs].map(
-      async (ms) => (await past.evidence("one", "e", start + ms))?.raw,
+      async (ms) => (await eventHistory.evidence("one", "e", start + ms))?.raw,
     );
     expect(await Promise.all(raws)).toEqual([undefined, "password=[removed] gone", undefined, "", undefined]);
-    await past.forget("one");
-    expect(await past.evidence("one", "e", start)).toBeNull();
-    await past.close();
+    await eventHistory.forget("one");
+    expect(await eventHistory.evidence("one", "e", start)).toBeNull();
+    await eventHistory.close();
   });
 
   it("is truncated, and is pruned before any event, with outage evidence pruned last", async () => {
-    const past = openAt(2 ** 20);
+    const eventHistory = openAt(2 ** 20);
     const long = answer("长".repeat(100_000));
-    past.note(withFinding(start, "critical"), long);
-    for (let at = 1; at < 400; at += 1) past.note(withFinding(start + at, at % 2 === 1 ? "watch" : null), long);
-    const lengths = [0, 1, 399].map(async (ms) => (await past.evidence("one", "e", start + ms))?.raw.length);
+    eventHistory.note(buildFindingAssessment(start, "critical"), long);
+    for (let at = 1; at < 400; at += 1) eventHistory.note(buildFindingAssessment(start + at, at % 2 === 1 ? "watch" : null), long);
+    const lengths = [0, 1, 399].map(async (ms) => (await eventHistory.evidence("one", "e", start + ms))?.raw.length);
     expect(await Promise.all(lengths)).toEqual([2_731, undefined, 2_731]);
-    const read = await past.read("one", 0, everMs);
-    expect([read.problem, told(read).length]).toEqual([null, 601]);
-    await past.close();
+    const read = await eventHistory.read("one", 0, everMs);
+    expect([read.problem, formatEpisodes(read).length]).toEqual([null, 601]);
+    await eventHistory.close();
   });
 });
 
 describe("the event history", () => {
   it("accepts the fractional poll interval of a large fleet", async () => {
-    const past = openAt();
-    past.note({ ...assessmentAt(start, 1), staleAfterMs: 221_764.7 });
-    expect((await past.read("one", 0, everMs)).problem).toBeNull();
-    await past.close();
+    const eventHistory = openAt();
+    eventHistory.note({ ...buildLagAssessment(start, 1), staleAfterMs: 221_764.7 });
+    expect((await eventHistory.read("one", 0, everMs)).problem).toBeNull();
+    await eventHistory.close();
   });
 
   it("stores an explained log line once, however often it is read or repeated, and keeps it across a restart", async () => {
@@ -109,7 +109,7 @@ describe("the event history", () => {
   });
 
   it("reports when each condition started and ended, and which are still active", async () => {
-    const past = openAt();
+    const eventHistory = openAt();
     for (const [second, level] of [
       [0, null],
       [5, "critical"],
@@ -117,10 +117,10 @@ describe("the event history", () => {
       [15, null],
       [20, "watch"],
     ] as const)
-      past.note(withFinding(start + second * 1_000, level));
+      eventHistory.note(buildFindingAssessment(start + second * 1_000, level));
     now = start + 21_000;
-    const read = await past.read("one", start, now);
-    expect(told(read)).toEqual([
+    const read = await eventHistory.read("one", start, now);
+    expect(formatEpisodes(read)).toEqual([
       "0-5 ok over",
       "5-15 critical over",
       `5-15 ${noPrimary} critical over`,
@@ -133,124 +133,124 @@ describe("the event history", () => {
       missingBeforeMs: null,
       watched: [{ fromMs: start, untilMs: start + 20_000 }],
     });
-    expect((await past.read("one", start + 16_000, start + 18_000)).episodes.map(({ told: one }) => one.kind)).toEqual([
+    expect((await eventHistory.read("one", start + 16_000, start + 18_000)).episodes.map(({ told: one }) => one.kind)).toEqual([
       "role",
       "level",
     ]);
-    await past.close();
+    await eventHistory.close();
   });
 
   it("records a critical finding only after a second poll confirms it, dated from the first poll", async () => {
-    const past = openAt();
+    const eventHistory = openAt();
     const seenOnce = (atMs: number): Assessment => {
-      const seen = withFinding(atMs, "unknown");
+      const seen = buildFindingAssessment(atMs, "unknown");
       return {
         ...seen,
         findings: seen.findings.map((one) => ({ ...one, reason: createMessage("assess/seen-once.reason") })),
       };
     };
-    past.note(withFinding(start, null));
-    past.note(seenOnce(start + 5_000));
-    past.note(withFinding(start + 6_000, null));
-    past.note(seenOnce(start + 11_000));
-    const confirmed = withFinding(start + 12_000, "critical");
-    past.note({ ...confirmed, findings: confirmed.findings.map((one) => ({ ...one, firstSeenAt: start + 11_000 })) });
+    eventHistory.note(buildFindingAssessment(start, null));
+    eventHistory.note(seenOnce(start + 5_000));
+    eventHistory.note(buildFindingAssessment(start + 6_000, null));
+    eventHistory.note(seenOnce(start + 11_000));
+    const confirmed = buildFindingAssessment(start + 12_000, "critical");
+    eventHistory.note({ ...confirmed, findings: confirmed.findings.map((one) => ({ ...one, firstSeenAt: start + 11_000 })) });
     now = start + 13_000;
-    expect(told(await past.read("one", start, now))).toEqual([
+    expect(formatEpisodes(await eventHistory.read("one", start, now))).toEqual([
       "0-11 ok over",
       "11-12 critical lasts",
       `11-12 ${noPrimary} critical lasts`,
     ]);
-    await past.close();
+    await eventHistory.close();
   });
 
   it("does not claim that a finding ended or continued while the cluster was not monitored", async () => {
     const first = openAt();
-    first.note(withFinding(start, "critical"));
-    first.note(withFinding(start + 5_000, "critical"));
+    first.note(buildFindingAssessment(start, "critical"));
+    first.note(buildFindingAssessment(start + 5_000, "critical"));
     await first.close();
     now = start + 3_600_000;
     const again = openAt();
-    again.note(withFinding(now, null));
+    again.note(buildFindingAssessment(now, null));
     const read = await again.read("one", start, now);
-    expect(told(read)).toEqual(["0-5 critical unwatched", `0-5 ${noPrimary} critical unwatched`, "3600-3600 ok lasts"]);
+    expect(formatEpisodes(read)).toEqual(["0-5 critical unwatched", `0-5 ${noPrimary} critical unwatched`, "3600-3600 ok lasts"]);
     expect(read.watched.map(({ fromMs, untilMs }) => untilMs - fromMs)).toEqual([5_000, 0]);
     await again.close();
   });
 
   it("loses nothing if the clock jumps years ahead and is then set back", async () => {
-    const past = openAt();
-    past.note(withFinding(start, "critical"));
+    const eventHistory = openAt();
+    eventHistory.note(buildFindingAssessment(start, "critical"));
     for (const atMs of [start + 5_000, start + 3_000 * dayMs, start + 3_001 * dayMs, start + 10_000, start + 15_000])
-      past.note(withFinding(atMs, null));
+      eventHistory.note(buildFindingAssessment(atMs, null));
     now = start + 16_000;
-    const read = await past.read("one", start, now);
-    expect(told(read)).toEqual([
+    const read = await eventHistory.read("one", start, now);
+    expect(formatEpisodes(read)).toEqual([
       "0-5 critical over",
       `0-5 ${noPrimary} critical over`,
       "5-5 ok unwatched",
       "10-15 ok lasts",
     ]);
-    await past.close();
+    await eventHistory.close();
   });
 
   it("retains thirteen months, counting only days with readings", async () => {
-    const past = openAt();
+    const eventHistory = openAt();
     for (let day = 0; day < 400; day += 1) {
-      past.note(withFinding(start + day * dayMs, "watch"));
-      past.note(withFinding(start + day * dayMs + 5_000, null));
-      await past.flush();
+      eventHistory.note(buildFindingAssessment(start + day * dayMs, "watch"));
+      eventHistory.note(buildFindingAssessment(start + day * dayMs + 5_000, null));
+      await eventHistory.flush();
     }
     now = start + 400 * dayMs;
-    const { episodes, watched } = await past.read("one", 0, now);
+    const { episodes, watched } = await eventHistory.read("one", 0, now);
     const days = new Set(episodes.map(({ fromMs }) => Math.floor((fromMs - start) / dayMs)));
     expect([Math.min(...days), days.size, watched.length]).toEqual([4, 396, 396]);
-    await past.close();
+    await eventHistory.close();
   });
 
   it("stays within its size limit by pruning only the oldest events of the cluster with the most events", async () => {
     const maxBytes = 100 * 4096;
-    const past = openAt(maxBytes);
-    past.note(withFinding(start, "watch", { clusterId: "quiet" }));
-    past.note(withFinding(start + 5_000, null, { clusterId: "quiet" }));
+    const eventHistory = openAt(maxBytes);
+    eventHistory.note(buildFindingAssessment(start, "watch", { clusterId: "quiet" }));
+    eventHistory.note(buildFindingAssessment(start + 5_000, null, { clusterId: "quiet" }));
     for (let round = 0; round < 60; round += 1) {
       for (let at = 0; at < 50; at += 1)
-        past.note(
-          withFinding(start + (round * 50 + at) * 5_000, at % 2 === 0 ? "watch" : null, { clusterId: "noisy" }),
+        eventHistory.note(
+          buildFindingAssessment(start + (round * 50 + at) * 5_000, at % 2 === 0 ? "watch" : null, { clusterId: "noisy" }),
         );
-      await past.flush();
+      await eventHistory.flush();
     }
     now = start + 60 * 50 * 5_000;
-    const [quiet, noisy] = await Promise.all(["quiet", "noisy"].map((clusterId) => past.read(clusterId, 0, now)));
+    const [quiet, noisy] = await Promise.all(["quiet", "noisy"].map((clusterId) => eventHistory.read(clusterId, 0, now)));
     expect([quiet?.problem, noisy?.problem]).toEqual([null, null]);
-    expect(told(quiet!)).toHaveLength(3);
+    expect(formatEpisodes(quiet!)).toHaveLength(3);
     expect(noisy?.episodes.length).toBeGreaterThan(200);
     expect(noisy?.episodes.at(-1)?.end).toBe("lasts");
     expect(statSync(path).size).toBeLessThanOrEqual(maxBytes);
-    await past.close();
+    await eventHistory.close();
   });
 
   it("reports when a result was truncated", async () => {
-    const past = openAt();
-    for (let at = 0; at < 4_000; at += 1) past.note(withFinding(start + at * 5_000, at % 2 === 0 ? "watch" : null));
+    const eventHistory = openAt();
+    for (let at = 0; at < 4_000; at += 1) eventHistory.note(buildFindingAssessment(start + at * 5_000, at % 2 === 0 ? "watch" : null));
     now = start + 4_000 * 5_000;
-    const { episodes, missingBeforeMs } = await past.read("one", start, now);
+    const { episodes, missingBeforeMs } = await eventHistory.read("one", start, now);
     expect(episodes.length).toBeLessThanOrEqual(5_000);
     expect(missingBeforeMs).toBeGreaterThan(start);
     expect(missingBeforeMs).toBeLessThanOrEqual(Math.min(...episodes.map(({ fromMs }) => fromMs)));
-    await past.close();
+    await eventHistory.close();
   });
 
   it("deletes one cluster's events without affecting other clusters", async () => {
-    const past = openAt();
-    for (const clusterId of ["one", "two"]) past.note(assessmentAt(start, 1, clusterId));
-    await past.forget("one");
-    const reads = await Promise.all(["one", "two"].map((clusterId) => past.read(clusterId, 0, everMs)));
+    const eventHistory = openAt();
+    for (const clusterId of ["one", "two"]) eventHistory.note(buildLagAssessment(start, 1, clusterId));
+    await eventHistory.forget("one");
+    const reads = await Promise.all(["one", "two"].map((clusterId) => eventHistory.read(clusterId, 0, everMs)));
     expect(reads.map(({ episodes, watched }) => [episodes.length, watched.length])).toEqual([
       [0, 0],
       [2, 1],
     ]);
-    await past.close();
+    await eventHistory.close();
   });
 
   it("loses no acknowledged write when the process is killed", async () => {
@@ -265,23 +265,23 @@ describe("the event history", () => {
       });
       writer.once("close", () => resolve());
     });
-    const past = openAt();
-    const { episodes, problem } = await past.read("one", 0, everMs);
+    const eventHistory = openAt();
+    const { episodes, problem } = await eventHistory.read("one", 0, everMs);
     expect(problem).toBeNull();
     const findings = episodes.filter(({ told: one }) => one.kind === "finding");
     expect(findings.length).toBeGreaterThanOrEqual(Math.floor(written / 2) + 1);
-    await past.close();
+    await eventHistory.close();
   });
 
   it("moves a corrupt file aside, reports this, and starts a new file", async () => {
     writeFileSync(path, Buffer.alloc(8_192, "not a database "));
-    const past = openAt();
-    past.note(withFinding(start, null));
-    const read = await past.read("one", start, start);
+    const eventHistory = openAt();
+    eventHistory.note(buildFindingAssessment(start, null));
+    const read = await eventHistory.read("one", start, start);
     expect(read.problem?.code).toBe("store/past-damaged");
-    expect(told(read)).toEqual(["0-0 ok lasts"]);
+    expect(formatEpisodes(read)).toEqual(["0-0 ok lasts"]);
     expect(readdirSync(join(directory, "damaged"))).toContain(`past.sqlite.${start}`);
-    await past.close();
+    await eventHistory.close();
   });
 
   it.runIf(process.getuid?.() === 0)(
@@ -289,28 +289,28 @@ describe("the event history", () => {
     async () => {
       const disk = join(directory, "disk");
       mkdirSync(disk);
-      let past: EventHistoryStore | null = null;
+      let eventHistory: EventHistoryStore | null = null;
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", disk]);
       try {
         path = join(disk, "past.sqlite");
-        past = openAt();
-        past.note(withFinding(start, null));
-        await past.flush();
+        eventHistory = openAt();
+        eventHistory.note(buildFindingAssessment(start, null));
+        await eventHistory.flush();
         const ballast = join(disk, "ballast");
         execFileSync("sh", ["-c", `head -c 2000000 /dev/zero >'${ballast}' 2>/dev/null || true`]);
         for (let at = 1; at < 400; at += 1)
-          past.note(withFinding(start + at * 5_000, at % 2 === 0 ? null : "critical"));
+          eventHistory.note(buildFindingAssessment(start + at * 5_000, at % 2 === 0 ? null : "critical"));
         now = start + 400 * 5_000;
-        const full = await past.read("one", start, now);
+        const full = await eventHistory.read("one", start, now);
         expect(full.problem?.code).toBe("store/past-unwritable");
-        expect(told(full).filter((line) => line.includes(noPrimary))).toHaveLength(200);
+        expect(formatEpisodes(full).filter((line) => line.includes(noPrimary))).toHaveLength(200);
         rmSync(ballast);
-        await past.close();
-        past = openAt();
-        const after = await past.read("one", start, now);
-        expect([after.problem, told(after)]).toEqual([null, told(full)]);
+        await eventHistory.close();
+        eventHistory = openAt();
+        const after = await eventHistory.read("one", start, now);
+        expect([after.problem, formatEpisodes(after)]).toEqual([null, formatEpisodes(full)]);
       } finally {
-        await past?.close();
+        await eventHistory?.close();
         execFileSync("umount", [disk]);
       }
     },

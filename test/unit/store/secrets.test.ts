@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { SecretName } from "../../../contract/model/secrets";
 import { createSecretVault, noKeyStorage, type KeyStorage, type SecretVault } from "../../../main/store/secrets";
-import { fakeKeyStorage } from "../../support/fake-key-storage";
+import { createFakeKeyStorage } from "../../support/fake-key-storage";
 
 const secret = "correct horse battery staple";
 const ofHost: SecretName = { kind: "password", user: "admin", node: "db-1" };
@@ -29,8 +29,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-const vaultOn = (storage: KeyStorage): SecretVault => createSecretVault({ path, storage, nowMs: () => 1 });
-const keep = (vault: SecretVault, name: SecretName, text = secret): Promise<void> =>
+const openTestVault = (storage: KeyStorage): SecretVault => createSecretVault({ path, storage, nowMs: () => 1 });
+const saveSecret = (vault: SecretVault, name: SecretName, text = secret): Promise<void> =>
   vault.keep(name, Buffer.from(text));
 const found = async (vault: SecretVault, name: SecretName): Promise<string | undefined> =>
   (await vault.find(name))?.toString();
@@ -41,7 +41,7 @@ const everyFile = (): string =>
     .join("\n");
 
 /** Returns the encoded forms in which a secret could appear in a file. */
-function formsOf(text: string): readonly string[] {
+function listEncodings(text: string): readonly string[] {
   const bytes = Buffer.from(text);
   const shifted = [0, 1, 2].map((skip) => bytes.subarray(skip).toString("base64").slice(0, 12));
   return [text, bytes.toString("hex"), encodeURIComponent(text), ...shifted];
@@ -49,9 +49,9 @@ function formsOf(text: string): readonly string[] {
 
 describe("saved secrets", () => {
   it("are found after a restart, and only under their own name", async () => {
-    await keep(vaultOn(fakeKeyStorage("me")), ofHost);
-    await keep(vaultOn(fakeKeyStorage("me")), ofKey, "");
-    const later = vaultOn(fakeKeyStorage("me"));
+    await saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost);
+    await saveSecret(openTestVault(createFakeKeyStorage("me")), ofKey, "");
+    const later = openTestVault(createFakeKeyStorage("me"));
     expect(await found(later, ofHost)).toBe(secret);
     expect(await found(later, ofKey)).toBe("");
     expect(await found(later, ofAll)).toBeUndefined();
@@ -59,25 +59,25 @@ describe("saved secrets", () => {
   });
 
   it("appear in no file in any encoding, and only the owner can read the file", async () => {
-    const vault = vaultOn(fakeKeyStorage("me"));
-    await keep(vault, ofHost);
-    await keep(vault, ofHost, `${secret} anew`);
-    for (const form of formsOf(secret)) expect(everyFile()).not.toContain(form);
+    const vault = openTestVault(createFakeKeyStorage("me"));
+    await saveSecret(vault, ofHost);
+    await saveSecret(vault, ofHost, `${secret} anew`);
+    for (const form of listEncodings(secret)) expect(everyFile()).not.toContain(form);
     expect(statSync(path).mode & 0o777).toBe(0o600);
     expect(statSync(`${path}.bak`).mode & 0o777).toBe(0o600);
   });
 
   it("do not reveal their length", async () => {
-    const vault = vaultOn(fakeKeyStorage("me"));
-    await keep(vault, ofHost, "short");
-    await keep(vault, ofKey, "a good deal longer than that one is");
+    const vault = openTestVault(createFakeKeyStorage("me"));
+    await saveSecret(vault, ofHost, "short");
+    await saveSecret(vault, ofKey, "a good deal longer than that one is");
     const { entries } = JSON.parse(readFileSync(path, "utf8")) as { entries: { sealed: string }[] };
     expect(entries[0]?.sealed.length).toBe(entries[1]?.sealed.length);
   });
 
   it("can be deleted individually or all at once, including from the backup file", async () => {
-    const vault = vaultOn(fakeKeyStorage("me"));
-    for (const name of [ofHost, ofAll, ofKey]) await keep(vault, name);
+    const vault = openTestVault(createFakeKeyStorage("me"));
+    for (const name of [ofHost, ofAll, ofKey]) await saveSecret(vault, name);
     await vault.forget(ofHost);
     expect(await found(vault, ofHost)).toBeUndefined();
     expect(await found(vault, ofAll)).toBe(secret);
@@ -89,18 +89,18 @@ describe("saved secrets", () => {
   });
 
   it("cannot be decrypted if moved to another secret's entry", async () => {
-    const vault = vaultOn(fakeKeyStorage("me"));
-    await keep(vault, ofHost);
+    const vault = openTestVault(createFakeKeyStorage("me"));
+    await saveSecret(vault, ofHost);
     const file = JSON.parse(readFileSync(path, "utf8")) as { entries: { name: SecretName }[] };
     if (file.entries[0] !== undefined) file.entries[0].name = { kind: "password", user: "admin", node: "db-2" };
     writeFileSync(path, JSON.stringify(file));
-    const later = vaultOn(fakeKeyStorage("me"));
+    const later = openTestVault(createFakeKeyStorage("me"));
     expect((await later.read()).kept).toHaveLength(1);
     expect(await found(later, { kind: "password", user: "admin", node: "db-2" })).toBeUndefined();
   });
 
   it("cannot be decrypted if any byte of the ciphertext, nonce or tag is changed", async () => {
-    await keep(vaultOn(fakeKeyStorage("me")), ofHost);
+    await saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost);
     const whole = readFileSync(path, "utf8");
     for (const field of ["nonce", "sealed", "tag", "key"] as const) {
       const value = new RegExp(`"${field}": "([^"]+)"`).exec(whole)?.[1] ?? "";
@@ -109,7 +109,7 @@ describe("saved secrets", () => {
         const changed = Buffer.from(bytes);
         changed[at] = (changed[at] ?? 0) ^ 1;
         writeFileSync(path, whole.replace(value, changed.toString("base64")));
-        expect(await found(vaultOn(fakeKeyStorage("me")), ofHost)).toBeUndefined();
+        expect(await found(openTestVault(createFakeKeyStorage("me")), ofHost)).toBeUndefined();
       }
     }
   });
@@ -121,18 +121,18 @@ describe("without secure key storage", () => {
     ["unavailable", "store/secrets-unavailable"],
     ["plain-text", "store/secrets-plain-text"],
   ] as const)("nothing is saved or written: %s", async (why, code) => {
-    const storage = why === "no-desktop" ? noKeyStorage : fakeKeyStorage("me");
+    const storage = why === "no-desktop" ? noKeyStorage : createFakeKeyStorage("me");
     if ("is" in storage) storage.is = { kind: "none", why };
-    const vault = vaultOn(storage);
-    await expect(keep(vault, ofHost)).rejects.toMatchObject({ sentence: { code } });
+    const vault = openTestVault(storage);
+    await expect(saveSecret(vault, ofHost)).rejects.toMatchObject({ sentence: { code } });
     expect(existsSync(path)).toBe(false);
     expect(await vault.read()).toEqual({ storage: { kind: "none", why }, kept: [], problem: null });
   });
 
   it("previously saved secrets are listed and can be deleted, but are not decrypted", async () => {
-    await keep(vaultOn(fakeKeyStorage("me")), ofHost);
+    await saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost);
     const before = readFileSync(path, "utf8");
-    const vault = vaultOn(noKeyStorage);
+    const vault = openTestVault(noKeyStorage);
     expect(await found(vault, ofHost)).toBeUndefined();
     expect(await vault.read()).toMatchObject({
       kept: [{ name: ofHost }],
@@ -144,9 +144,9 @@ describe("without secure key storage", () => {
   });
 
   it("a locked key storage is used as soon as it is unlocked, without an app restart", async () => {
-    await keep(vaultOn(fakeKeyStorage("me")), ofHost);
-    const storage = fakeKeyStorage("me");
-    const vault = vaultOn(storage);
+    await saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost);
+    const storage = createFakeKeyStorage("me");
+    const vault = openTestVault(storage);
     storage.is = { kind: "none", why: "unavailable" };
     expect(await found(vault, ofHost)).toBeUndefined();
     storage.is = { kind: "real", backend: "fake" };
@@ -156,13 +156,13 @@ describe("without secure key storage", () => {
 
 describe("a secrets file from another computer", () => {
   it("is reported and left unchanged, then moved aside intact when a new secret is saved", async () => {
-    await keep(vaultOn(fakeKeyStorage("another machine")), ofHost);
+    await saveSecret(openTestVault(createFakeKeyStorage("another machine")), ofHost);
     const theirs = readFileSync(path, "utf8");
-    const vault = vaultOn(fakeKeyStorage("me"));
+    const vault = openTestVault(createFakeKeyStorage("me"));
     expect(await found(vault, ofHost)).toBeUndefined();
     expect((await vault.read()).problem).toMatchObject({ code: "store/secrets-foreign", facts: { path } });
     expect(readFileSync(path, "utf8")).toBe(theirs);
-    await keep(vault, ofAll, "mine");
+    await saveSecret(vault, ofAll, "mine");
     expect(await found(vault, ofAll)).toBe("mine");
     expect(await vault.read()).toMatchObject({ problem: null, kept: [{ name: ofAll }] });
     const aside = readdirSync(join(directory, "damaged")).map((name) => join(directory, "damaged", name));
@@ -171,7 +171,7 @@ describe("a secrets file from another computer", () => {
     rmSync(path);
     rmSync(`${path}.bak`, { force: true });
     writeFileSync(path, theirs);
-    expect(await found(vaultOn(fakeKeyStorage("another machine")), ofHost)).toBe(secret);
+    expect(await found(openTestVault(createFakeKeyStorage("another machine")), ofHost)).toBe(secret);
   });
 
   it.each([
@@ -181,37 +181,37 @@ describe("a secrets file from another computer", () => {
     ["not JSON", () => "\0\0\0\0"],
     ["of another shape", () => "[]"],
   ])("that is corrupt (%s), along with its backup, is moved aside and reported without blocking the app", async (_name, damage) => {
-    await keep(vaultOn(fakeKeyStorage("me")), ofHost);
+    await saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost);
     const damaged = damage(readFileSync(path, "utf8"));
     writeFileSync(path, damaged);
     rmSync(`${path}.bak`, { force: true });
-    const vault = vaultOn(fakeKeyStorage("me"));
+    const vault = openTestVault(createFakeKeyStorage("me"));
     expect(await found(vault, ofHost)).toBeUndefined();
     expect(await vault.read()).toMatchObject({ kept: [], problem: { code: "store/secrets-damaged" } });
     const [aside] = readdirSync(join(directory, "damaged"));
     expect(readFileSync(join(directory, "damaged", aside ?? ""), "utf8")).toBe(damaged);
-    await keep(vault, ofHost);
+    await saveSecret(vault, ofHost);
     expect(await found(vault, ofHost)).toBe(secret);
     expect((await vault.read()).problem).toBeNull();
   });
 
   it("in a newer format is reported as newer and left unchanged", async () => {
-    await keep(vaultOn(fakeKeyStorage("me")), ofHost);
+    await saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost);
     const newer = readFileSync(path, "utf8").replace('"format": 1', '"format": 2');
     writeFileSync(path, newer);
-    const vault = vaultOn(fakeKeyStorage("me"));
+    const vault = openTestVault(createFakeKeyStorage("me"));
     expect(await vault.read()).toMatchObject({ kept: [], problem: { code: "store/newer" } });
-    await expect(keep(vault, ofHost)).rejects.toMatchObject({ kind: "newer" });
+    await expect(saveSecret(vault, ofHost)).rejects.toMatchObject({ kind: "newer" });
     await expect(vault.forget(null)).rejects.toMatchObject({ kind: "newer" });
     expect(readFileSync(path, "utf8")).toBe(newer);
   });
 
   it("that is corrupt falls back to a valid backup", async () => {
-    const vault = vaultOn(fakeKeyStorage("me"));
-    await keep(vault, ofHost);
-    await keep(vault, ofAll);
+    const vault = openTestVault(createFakeKeyStorage("me"));
+    await saveSecret(vault, ofHost);
+    await saveSecret(vault, ofAll);
     writeFileSync(path, "damaged");
-    expect(await found(vaultOn(fakeKeyStorage("me")), ofHost)).toBe(secret);
+    expect(await found(openTestVault(createFakeKeyStorage("me")), ofHost)).toBe(secret);
   });
 });
 
@@ -224,13 +224,13 @@ describe("an unwritable disk", () => {
       execFileSync("mount", ["-t", "tmpfs", "-o", "size=16k,nr_inodes=16", "tmpfs", small]);
       try {
         path = join(small, "secrets.json");
-        const vault = vaultOn(fakeKeyStorage("me"));
-        await keep(vault, ofHost);
+        const vault = openTestVault(createFakeKeyStorage("me"));
+        await saveSecret(vault, ofHost);
         const before = readFileSync(path, "utf8");
         expect(() => writeFileSync(join(small, "filling"), Buffer.alloc(65_536))).toThrow();
-        await expect(keep(vault, ofAll)).rejects.toMatchObject({ kind: "unwritable" });
+        await expect(saveSecret(vault, ofAll)).rejects.toMatchObject({ kind: "unwritable" });
         expect(readFileSync(path, "utf8")).toBe(before);
-        expect(await found(vaultOn(fakeKeyStorage("me")), ofHost)).toBe(secret);
+        expect(await found(openTestVault(createFakeKeyStorage("me")), ofHost)).toBe(secret);
       } finally {
         execFileSync("umount", [small]);
       }
@@ -240,7 +240,7 @@ describe("an unwritable disk", () => {
   it("an unwritable path: saving is refused with the reason", async () => {
     writeFileSync(join(directory, "file"), "");
     path = join(directory, "file", "secrets.json");
-    await expect(keep(vaultOn(fakeKeyStorage("me")), ofHost)).rejects.toMatchObject({ kind: "unwritable" });
-    expect((await vaultOn(fakeKeyStorage("me")).read()).problem).toMatchObject({ code: "store/secrets-unreadable" });
+    await expect(saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost)).rejects.toMatchObject({ kind: "unwritable" });
+    expect((await openTestVault(createFakeKeyStorage("me")).read()).problem).toMatchObject({ code: "store/secrets-unreadable" });
   });
 });

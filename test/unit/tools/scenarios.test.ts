@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { scenariosIn } from "../../../tools/record/scenarios";
+import { parseScenarios } from "../../../tools/record/scenarios";
 
 it("finds the scenario that records a case, regardless of its row name", () => {
-  const scenarios = scenariosIn(readFileSync("test/live/etcd.test.ts", "utf8"));
+  const scenarios = parseScenarios(readFileSync("test/live/etcd.test.ts", "utf8"));
   const rowOf = (name: string): string | undefined =>
     scenarios
       .find(({ cases }) => cases.includes(name))

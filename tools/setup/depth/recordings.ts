@@ -1,5 +1,5 @@
-import { casesOf, readExpected } from "../../record/case";
-import type { Judged } from "../../record/judged";
+import { listCaseNames, readExpected } from "../../record/case";
+import type { CaseResult } from "../../record/judged";
 import type { EngineRecordings } from "./depth-table";
 
 /**
@@ -8,9 +8,9 @@ import type { EngineRecordings } from "./depth-table";
  */
 export function readRecordedCoverage(engine: string, actions: readonly string[]): EngineRecordings {
   const recorded = new Set<string>();
-  for (const name of casesOf(engine)) {
+  for (const name of listCaseNames(engine)) {
     recorded.add(name);
-    const expected = readExpected(engine, name) as Judged | null;
+    const expected = readExpected(engine, name) as CaseResult | null;
     if (expected === null) continue;
     for (const [action, targets] of Object.entries(expected.recoveries))
       if (targets["*"] === undefined && Object.values(targets).some((objections) => objections.length === 0))

@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import { cassandra } from "../../../../main/engine/cassandra";
-import { offered } from "../../../support/altered";
-import { editCase, listLevels, readAdvice } from "../../../support/field-cases";
+import { listOfferedActions } from "../../../support/altered";
+import { editCase, listFindingLevels, readAdvice } from "../../../support/field-cases";
 
 describe("while gossip state cannot be read", () => {
   const blind = (name: string) => editCase(cassandra, name).fail(/./, ["gossip"], "wire/permission-denied");
 
   it.each(["healthy", "split", "gossip-stopped"])("no action stops a running node in %s", (name) => {
-    expect(offered(blind(name).assess())).toEqual([]);
+    expect(listOfferedActions(blind(name).assess())).toEqual([]);
   });
 
   it("a stopped node can be started, with a goal that can be verified", () => {
-    expect(offered(blind("node-killed").assess())).toEqual(["cassandra/restart-node cs3"]);
+    expect(listOfferedActions(blind("node-killed").assess())).toEqual(["cassandra/restart-node cs3"]);
     expect(blind("node-killed").plan("cassandra/restart-node", "cs3").goal).toMatchObject([
       { code: "cassandra/holds.answers" },
     ]);
@@ -27,7 +27,7 @@ it("is critical when the only replica of the login role is down, and offers to s
   expect(seen.findings.filter(({ level }) => level === "critical")).toMatchObject([
     { code: "cassandra/LoginsUnavailable", facts: { down: "cs3" } },
   ]);
-  expect(offered(seen)).toEqual(["cassandra/restart-node cs3"]);
+  expect(listOfferedActions(seen)).toEqual(["cassandra/restart-node cs3"]);
 });
 
 it("reports a peer that only one node lists", () => {
@@ -47,7 +47,7 @@ it.each([
   const seen = editCase(cassandra, "healthy", (raw, probe) =>
     probe === "keyspaces" ? raw.replace('"dc1": "3"', replication) : raw,
   ).assess();
-  expect(listLevels(seen)).toEqual([`${level} cassandra/DataCentreUnknown`]);
+  expect(listFindingLevels(seen)).toEqual([`${level} cassandra/DataCentreUnknown`]);
   expect(readAdvice(seen)).toMatch(/DC1.*dc1[^]*ALTER KEYSPACE/);
 });
 
@@ -65,7 +65,7 @@ it.each([
   const seen = editCase(cassandra, "repair-overdue")
     .answer(/./, "repairHistory", JSON.stringify([repair]))
     .assess();
-  expect(listLevels(seen).includes("degraded cassandra/RepairOverdue")).toBe(isOverdue);
+  expect(listFindingLevels(seen).includes("degraded cassandra/RepairOverdue")).toBe(isOverdue);
 });
 
 it("reports a node that advertises a loopback address to clients", () => {

@@ -11,15 +11,15 @@ import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
 import { listClientKeyspaces, buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
 import type { Engine } from "../../../../main/engine/engine";
 import { ParseError } from "../../../../main/probe/probe";
-import { assessAltered, offered } from "../../../support/altered";
-import { replay, type Alter } from "../../../../tools/record/case";
+import { assessAltered, listOfferedActions } from "../../../support/altered";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
 const engine = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes } as unknown as Engine<
   typeof cassandraSettings,
   CassandraProbes,
   unknown
 >;
-const snapshotOf = (name: string, alter?: Alter): CassandraSnapshot => buildCassandraSnapshot(replay(engine, name, alter));
+const snapshotOf = (name: string, alter?: ResponseModifier): CassandraSnapshot => buildCassandraSnapshot(replayCase(engine, name, alter));
 const codes = (said: readonly { readonly code: string }[]): readonly string[] => said.map(({ code }) => code);
 
 type Row = Readonly<Record<string, unknown>>;
@@ -28,7 +28,7 @@ const changeRows = (raw: string, change: (rows: readonly Row[]) => readonly Row[
 
 describe("actions on all nodes", () => {
   /** cs3 is stopped and still in the inventory, but has been removed from the ring. */
-  const removed: Alter = (raw, probe) =>
+  const removed: ResponseModifier = (raw, probe) =>
     probe === "peers" ? changeRows(raw, (rows) => rows.filter(({ peer }) => !String(peer).endsWith(".133"))) : raw;
 
   it.each([
@@ -46,24 +46,24 @@ describe("actions on all nodes", () => {
   });
 
   it("report ring nodes that are not among the monitored hosts", () => {
-    const two = buildCassandraSnapshot(replay(engine, "healthy").slice(0, 2));
+    const two = buildCassandraSnapshot(replayCase(engine, "healthy").slice(0, 2));
     expect(rollingRestart.plan(two, "ONE").warnings).toMatchObject([{ facts: { members: "198.18.0.133:7000" } }]);
   });
 
   // A joining node accepts no clients and is not listed as a peer until it has streamed all its data.
-  const joining: Alter = (raw, probe) =>
+  const joining: ResponseModifier = (raw, probe) =>
     ["gossip", "outbound"].includes(probe)
       ? changeRows(raw, (rows) => [...rows, { ...rows[0], address: "198.18.0.134", status_with_port: "BOOT,7" }])
       : raw;
 
   it("are blocked while a node is joining, because they would interrupt its streaming", () => {
-    expect(offered(assessAltered("cassandra", "healthy", joining))).toEqual(
+    expect(listOfferedActions(assessAltered("cassandra", "healthy", joining))).toEqual(
       ["cs1", "cs2", "cs3"].map((member) => `cassandra/restart-node ${member}`),
     );
     expect(codes(restartNode.plan(snapshotOf("healthy", joining), "cs1").warnings)).toEqual([
       "cassandra/warning.ring-changes",
     ]);
-    expect(offered(assessAltered("cassandra", "node-killed", joining))).toEqual(["cassandra/restart-node cs3"]);
+    expect(listOfferedActions(assessAltered("cassandra", "node-killed", joining))).toEqual(["cassandra/restart-node cs3"]);
   });
 });
 
@@ -105,11 +105,11 @@ describe("a node that was down for longer than gc_grace_seconds, while another n
 });
 
 describe("the keyspaces that are checked", () => {
-  const served = (alter: Alter): readonly string[] =>
+  const served = (alter: ResponseModifier): readonly string[] =>
     listClientKeyspaces(snapshotOf("healthy", alter)).map(({ name }) => name);
 
   it("come from the schema that most nodes have", () => {
-    const firstBehind: Alter = (raw, probe, member) => {
+    const firstBehind: ResponseModifier = (raw, probe, member) => {
       if (member !== "cs1") return raw;
       if (probe === "local") return raw.replace(/("schema_version": ")\w/, "$10");
       return probe === "keyspaces" ? raw.replace('"shop"', '"old"') : raw;
@@ -138,7 +138,7 @@ it("reports a repair as unknown, not overdue, if gc_grace_seconds is longer than
 
 describe("data centres of different sizes", () => {
   /** cs1 and cs2 share one replica of the data; cs3 holds another replica alone. */
-  const twoCentres: Alter = (raw) =>
+  const twoCentres: ResponseModifier = (raw) =>
     raw.replace('"dc1", "rack": "rack3"', '"dc2", "rack": "rack3"').replace('"dc1": "3"', '"dc1": "1", "dc2": "1"');
   const { balances, consistency } = assessAltered("cassandra", "healthy", twoCentres);
 
@@ -166,7 +166,7 @@ describe("data centres of different sizes", () => {
 });
 
 it("does not report a node as removed if it is known only by host name while its peers list addresses", () => {
-  const members = replay(engine, "node-killed").map(({ memberConfig, ...rest }) => ({
+  const members = replayCase(engine, "node-killed").map(({ memberConfig, ...rest }) => ({
     ...rest,
     memberConfig: { ...memberConfig, settings: { ...memberConfig.settings, address: `${memberConfig.member}:7000` } },
   }));
@@ -175,7 +175,7 @@ it("does not report a node as removed if it is known only by host name while its
 });
 
 it("reads the shared repair history from three nodes per data centre", () => {
-  const [, , third] = replay(engine, "healthy");
+  const [, , third] = replayCase(engine, "healthy");
   const { memberConfig, readings } = third!;
   const isAskedAfter = (count: number, dataCentre: string, connections: number): unknown => {
     const { peers, outbound } = readings;
@@ -193,7 +193,7 @@ it("reads the shared repair history from three nodes per data centre", () => {
 
 it("rejects a host ID that nodetool would read as a command, and a token outside every partitioner's range", () => {
   let local = "";
-  replay(engine, "healthy", (raw, probe) => (probe === "local" ? (local = raw) : raw));
+  replayCase(engine, "healthy", (raw, probe) => (probe === "local" ? (local = raw) : raw));
   expect(() => parseLocal(local.replace(/("host_id": ")[^"]+/, "$1force"))).toThrow(ParseError);
   expect(() => parseLocal(local.replace(/("tokens": \[")[^"]+/, `$1${"9".repeat(400)}`))).toThrow(ParseError);
 });

@@ -11,8 +11,8 @@ import { buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import type { Liveness } from "../../../../main/engine/shared/process-liveness";
 import { ParseError } from "../../../../main/probe/probe";
-import { assessAltered, codesOf, offered as offeredBy } from "../../../support/altered";
-import { replay, type Alter } from "../../../../tools/record/case";
+import { assessAltered, listFindingCodes, listOfferedActions as offeredBy } from "../../../support/altered";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof cassandraSettings, CassandraProbes>[];
 
@@ -20,7 +20,7 @@ const parts = { id: "cassandra", settings: cassandraSettings, probes: createCass
 
 const engine = parts as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>;
 
-const recorded = (name: string): Members => replay(engine, name);
+const recorded = (name: string): Members => replayCase(engine, name);
 
 /** Lists the nodes that may be restarted in a recorded ring if the keyspace has two replicas instead of three. */
 function offered(name: string): readonly string[] {
@@ -93,7 +93,7 @@ it("does not confirm rows as unavailable if nodes across a network partition may
 describe("a stopped node that would resurrect deleted rows", () => {
   const restart = "cassandra/restart-node cs3";
   const hintsSince =
-    (oldest: string): Alter =>
+    (oldest: string): ResponseModifier =>
     (raw, probe, member) =>
       probe === "hints" && member !== "cs3"
         ? `[{"host_id": "728c221c-885b-48f3-997c-cd2c76c8daf5", "address": "198.18.0.133", "port": 7000, "files": 3, "oldest": "${oldest}"}]`
@@ -117,8 +117,8 @@ describe("a stopped node that would resurrect deleted rows", () => {
         : raw,
     );
     expect(offeredBy(removed)).not.toContain(restart);
-    expect(codesOf(removed)).toContain("cassandra/NodeRemoved");
-    expect(codesOf(removed)).not.toContain("cassandra/NodeStopped");
+    expect(listFindingCodes(removed)).toContain("cassandra/NodeRemoved");
+    expect(listFindingCodes(removed)).not.toContain("cassandra/NodeStopped");
   });
 
   it("is started with a warning if its downtime is unknown", () => {
@@ -160,7 +160,7 @@ describe("a node that is connected to its peers but receives no requests from th
   /** cs3 has stopped gossip and cannot be read from this computer. */
   const unread = (status: string): CassandraSnapshot =>
     buildCassandraSnapshot(
-      replay(engine, "gossip-stopped", (raw) => raw.replaceAll("shutdown,true", status)).filter(
+      replayCase(engine, "gossip-stopped", (raw) => raw.replaceAll("shutdown,true", status)).filter(
         ({ memberConfig }) => memberConfig.member !== "cs3",
       ),
     );
@@ -184,14 +184,14 @@ it("resolves a schema disagreement by restarting the only node with a different 
 });
 
 it("runs a rolling restart only at a consistency level that every range meets with any one node down", () => {
-  const levelsWith = (copies: string, alter: Alter = (raw) => raw): readonly string[] =>
+  const levelsWith = (copies: string, alter: ResponseModifier = (raw) => raw): readonly string[] =>
     offeredBy(
       assessAltered("cassandra", "healthy", (raw, ...of) => alter(raw.replace('"dc1": "3"', copies), ...of)),
     ).flatMap((one) => /^cassandra\/rolling-restart (.*)/.exec(one)?.[1] ?? []);
   expect(levelsWith('"dc1": "3"')).toEqual(["QUORUM", "ONE"]);
   expect(levelsWith('"dc1": "2"')).toEqual(["ONE"]);
   // Two of three replicas remain overall, but the data centre of the stopped node has no quorum.
-  const twoCentres: Alter = (raw) => raw.replace('"dc1", "rack": "rack3"', '"dc2", "rack": "rack3"');
+  const twoCentres: ResponseModifier = (raw) => raw.replace('"dc1", "rack": "rack3"', '"dc2", "rack": "rack3"');
   expect(levelsWith('"dc1": "2", "dc2": "1"', twoCentres)).toEqual(["QUORUM", "ONE"]);
   expect(levelsWith('"dc1": "3"', (raw, probe) => (probe === "keyspaces" ? "?" : raw))).toEqual([]);
 });

@@ -10,7 +10,7 @@ import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
 import { buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
 import { isSpanWithin, type TokenSpan } from "../../../../main/engine/cassandra/subranges";
 import { createConditionEvaluator, type Engine } from "../../../../main/engine/engine";
-import { replay, type Alter } from "../../../../tools/record/case";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
 const engine = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes } as unknown as Engine<
   typeof cassandraSettings,
@@ -19,14 +19,14 @@ const engine = { id: "cassandra", settings: cassandraSettings, probes: createCas
 >;
 
 /** cs1 has repaired its two subranges, out of six in total. */
-const interrupted = (alter?: Alter): CassandraSnapshot =>
-  buildCassandraSnapshot(replay(engine, "repair-interrupted", alter));
+const interrupted = (alter?: ResponseModifier): CassandraSnapshot =>
+  buildCassandraSnapshot(replayCase(engine, "repair-interrupted", alter));
 const all = listSubrangesToRepair(interrupted(), "stock");
 const leftIn = (snapshot: CassandraSnapshot): number => listRemainingSubranges(snapshot, "stock", all).length;
 
 /** Rewrites the recorded repair history as consecutive repairs of these subranges. */
 function after(spans: readonly TokenSpan[], change: Partial<Repair> = {}): CassandraSnapshot {
-  const members = replay(engine, "repair-interrupted").map((one) => {
+  const members = replayCase(engine, "repair-interrupted").map((one) => {
     const { repairs } = one.readings;
     const [real] = repairs.kind === "value" ? repairs.value : [];
     if (real === undefined) return one;

@@ -26,13 +26,13 @@ import { findNode, buildCassandraSnapshot, type CassandraNode } from "../../../.
 import { createStorageProbe, type NodeStorage } from "../../../../main/engine/cassandra/storage";
 import type { StepEffect, Engine, MemberReadings } from "../../../../main/engine/engine";
 import { ValueUnavailableError } from "../../../../main/probe/probe";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Member = MemberReadings<typeof cassandraSettings, CassandraProbes>;
 
 const parts = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes };
 /** cs3 is stopped. */
-const recorded: readonly Member[] = replay(
+const recorded: readonly Member[] = replayCase(
   parts as unknown as Engine<typeof cassandraSettings, CassandraProbes, unknown>,
   "node-killed",
 );

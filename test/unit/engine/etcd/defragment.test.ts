@@ -11,7 +11,7 @@ import { etcdSettings } from "../../../../main/engine/etcd/settings";
 import { findEtcdLeader, buildEtcdSnapshot, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
 import { createMessage } from "../../../../contract/i18n/message";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof etcdSettings, EtcdProbes>[];
 type Part = "room" | "hash" | "members";
@@ -19,7 +19,7 @@ type Part = "room" | "hash" | "members";
 const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
 /** Loads a recording of real members. Each test describes its own modifications. */
 const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name);
 
 /** Replaces one reading of every member. A null value means that the reading failed. */
 function changed<T>(members: Members, part: Part, valueOf: (member: string, now: unknown) => T | null): Members {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
-import { assessAltered, offered } from "../../../support/altered";
-import type { Alter } from "../../../../tools/record/case";
+import { assessAltered, listOfferedActions } from "../../../support/altered";
+import type { ResponseModifier } from "../../../../tools/record/case";
 
 const withHash =
-  (hashes: Readonly<Record<string, number>>): Alter =>
+  (hashes: Readonly<Record<string, number>>): ResponseModifier =>
   (raw, probe, member) =>
     probe === "hash" && member in hashes ? raw.replace(/"hash":\d+/, `"hash":${hashes[member] ?? 0}`) : raw;
 
@@ -13,7 +13,7 @@ const oddIn = ({ findings }: Assessment): readonly unknown[] =>
   findings.filter(({ code }) => code === "etcd/KeysDiffer").map(({ facts }) => [facts["who"], facts["odd"]]);
 
 const heirs = (said: Assessment): readonly string[] =>
-  offered(said).filter((one) => one.startsWith("etcd/move-leader"));
+  listOfferedActions(said).filter((one) => one.startsWith("etcd/move-leader"));
 
 describe("members whose keys differ", () => {
   it("have the diverged member identified if a majority agrees, and that member is not made the leader", () => {

@@ -7,11 +7,11 @@ import { moveLeaderRecovery } from "../../../../main/engine/etcd/recovery/move-l
 import { etcdSettings } from "../../../../main/engine/etcd/settings";
 import { findEtcdLeader, buildEtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
 import type { HistogramBucket } from "../../../../main/probe/parse/metrics";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof etcdSettings, EtcdProbes>[];
 const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
-const recorded: Members = replay(
+const recorded: Members = replayCase(
   parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>,
   "leader-changing",
 );

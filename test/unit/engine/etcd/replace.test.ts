@@ -20,14 +20,14 @@ import { etcdSettings, type EtcdMemberConfig } from "../../../../main/engine/etc
 import { findEtcdLeader, buildEtcdSnapshot, type EtcdMember, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
 import { createMessage } from "../../../../contract/i18n/message";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof etcdSettings, EtcdProbes>[];
 
 const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
 /** Loads a recording of real members. The tests modify only the readings of their directories and disks. */
 const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name);
 
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
 

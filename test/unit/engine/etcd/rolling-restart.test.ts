@@ -5,11 +5,11 @@ import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/judge
 import { rollingRestart } from "../../../../main/engine/etcd/recovery/rolling-restart";
 import { etcdSettings } from "../../../../main/engine/etcd/settings";
 import { findEtcdLeader, buildEtcdSnapshot, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
 const recorded = (name: string): EtcdSnapshot =>
-  buildEtcdSnapshot(replay(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name));
+  buildEtcdSnapshot(replayCase(parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>, name));
 
 it("a rolling restart never stops the current leader, even after a new election", () => {
   const now = recorded("healthy");

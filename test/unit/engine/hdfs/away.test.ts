@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
 import { hdfs } from "../../../../main/engine/hdfs";
-import { replay, type Alter } from "../../../../tools/record/case";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 import { assessCase, assessMembers } from "../../../../tools/record/judged";
 
 const replicas = ({ tolerances }: Assessment): number | null | undefined => tolerances[2]?.has;
@@ -13,8 +13,8 @@ const objectionsToRestart = ({ recoveries }: Assessment): readonly string[] | un
 
 it("counts no replica as lost when a decommissioned DataNode is switched off", () => {
   const seen = hdfs.open((opened) => {
-    const killed = replay(opened, "datanode-killed").find(({ memberConfig }) => memberConfig.member === "h3:datanode")!;
-    const members = replay(opened, "after-emptying").map((one) => (one.memberConfig.member === "h3:datanode" ? killed : one));
+    const killed = replayCase(opened, "datanode-killed").find(({ memberConfig }) => memberConfig.member === "h3:datanode")!;
+    const members = replayCase(opened, "after-emptying").map((one) => (one.memberConfig.member === "h3:datanode" ? killed : one));
     return assessMembers(opened, "changed", members);
   });
   expect([seen.level, replicas(seen), objectionsToRestart(seen)]).toEqual(["ok", 2, []]);
@@ -25,7 +25,7 @@ describe("a dead DataNode while no block is reported as under-replicated", () =>
   const dead = (silentSeconds: number, state = "In Service"): Assessment => {
     const node = { lastContact: silentSeconds, adminState: state, xferaddr: "198.18.1.74:9866" };
     const listed = JSON.stringify(JSON.stringify({ "h4:9866": node }));
-    const alter: Alter = (raw) => raw.replace('"DeadNodes" : "{}"', `"DeadNodes" : ${listed}`);
+    const alter: ResponseModifier = (raw) => raw.replace('"DeadNodes" : "{}"', `"DeadNodes" : ${listed}`);
     return hdfs.open((opened) => assessCase(opened, "healthy-uneven", alter));
   };
 

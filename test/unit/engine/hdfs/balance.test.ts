@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { hdfs } from "../../../../main/engine/hdfs";
 import { mostRounds, balancerLoopScript } from "../../../../main/engine/hdfs/balancer-process";
 import { planBlockMoves } from "../../../../main/engine/hdfs/fullness";
-import type { Alter } from "../../../../tools/record/case";
+import type { ResponseModifier } from "../../../../tools/record/case";
 import { assessCase } from "../../../../tools/record/judged";
 
 const moves = (...stores: readonly (readonly [usedBytes: number, capacityBytes?: number])[]): readonly string[] =>
@@ -14,7 +14,7 @@ const moves = (...stores: readonly (readonly [usedBytes: number, capacityBytes?:
     stores.map(([usedBytes, capacityBytes = 100], at) => ({ member: `d${at}`, usedBytes, capacityBytes, blocks: 1 })),
     10,
   ).map(({ from, to, bytes }) => `${from.member} ${to.member} ${bytes}`);
-const seen = (name: string, alter?: Alter) => hdfs.open((opened) => assessCase(opened, name, alter));
+const seen = (name: string, alter?: ResponseModifier) => hdfs.open((opened) => assessCase(opened, name, alter));
 
 it("moves nothing if all DataNodes are within ten percentage points of the mean, regardless of size", () => {
   expect(moves([60], [50], [40])).toEqual([]);
@@ -55,7 +55,7 @@ it("does not start a balancer while blocks are under-replicated", () => {
 });
 
 it("reports whether other hosts with enough space could take the blocks of a stopped DataNode", () => {
-  const outcome = (name: string, alter?: Alter) =>
+  const outcome = (name: string, alter?: ResponseModifier) =>
     seen(name, alter).ifGone.find(({ member }) => member === "h3:datanode")?.outcome;
   expect(outcome("healthy")).toMatchObject({ code: "hdfs/gone.no-host", facts: { count: 7 } });
   expect(outcome("healthy-two-replicas")?.code).toBe("hdfs/gone.copied");

@@ -4,12 +4,12 @@ import { createHdfsProbes } from "../../../../main/engine/hdfs/probes";
 import type { HdfsMemberConfig } from "../../../../main/engine/hdfs/settings";
 import { hdfs } from "../../../../main/engine/hdfs";
 import { parseConfiguration } from "../../../../main/engine/shared/hadoop/configuration";
-import { readResponse, replay } from "../../../../tools/record/case";
+import { readResponse, replayCase } from "../../../../tools/record/case";
 
 const recorded = (member: string, probe: string): string => readResponse("hdfs", "healthy", member, probe);
 
 function siteOf(member: string, settings: Partial<HdfsMemberConfig["settings"]>): HdfsMemberConfig {
-  const found = hdfs.open((opened) => replay(opened, "healthy").find(({ memberConfig }) => memberConfig.member === member)?.memberConfig);
+  const found = hdfs.open((opened) => replayCase(opened, "healthy").find(({ memberConfig }) => memberConfig.member === member)?.memberConfig);
   const memberConfig = found as unknown as HdfsMemberConfig;
   return { ...memberConfig, settings: { ...memberConfig.settings, ...settings } };
 }

@@ -1,21 +1,21 @@
 import { describe, expect, it } from "vitest";
 import { hdfs } from "../../../../main/engine/hdfs";
-import { replay, type Alter } from "../../../../tools/record/case";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 import { assessCase } from "../../../../tools/record/judged";
 
 /** h1 ran the active NameNode and has lost power. h2 has sshfence as its only fencing method. */
 const recording = "host-lost";
 
-const objections = (alter: Alter, name = recording): readonly string[] => {
+const objections = (alter: ResponseModifier, name = recording): readonly string[] => {
   const { recoveries } = hdfs.open((opened) => assessCase(opened, name, alter));
   const offer = recoveries.find(({ action }) => action === "hdfs/take-over")!;
   return [...offer.objections, ...offer.targets.flatMap((one) => one.objections)].map(({ code }) => code);
 };
-const planned = (alter: Alter) =>
+const planned = (alter: ResponseModifier) =>
   hdfs.open((opened) =>
     opened.recoveries
       .find(({ action }) => action === "hdfs/take-over")!
-      .plan(opened.snapshot(replay(opened, recording, alter)), "h2:namenode"),
+      .plan(opened.snapshot(replayCase(opened, recording, alter)), "h2:namenode"),
   );
 /** Sets the seconds since a DataNode last had a response from the NameNode on `host`. */
 const heard = (raw: string, host: string, seconds: number): string =>
@@ -34,7 +34,7 @@ describe("a takeover from a NameNode whose host is unreachable", () => {
   });
 
   it("is a single call if automatic failover is disabled", () => {
-    const byHand: Alter = (raw) => raw.replace(/(failover.enabled\S*)true/, "$1false");
+    const byHand: ResponseModifier = (raw) => raw.replace(/(failover.enabled\S*)true/, "$1false");
     expect(objections(byHand)).toEqual([]);
     expect(planned(byHand).steps).toMatchObject([{ node: "h2", effect: { method: "transitionToActive" } }]);
   });
@@ -46,7 +46,7 @@ describe("a takeover from a NameNode whose host is unreachable", () => {
 
   it("is not offered if any DataNode still reaches that NameNode, or if a DataNode reaches neither NameNode", () => {
     const onThird =
-      (host: string, seconds: number): Alter =>
+      (host: string, seconds: number): ResponseModifier =>
       (raw, _probe, member) =>
         member === "h3:datanode" ? heard(raw, host, seconds) : raw;
     expect(objections(onThird("h1", 2))).toEqual(["hdfs/none-lost"]);
@@ -55,7 +55,7 @@ describe("a takeover from a NameNode whose host is unreachable", () => {
 
   it("is not offered while that NameNode holds the lock or the lock is unreadable", () => {
     const lock =
-      (answer: string): Alter =>
+      (answer: string): ResponseModifier =>
       (raw, probe) =>
         probe.startsWith("lock") ? answer : raw;
     expect(objections(lock('{"error":0,"data":"0a036c616212036e6e311a02683120d43e28d33e"}'))).toEqual([
@@ -66,7 +66,7 @@ describe("a takeover from a NameNode whose host is unreachable", () => {
 
   it("waits for a failover controller that has another fencing method to try it first", () => {
     const after =
-      (seconds: number): Alter =>
+      (seconds: number): ResponseModifier =>
       (raw) =>
         heard(raw, "h1", seconds).replace("sshfence</value>", "sshfence\nshell(/sbin/fence)</value>");
     expect([objections(after(60)), objections(after(150))]).toEqual([["hdfs/may-yet-fence"], []]);

@@ -18,13 +18,13 @@ import { hdfsSettings } from "../../../../main/engine/hdfs/settings";
 import { listInSyncJournalNodes, buildHdfsSnapshot, type HdfsSnapshot } from "../../../../main/engine/hdfs/snapshot";
 import { assessHdfsTolerance } from "../../../../main/engine/hdfs/tolerance";
 import { ValueUnavailableError } from "../../../../main/probe/probe";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof hdfsSettings, HdfsProbes>[];
 
 const parts = { id: "hdfs", settings: hdfsSettings, probes: createHdfsProbes };
 const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof hdfsSettings, HdfsProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof hdfsSettings, HdfsProbes, unknown>, name);
 const without = (...names: readonly string[]): Members =>
   recorded("healthy").filter(({ memberConfig }) => !names.includes(memberConfig.member));
 

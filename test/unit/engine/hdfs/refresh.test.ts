@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { hdfs } from "../../../../main/engine/hdfs";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 const planned = (recording: string, names: string, wanted = "hdfs/refresh-nodes", target = "all") =>
   hdfs.open((opened) => {
-    const members = replay(opened, recording, (raw, probe) => (probe === "excluded" ? `line ${names}\n` : raw));
+    const members = replayCase(opened, recording, (raw, probe) => (probe === "excluded" ? `line ${names}\n` : raw));
     return opened.recoveries.find(({ action }) => action === wanted)!.plan(opened.snapshot(members), target);
   });
 

@@ -3,10 +3,10 @@ import type { Assessment } from "../../../../contract/model/assessment";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { hdfs } from "../../../../main/engine/hdfs";
 import type { Reading } from "../../../../main/probe/probe";
-import { replay, type Alter } from "../../../../tools/record/case";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 import { assessCase, assessMembers } from "../../../../tools/record/judged";
 
-const seen = (alter: Alter): Assessment => hdfs.open((opened) => assessCase(opened, "healthy-uneven", alter));
+const seen = (alter: ResponseModifier): Assessment => hdfs.open((opened) => assessCase(opened, "healthy-uneven", alter));
 /** Returns the findings and the number of NameNode failures that can be tolerated. */
 const told = ({ findings, tolerances }: Assessment): readonly unknown[] => [
   ...new Set(findings.map(({ code }) => code)),
@@ -76,7 +76,7 @@ it("reports a ZooKeeper lock that is held by a NameNode other than the active on
 it("reports ZooKeeper as down only with proof, not for a slow link or forwarding denied by sshd", () => {
   const failing = (reason: Message, probes = /^serves/): readonly unknown[] =>
     hdfs.open((opened) => {
-      const members = replay(opened, "healthy-uneven").map((one) => {
+      const members = replayCase(opened, "healthy-uneven").map((one) => {
         const readings = Object.entries<Reading<unknown>>(one.readings).map(([name, reading]) => [
           name,
           probes.test(name) ? { kind: "failed", reason, evidence: reading.evidence } : reading,
@@ -96,7 +96,7 @@ it("reports ZooKeeper as down only with proof, not for a slow link or forwarding
 it("with Kerberos, fails over with the command-line tool, names the ticket's owner and tests the ticket first", () => {
   const planned = (tool: string) =>
     hdfs.open((opened) => {
-      const members = replay(opened, "healthy").map((one) => ({
+      const members = replayCase(opened, "healthy").map((one) => ({
         ...one,
         memberConfig: { ...one.memberConfig, settings: { ...one.memberConfig.settings, kerberos: true, tool } },
       }));
@@ -118,13 +118,13 @@ describe("without automatic failover", () => {
     recoveries.find(({ action }) => action === "hdfs/make-active")?.objections.map(({ code }) => code);
 
   it("no standby is made active while another NameNode is hung and could resume as active", () => {
-    const byHand: Alter = (raw) =>
+    const byHand: ResponseModifier = (raw) =>
       raw.replace('"State" : "active"', '"State" : "standby"').replace(/(failover.enabled\S*)true/, "$1false");
     expect(objections(hdfs.open((opened) => assessCase(opened, "standby-hung", byHand)))).toEqual(["hdfs/may-wake"]);
   });
 
   it("the active NameNode is not demoted while the standby is hung", () => {
-    const byHand: Alter = (raw) => raw.replace(/(failover.enabled\S*)true/, "$1false");
+    const byHand: ResponseModifier = (raw) => raw.replace(/(failover.enabled\S*)true/, "$1false");
     const { recoveries } = hdfs.open((opened) => assessCase(opened, "standby-hung", byHand));
     expect(recoveries.find(({ action }) => action === "hdfs/failover")?.objections).toMatchObject([
       { code: "hdfs/may-wake" },
@@ -133,7 +133,7 @@ describe("without automatic failover", () => {
 
   it("no standby is made active while another NameNode is not monitored", () => {
     const alone = hdfs.open((opened) => {
-      const members = replay(opened, "both-standby").filter(({ memberConfig }) => memberConfig.member !== "h1:namenode");
+      const members = replayCase(opened, "both-standby").filter(({ memberConfig }) => memberConfig.member !== "h1:namenode");
       return assessMembers(opened, "changed", members);
     });
     expect(objections(alone)).toEqual(["hdfs/not-all-seen"]);

@@ -12,14 +12,14 @@ import { kafkaSettings, type KafkaMemberConfig } from "../../../../main/engine/k
 import { findServer, buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
 import { getMetricNumber } from "../../../../main/engine/shared/figure-of";
 import { assessAltered } from "../../../support/altered";
-import { replay, type Alter } from "../../../../tools/record/case";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
 const failed = "/var/lib/kafka/b";
 
 /** Modifies a broker's response to report an offline log directory. */
-const givenUp: Alter = (raw, probe, member) => {
+const givenUp: ResponseModifier = (raw, probe, member) => {
   if (probe !== "directories" || member !== "k3") return raw;
   const told = JSON.parse(raw) as { readonly results: readonly { readonly logDir: string }[] };
   const results = told.results.map((one) =>
@@ -33,7 +33,7 @@ const works = `directory formatted cluster=${cluster} node=3 mount= /var/lib/kaf
 
 /** Builds a snapshot with the given directory state on the disk of k3. */
 function seen(onDisk: string): KafkaSnapshot {
-  const members: Members = replay(
+  const members: Members = replayCase(
     parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>,
     "healthy",
     givenUp,

@@ -5,18 +5,18 @@ import { WireError } from "../../../../main/probe/wire-error";
 import { decodeResponse, encodeRequest } from "../../../../main/probe/wire/kafka/codec";
 import { queryAllItems } from "../../../../main/probe/wire/kafka/lists";
 import { sendWithMetadataFallback } from "../../../../main/probe/wire/kafka/wire";
-import { offered } from "../../../support/altered";
+import { listOfferedActions } from "../../../support/altered";
 import {
   editCase,
   explainLogLine,
-  listLevels,
-  listObjections,
+  listFindingLevels,
+  listBlockerCodes,
   readAdvice,
-  type Parsed,
+  type UntypedValue,
 } from "../../../support/field-cases";
 
 /** Makes `payments` the consumer offsets topic and edits one probe's response. */
-const editAnswer = (name: string, wanted: string, edit: (answer: Parsed) => void) =>
+const editAnswer = (name: string, wanted: string, edit: (answer: UntypedValue) => void) =>
   editCase(kafka, name, (recorded, probe) => {
     const raw = recorded.replaceAll('"payments"', '"__consumer_offsets"');
     if (probe !== wanted) return raw;
@@ -24,7 +24,7 @@ const editAnswer = (name: string, wanted: string, edit: (answer: Parsed) => void
     edit(answer);
     return JSON.stringify(answer);
   }).assess();
-const findOffsets = (topics: Parsed[]) => topics.find(({ name }) => name === "__consumer_offsets")?.partitions ?? [];
+const findOffsets = (topics: UntypedValue[]) => topics.find(({ name }) => name === "__consumer_offsets")?.partitions ?? [];
 
 describe("addresses that Kafka advertises", () => {
   it("are reported if one broker advertises a loopback address", () => {
@@ -45,13 +45,13 @@ describe("addresses that Kafka advertises", () => {
       "misadvertised",
       JSON.stringify({ results: [{ errorCode: 0, configs }] }),
     );
-    expect(listLevels(cluster.assess())).toEqual(levels);
+    expect(listFindingLevels(cluster.assess())).toEqual(levels);
   });
 
   it("raise no false alarm if a broker lacks the listener that is read", () => {
     const seen = editAnswer("healthy", "layout", (answer) => {
-      answer.brokers = answer.brokers.filter(({ nodeId }: Parsed) => nodeId !== 3);
-      for (const one of answer.topics.flatMap(({ partitions }: Parsed) => partitions))
+      answer.brokers = answer.brokers.filter(({ nodeId }: UntypedValue) => nodeId !== 3);
+      for (const one of answer.topics.flatMap(({ partitions }: UntypedValue) => partitions))
         if (one.leaderId === 3) Object.assign(one, { leaderId: -1, errorCode: 72 });
     });
     expect(new Set(seen.findings.map(({ level }) => level))).toEqual(new Set(["unknown"]));
@@ -64,7 +64,7 @@ describe("the consumer offsets topic", () => {
     const seen = editAnswer("healthy", "layout", ({ topics }) => {
       for (const one of findOffsets(topics)) one.replicaNodes = one.isrNodes = [one.leaderId];
     });
-    expect(listLevels(seen)).toEqual(["watch kafka/InternalTopicNotReplicated"]);
+    expect(listFindingLevels(seen)).toEqual(["watch kafka/InternalTopicNotReplicated"]);
   });
 
   it.each([
@@ -72,7 +72,7 @@ describe("the consumer offsets topic", () => {
     [6e11, "degraded"],
   ])("is reported when a partition has %d bytes", (bytes, level) => {
     const seen = editAnswer("healthy", "directories", ({ results }) => {
-      for (const one of results.flatMap(({ topics }: Parsed) => findOffsets(topics)))
+      for (const one of results.flatMap(({ topics }: UntypedValue) => findOffsets(topics)))
         one.partitionSize = one.partitionIndex === 1 ? bytes : 2e6;
     });
     expect(seen.findings[0]).toMatchObject({ level, facts: { partition: "__consumer_offsets-1" } });
@@ -106,7 +106,7 @@ describe("a login with limited permissions", () => {
   ])("reads dedicated controllers that %s", (_, cluster) => {
     const seen = cluster().assess();
     expect(seen.level).toBe("ok");
-    expect(offered(seen)).toContain("kafka/rolling-restart all");
+    expect(listOfferedActions(seen)).toContain("kafka/rolling-restart all");
   });
 });
 
@@ -115,7 +115,7 @@ describe("brokers before 3.0", () => {
     // An empty version 7 response: no header tags, no throttle, no topics, no error, no tags.
     const empty = decodeResponse("OffsetFetch", 7, Buffer.from([0, 0, 0, 0, 0, 1, 0, 0, 0]));
     const topics = [{ name: "orders", partitions: [{ partitionIndex: 0, committedOffset: 7, errorCode: 0 }] }];
-    const ask = (request: string, body: Parsed) => {
+    const ask = (request: string, body: UntypedValue) => {
       if (request === "ListGroups") return Promise.resolve({ groups: [{ groupId: "billing" }] });
       return Promise.resolve(
         encodeRequest("OffsetFetch", 7, 1, body).includes("billing") ? { ...empty, topics } : empty,
@@ -154,24 +154,24 @@ describe("Kafka with ZooKeeper", () => {
   it("is healthy once ZooKeeper names its controller, which restarts last", () => {
     const cluster = naming(Number(controller.slice(1)));
     expect(cluster.assess().level).toBe("ok");
-    expect(offered(cluster.assess())).toContain("kafka/rolling-restart all");
+    expect(listOfferedActions(cluster.assess())).toContain("kafka/rolling-restart all");
     expect(cluster.plan("kafka/rolling-restart", "all").steps.at(-1).turnOf).toBe(controller);
   });
 
   it("does not stop a broker while ZooKeeper names a different controller", () => {
     const seen = naming(9).assess();
-    expect([listLevels(seen), offered(seen)]).toEqual([["watch kafka/RunsWithZooKeeper"], []]);
+    expect([listFindingLevels(seen), listOfferedActions(seen)]).toEqual([["watch kafka/RunsWithZooKeeper"], []]);
   });
 
   it("is critical without ZooKeeper", () => {
-    expect(listLevels(lose().assess())).toEqual(["critical kafka/NoZooKeeper"]);
+    expect(listFindingLevels(lose().assess())).toEqual(["critical kafka/NoZooKeeper"]);
     expect(readAdvice(lose().assess())).toContain("w1:2181");
   });
 
   it.each(["w1", "w2", "w3"])("has offline partitions when %s also dies, and advises restoring ZooKeeper first", (broker) => {
     const seen = lose().kill(new RegExp(broker)).assess();
-    expect(listLevels(seen)).toContain("critical kafka/PartitionsOffline");
-    expect(listObjections(seen, "kafka/restart-server", broker)).toEqual(["kafka/zookeeper-first"]);
+    expect(listFindingLevels(seen)).toContain("critical kafka/PartitionsOffline");
+    expect(listBlockerCodes(seen, "kafka/restart-server", broker)).toEqual(["kafka/zookeeper-first"]);
   });
 });
 

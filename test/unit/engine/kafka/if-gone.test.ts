@@ -5,7 +5,7 @@ import { assessKafkaFailureImpact, computeLossPerBroker, type AffectedPartitions
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";
 import { buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 interface Partition {
   readonly leader: number;
@@ -76,7 +76,7 @@ it("recorded: kafka / E: the predicted impact of stopping each broker matches a 
 describe("when min.insync.replicas is unknown", () => {
   const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
   const healthy = buildKafkaSnapshot(
-    replay(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy"),
+    replayCase(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy"),
   );
   const unread = (snapshot: KafkaSnapshot, inSync?: readonly number[]): KafkaSnapshot => ({
     ...snapshot,

@@ -9,12 +9,12 @@ import { removeThrottle } from "../../../../main/engine/kafka/recovery/remove-th
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";
 import { buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 
 const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
-const healthy: Members = replay(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy");
+const healthy: Members = replayCase(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy");
 const judge = createConditionEvaluator(kafkaEvaluators);
 
 const told = <T>({ evidence }: Reading<T>, value: T): Reading<T> => ({ kind: "value", value, evidence });

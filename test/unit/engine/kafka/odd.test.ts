@@ -9,14 +9,14 @@ import { restartServer } from "../../../../main/engine/kafka/recovery/restart";
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";
 import { buildKafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
-import { assessAltered, codesOf } from "../../../support/altered";
-import { replay, type Alter } from "../../../../tools/record/case";
+import { assessAltered, listFindingCodes } from "../../../support/altered";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 
 const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
 const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, name);
 
 function withValue<T>(reading: Reading<T>, change: (value: T) => T): Reading<T> {
   return reading.kind === "value" ? { ...reading, value: change(reading.value) } : reading;
@@ -89,21 +89,21 @@ describe("brokers that are cut off from the controllers", () => {
 });
 
 it("a deliberately single-replica partition accepts writes although the cluster default requires two in-sync replicas", () => {
-  const single: Alter = (raw, probe) =>
+  const single: ResponseModifier = (raw, probe) =>
     probe === "layout"
       ? raw.replace(
           /"leaderId":(\d+),"leaderEpoch":(\d+),"replicaNodes":\[[^\]]*\],"isrNodes":\[[^\]]*\]/g,
           '"leaderId":$1,"leaderEpoch":$2,"replicaNodes":[$1],"isrNodes":[$1]',
         )
       : raw;
-  expect(codesOf(assessAltered("kafka", "healthy", single))).not.toContain("kafka/PartitionsReadOnly");
+  expect(listFindingCodes(assessAltered("kafka", "healthy", single))).not.toContain("kafka/PartitionsReadOnly");
 });
 
 describe("an empty consumer group whose topic still receives messages", () => {
   /** The group's committed offset in the previous recorded poll. */
   const committedBefore = 1080;
   const left =
-    (committed: number, name = "archive"): Alter =>
+    (committed: number, name = "archive"): ResponseModifier =>
     (raw, probe) => {
       const renamed = raw.replaceAll('"groupId":"archive"', `"groupId":"${name}"`);
       if (probe === "committed") return renamed.replace('"committedOffset":1380', `"committedOffset":${committed}`);
@@ -111,7 +111,7 @@ describe("an empty consumer group whose topic still receives messages", () => {
         .replaceAll('"groupState":"Stable"', '"groupState":"Empty"')
         .replace(/"members":\[.*?\](?=,"authorizedOperations")/g, '"members":[]');
     };
-  const saidOf = (alter: Alter): readonly unknown[] =>
+  const saidOf = (alter: ResponseModifier): readonly unknown[] =>
     assessAltered("kafka", "consumer-lag", alter)
       .findings.filter(({ code }) => code.startsWith("kafka/Group"))
       .map(({ code, facts }) => [code, facts["group"]]);
@@ -131,8 +131,8 @@ it.each([
   ["RackMissing", "m", /"rack":"rack-2"/, '"rack":null'],
   ["FilesNearLimit", "m1", /^(usage \d+) \d+ \d+/, "$1 1000 1024"],
 ])("reports only %s", (code, whose, was, is) => {
-  const alter: Alter = (raw, _probe, member) => (member.startsWith(whose) ? raw.replace(was, is) : raw);
-  expect(codesOf(assessAltered("kafka", "healthy-combined", alter))).toEqual([`kafka/${code}`]);
+  const alter: ResponseModifier = (raw, _probe, member) => (member.startsWith(whose) ? raw.replace(was, is) : raw);
+  expect(listFindingCodes(assessAltered("kafka", "healthy-combined", alter))).toEqual([`kafka/${code}`]);
 });
 
 describe("a partition whose last in-sync replica was killed", () => {
@@ -169,7 +169,7 @@ describe("a partition whose last in-sync replica was killed", () => {
 });
 
 it("lists the consumer groups that losing a broker would affect", () => {
-  const alone: Alter = (raw, probe) =>
+  const alone: ResponseModifier = (raw, probe) =>
     probe === "layout" ? raw.replaceAll(/"isrNodes":\[[^\]]*\]/g, '"isrNodes":[1,2]') : raw;
   const gone = assessAltered("kafka", "consumer-lag", alone).ifGone.find(({ member }) => member === "k1");
   expect(gone?.outcome.facts).toMatchObject({ groups: "archive, billing" });

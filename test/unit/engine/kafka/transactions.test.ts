@@ -8,11 +8,11 @@ import { kafkaSettings } from "../../../../main/engine/kafka/settings";
 import { buildKafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
 import type { Probe } from "../../../../main/probe/probe";
 import { parseProbeResponse } from "../../../../main/probe/run-probes";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 
-const healthy: Members = replay(
+const healthy: Members = replayCase(
   { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes } as unknown as Engine<
     typeof kafkaSettings,
     KafkaProbes,

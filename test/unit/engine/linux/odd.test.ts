@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { hostEngine } from "../../../../main/engine/registry";
-import { replay, type Alter } from "../../../../tools/record/case";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 import { assessCase } from "../../../../tools/record/judged";
 
-const said = (alter: Alter): readonly unknown[] =>
+const said = (alter: ResponseModifier): readonly unknown[] =>
   hostEngine.open((host) =>
     assessCase(host, "healthy", alter).findings.map(({ code, level, subject }) => [
       code,
@@ -14,11 +14,11 @@ const said = (alter: Alter): readonly unknown[] =>
 
 /** Adds one file system to every host. */
 const mounted =
-  (line: string): Alter =>
+  (line: string): ResponseModifier =>
   (raw, probe) =>
     probe === "facts" ? raw.replace("inodes\n", `${line}\ninodes\n`) : raw;
 const ahead =
-  (seconds: number, ...hosts: readonly string[]): Alter =>
+  (seconds: number, ...hosts: readonly string[]): ResponseModifier =>
   (raw, probe, host) =>
     probe === "facts" && hosts.includes(host) ? raw.replace(/^\d{10}/, (at) => String(Number(at) + seconds)) : raw;
 
@@ -36,7 +36,7 @@ it("reports a full /boot only at watch level, and any other full disk at its nor
 it("bases the forecast on a data disk even if /boot is fuller", () => {
   const fullest = (line: string): unknown =>
     hostEngine.open((host) => {
-      const [first] = host.members(host.snapshot(replay(host, "healthy", mounted(line))));
+      const [first] = host.members(host.snapshot(replayCase(host, "healthy", mounted(line))));
       const figure = first?.figures.find(({ fillsUp }) => fillsUp)?.figure;
       return figure?.state === "known" ? figure.value : null;
     });

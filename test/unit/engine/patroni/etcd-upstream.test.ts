@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { etcd } from "../../../../main/engine/etcd";
 import { patroni } from "../../../../main/engine/patroni";
-import { editCase, listLevels } from "../../../support/field-cases";
+import { editCase, listFindingLevels } from "../../../support/field-cases";
 
 describe("Patroni in quorum mode, with one of two standbys required", () => {
   const inQuorum = (name: string) =>
@@ -32,7 +32,7 @@ it("reads a Patroni replica whose timeline is null", () => {
 describe("etcd's alarms", () => {
   it.each(["corrupt-alarm", "no-space"])("are parsed when separated by two spaces in %s", (name) => {
     const spaced = editCase(etcd, name, (raw) => raw.replace(/ alarm:(\w+) /g, "  alarm:$1"));
-    expect(listLevels(spaced.assess())).toEqual(listLevels(editCase(etcd, name).assess()));
+    expect(listFindingLevels(spaced.assess())).toEqual(listFindingLevels(editCase(etcd, name).assess()));
   });
 
   it("make the member unreadable if they cannot be parsed", () => {
@@ -48,13 +48,13 @@ describe("etcd's hashes", () => {
 
   it("of the keys are critical as soon as they differ", () => {
     const cluster = editCase(etcd, "healthy").answer(/./, "keyHash", answer(1)).answer(/e2/, "keyHash", answer(2));
-    expect(listLevels(cluster.assess())).toEqual(["critical etcd/KeysDiffer"]);
+    expect(listFindingLevels(cluster.assess())).toEqual(["critical etcd/KeysDiffer"]);
   });
 
   it("of the backend are not critical when they differ once", () => {
     const cluster = editCase(etcd, "healthy", (raw, probe, member) =>
       probe === "hash" && member === "e2" ? raw.replace(/"hash":\d+/, '"hash":1') : raw,
     );
-    expect(listLevels(cluster.assess())).toEqual(["watch etcd/KeysDiffer"]);
+    expect(listFindingLevels(cluster.assess())).toEqual(["watch etcd/KeysDiffer"]);
   });
 });

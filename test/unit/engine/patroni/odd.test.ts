@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
-import { assessAltered, codesOf, offered } from "../../../support/altered";
-import type { Alter } from "../../../../tools/record/case";
+import { assessAltered, listFindingCodes, listOfferedActions } from "../../../support/altered";
+import type { ResponseModifier } from "../../../../tools/record/case";
 
 const found = ({ findings }: Assessment, code: string): readonly unknown[] =>
   findings.filter((one) => one.code === code).map(({ level, reason }) => [level, reason?.code]);
@@ -32,13 +32,13 @@ describe("a standby cluster", () => {
 
   it("reports paused replay on its leader", () => {
     const paused = withLeader((status) => status.replace('"paused": false', '"paused": true'));
-    expect(codesOf(paused)).toContain("patroni/ReplayPaused");
+    expect(listFindingCodes(paused)).toContain("patroni/ReplayPaused");
   });
 });
 
 describe("a member that is not in the inventory", () => {
   it("can be the leader that all others report, so the cluster is not reported as leaderless", () => {
-    const stranger: Alter = (raw, probe, member) => {
+    const stranger: ResponseModifier = (raw, probe, member) => {
       if (probe === "cluster")
         return raw.replace(
           '{"name": "t2", "role": "leader"',
@@ -57,7 +57,7 @@ describe("a member that is not in the inventory", () => {
   });
 
   it("can be the synchronous replica", () => {
-    const stranger: Alter = (raw, probe) =>
+    const stranger: ResponseModifier = (raw, probe) =>
       probe === "cluster"
         ? raw.replace(
             '{"name": "t1", "role": "sync_standby"',
@@ -65,7 +65,7 @@ describe("a member that is not in the inventory", () => {
           )
         : raw;
     const said = assessAltered("patroni", "healthy-synchronous", stranger);
-    expect(codesOf(said)).not.toContain("patroni/SynchronousMissing");
+    expect(listFindingCodes(said)).not.toContain("patroni/SynchronousMissing");
     expect(found(said, "patroni/NoCandidate")).toEqual([["unknown", "patroni/candidates-not-seen"]]);
     expect(said.tolerances.find(({ object }) => object.code === "patroni/tolerance.data")?.tolerates).toBe(1);
   });
@@ -78,18 +78,18 @@ describe("a replica that Patroni is creating", () => {
 
   it("is reported as being created, not as a failing server", () => {
     expect(found(said, "patroni/ReplicaBeingCreated")).toEqual([["watch", undefined]]);
-    expect(codesOf(said)).not.toContain("patroni/ServerNotRunning");
+    expect(listFindingCodes(said)).not.toContain("patroni/ServerNotRunning");
   });
 
   it("is not reinitialized or stopped", () => {
-    const onIt = offered(said).filter((one) => one.endsWith(" t3"));
+    const onIt = listOfferedActions(said).filter((one) => one.endsWith(" t3"));
     expect(onIt).toEqual([]);
   });
 });
 
 describe("a replica that follows a member outside the inventory", () => {
   it("is not reported as receiving nothing", () => {
-    const cascade: Alter = (raw, probe, member) => {
+    const cascade: ResponseModifier = (raw, probe, member) => {
       if (probe === "cluster")
         return raw.replace("]}", ', {"name": "t4", "role": "replica", "state": "streaming", "timeline": 1}]}');
       // The recording predates the WAL receiver line in the probe's output.
@@ -99,7 +99,7 @@ describe("a replica that follows a member outside the inventory", () => {
         ? raw.replace(/\{"usename": "replicator", "application_name": "t3".*?\}, /, "")
         : raw;
     };
-    expect(codesOf(assessAltered("patroni", "healthy", cascade))).toEqual(["patroni/MemberUnknownHere"]);
+    expect(listFindingCodes(assessAltered("patroni", "healthy", cascade))).toEqual(["patroni/MemberUnknownHere"]);
   });
 });
 
@@ -108,19 +108,19 @@ describe("when the first member disagrees with the others", () => {
     const said = assessAltered("patroni", "healthy", (raw, probe, member) =>
       probe === "settings" && member === "t1" ? raw.replace('"ttl": 20', '"ttl": 20, "synchronous_mode": true') : raw,
     );
-    expect(codesOf(said)).toEqual([]);
+    expect(listFindingCodes(said)).toEqual([]);
   });
 
   it("its member list is ignored if it uses a different DCS", () => {
-    const elsewhere: Alter = (raw, probe, member) => {
+    const elsewhere: ResponseModifier = (raw, probe, member) => {
       if (member !== "t1") return raw;
       if (probe === "status") return raw.replace('"role": "replica"', '"role": "master"');
       const own = '{"members": [{"name": "t1", "role": "leader", "state": "running", "timeline": 1}]}';
       return probe === "cluster" ? raw.replace(/\{"members": .*/, own) : raw;
     };
     const said = assessAltered("patroni", "healthy", elsewhere);
-    expect(codesOf(said)).toContain("patroni/TwoPrimaries");
-    expect(codesOf(said)).not.toContain("patroni/NotListed");
+    expect(listFindingCodes(said)).toContain("patroni/TwoPrimaries");
+    expect(listFindingCodes(said)).not.toContain("patroni/NotListed");
   });
 });
 
@@ -136,11 +136,11 @@ describe("members with two different system identifiers", () => {
 
   it("are resolved by majority, and only the differing member is reinitialized", () => {
     expect(oddIn(ofAnother("t3"))).toBe("t3");
-    expect(offered(ofAnother("t3"))).toContain("patroni/reinitialize t3");
+    expect(listOfferedActions(ofAnother("t3"))).toContain("patroni/reinitialize t3");
   });
 
   it("are never reinitialized from a newly created leader, because the replicas hold the only copy of the old data", () => {
     expect(oddIn(ofAnother("t2"))).toBe("t2");
-    expect(offered(ofAnother("t2")).filter((one) => one.startsWith("patroni/reinitialize"))).toEqual([]);
+    expect(listOfferedActions(ofAnother("t2")).filter((one) => one.startsWith("patroni/reinitialize"))).toEqual([]);
   });
 });

@@ -12,14 +12,14 @@ import { switchoverAction } from "../../../../main/engine/patroni/recovery/switc
 import { disableSynchronousMode, enableSynchronousMode } from "../../../../main/engine/patroni/recovery/synchronous";
 import { patroniSettings } from "../../../../main/engine/patroni/settings";
 import { getLagBytes, buildPatroniSnapshot, findSoleLeader, type PatroniSnapshot } from "../../../../main/engine/patroni/snapshot";
-import { replay, type Alter } from "../../../../tools/record/case";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
 
 const parts = { id: "patroni", settings: patroniSettings, probes: createPatroniProbes };
 /** Loads a recording. The tests modify it to simulate states that the lab cannot produce on demand. */
-const recorded = (name: string, alter?: Alter): Members =>
-  replay(parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof createPatroniProbes>, unknown>, name, alter);
+const recorded = (name: string, alter?: ResponseModifier): Members =>
+  replayCase(parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof createPatroniProbes>, unknown>, name, alter);
 
 /** Changes each member's self-reported status, by index. */
 function saying(members: Members, change: (status: MemberStatus, index: number) => Partial<MemberStatus>): Members {
@@ -255,7 +255,7 @@ describe("a planned switchover", () => {
 
 describe("synchronous mode", () => {
   const stepWith = (mode: string, action: typeof enableSynchronousMode) => {
-    const set: Alter = (raw, probe) => (probe === "settings" ? raw.replace('"ttl": 20', `"ttl": 20${mode}`) : raw);
+    const set: ResponseModifier = (raw, probe) => (probe === "settings" ? raw.replace('"ttl": 20', `"ttl": 20${mode}`) : raw);
     const [step] = action.plan(buildPatroniSnapshot(recorded("healthy", set)), "lab").steps;
     const bodyOf = (effect: unknown): unknown => (effect as { readonly body?: string } | undefined)?.body;
     const undo = step?.undo.kind === "by" ? step.undo : undefined;

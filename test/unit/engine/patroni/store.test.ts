@@ -9,7 +9,7 @@ import { switchoverAction } from "../../../../main/engine/patroni/recovery/switc
 import { createPatroniProbes } from "../../../../main/engine/patroni/probes";
 import { patroniSettings } from "../../../../main/engine/patroni/settings";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
 
@@ -17,7 +17,7 @@ const parts = { id: "patroni", settings: patroniSettings, probes: createPatroniP
 /**
  * The recording of the healthy cluster. The tests modify it to simulate states that the lab cannot produce on demand.
  */
-const healthy = replay(
+const healthy = replayCase(
   parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof createPatroniProbes>, unknown>,
   "healthy",
 );

@@ -14,19 +14,19 @@ import { lockFailedPrimary } from "../../../../main/engine/postgresql/recovery/s
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
 import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
 
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 /** p2 is the old primary and is stopped. */
-const recorded: readonly Member[] = replay(
+const recorded: readonly Member[] = replayCase(
   parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>,
   "old-primary-stopped",
 );
 
 /** Returns the recorded snapshot with one member fenced by these locks. */
-function keptDown(member: string, locks: Liveness["locks"]): ServersSnapshot {
+function buildFencedSnapshot(member: string, locks: Liveness["locks"]): ServersSnapshot {
   return buildServersSnapshot(
     recorded.map((one): Member => {
       const { liveness } = one.readings;
@@ -41,7 +41,7 @@ function keptDown(member: string, locks: Liveness["locks"]): ServersSnapshot {
 
 describe("a fenced server", () => {
   const objections = (action: RecoveryAction<ServersSnapshot>, name: string, locks: Liveness["locks"]): unknown =>
-    action.targets(keptDown(name, locks)).flatMap(({ target, objections: told }) => (target === name ? told : []));
+    action.targets(buildFencedSnapshot(name, locks)).flatMap(({ target, objections: told }) => (target === name ? told : []));
   const kept = (member: string, back: string): unknown => ({
     code: "postgresql/kept-down",
     facts: { member, node: member, back },
@@ -67,11 +67,11 @@ describe("a fenced server", () => {
   it.each([["masked", unmask] as const, ...(["own", "recovery.conf"] as const).map((lock) => [lock, remove] as const)])(
     "blocks a switchover while it is the primary, because the switchover could not be rolled back: %s",
     (lock, back) => {
-      const { servers } = keptDown("", []);
+      const { servers } = buildFencedSnapshot("", []);
       const primary = servers.find(({ memberState }) => memberState.kind === "primary")?.member ?? "";
       const target = servers.find(({ memberState }) => memberState.kind === "standby")?.member ?? "";
       const against = (locks: Liveness["locks"]): unknown =>
-        switchoverAction.targets(keptDown(primary, locks)).find((one) => one.target === target)?.objections;
+        switchoverAction.targets(buildFencedSnapshot(primary, locks)).find((one) => one.target === target)?.objections;
       expect(against([])).not.toContainEqual(kept(primary, back));
       expect(against([lock])).toContainEqual(kept(primary, back));
     },
@@ -81,7 +81,7 @@ describe("a fenced server", () => {
     const found = (member: string, locks: Liveness["locks"]): unknown =>
       postgresqlHealthRules
         .filter(({ code }) => code === "postgresql/ServerWillNotStart")
-        .flatMap((rule) => rule.find(keptDown(member, locks)).map(({ facts }) => facts));
+        .flatMap((rule) => rule.find(buildFencedSnapshot(member, locks)).map(({ facts }) => facts));
     expect([found("p3", []), found("p2", ["own"])]).toEqual([[], []]);
     expect(found("p3", ["own"])).toEqual([{ member: "p3", node: "p3", back: remove }]);
   });

@@ -3,10 +3,10 @@ import type { Assessment } from "../../../../contract/model/assessment";
 import { postgresql } from "../../../../main/engine/postgresql";
 import { assessRefusing } from "../../../support/altered";
 import { assessCase } from "../../../../tools/record/judged";
-import { replay, type Alter } from "../../../../tools/record/case";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
 /** Assesses a recording whose responses are modified to match situations that administrators have encountered. */
-function seen(name: string, alter: Alter): Assessment {
+function seen(name: string, alter: ResponseModifier): Assessment {
   return postgresql.open((opened) => assessCase(opened, name, alter));
 }
 const offered = ({ recoveries }: Assessment): readonly string[] =>
@@ -24,13 +24,13 @@ const set = (raw: string, values: Row): string => {
 };
 
 it("reports hanging commits if a connected synchronous standby confirms nothing across two polls", () => {
-  const alter: Alter = (raw, probe, member) => {
+  const alter: ResponseModifier = (raw, probe, member) => {
     if (member !== "pg-1") return raw;
     if (probe === "state") return set(raw, { synchronous_standby_names: "FIRST 1 (pg-2)", commit_waits: "30" });
     return probe === "replication" ? set(raw, { sync_state: "sync" }) : raw;
   };
   const found = postgresql.open((opened) => {
-    const members = replay(opened, "healthy", alter);
+    const members = replayCase(opened, "healthy", alter);
     const rule = opened.health.find(({ code }) => code === "postgresql/CommitsHang");
     const seenTwice = members.map((one) => ({ ...one, previous: one.readings }));
     return [members, seenTwice].map((looks) => rule?.find(opened.snapshot(looks)).map(({ facts }) => facts["waiting"]));
@@ -39,7 +39,7 @@ it("reports hanging commits if a connected synchronous standby confirms nothing 
 });
 
 /** pg-3 follows a running clone of pg-1, which has the same system identifier and timeline but different WAL. */
-const ofAClone: Alter = (raw, probe, member) => {
+const ofAClone: ResponseModifier = (raw, probe, member) => {
   if (member === "pg-1" && probe === "replication") return JSON.stringify((JSON.parse(raw) as Row[]).slice(0, 1));
   return member === "pg-3" && probe === "state"
     ? set(raw, {

@@ -12,12 +12,12 @@ import { restartServerAction } from "../../../../main/engine/postgresql/recovery
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
 import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 /** Simulates these HA tools on pg-3. Null means that the host hides other users' processes. */
 const managedBy = (name: string, managers: readonly string[] | null): ServersSnapshot => {
-  const members: readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] = replay(
+  const members: readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] = replayCase(
     parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>,
     name,
   );

@@ -17,14 +17,14 @@ import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/eng
 import { formatMessage } from "../../../../contract/i18n/format-message";
 import { createMessage } from "../../../../contract/i18n/message";
 import { catalogues } from "../../../../main/core/catalogue";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[];
 
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 /** Loads a recording of real servers. The tests modify it to simulate states that the lab cannot produce on demand. */
 const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
 
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
 

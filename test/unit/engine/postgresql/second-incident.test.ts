@@ -12,13 +12,13 @@ import { rebuildAction, rewindAction } from "../../../../main/engine/postgresql/
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
 import { buildServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[];
 
 const engine = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 const load = (name: string): Members =>
-  replay(engine as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
+  replayCase(engine as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
 const [healthy, killed] = [load("healthy"), load("primary-killed")] as const;
 
 /** Merges objects into the values of a member's readings, and replaces other values. */

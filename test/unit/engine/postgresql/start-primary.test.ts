@@ -13,7 +13,7 @@ import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/re
 import { startPrimary } from "../../../../main/engine/postgresql/recovery/start-primary";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
 import { buildServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
 type Members = readonly Member[];
@@ -21,7 +21,7 @@ type Read = Member["readings"];
 
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
 
 /** Changes the readings of the named servers. */
 const having = (members: Members, names: readonly string[], change: (readings: Read) => Read): Members =>

@@ -6,13 +6,13 @@ import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/re
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
 import type { KnownNode } from "../../../../main/engine/redis-cluster/topology";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
 
 /** Master r1 and its only replica r5 are killed. r2 and r3 serve the remaining slots. */
 const gone = recorded("shard-gone");

@@ -7,13 +7,13 @@ import { buildRedisClusterSnapshot } from "../../../../main/engine/redis-cluster
 import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/judges";
 import { restartNodeAction, startNodeAction } from "../../../../main/engine/redis-cluster/recovery/restart";
 import type { KnownNode } from "../../../../main/engine/redis-cluster/topology";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 /** The recording of a killed master whose host shows no process. The tests change how the other nodes see it. */
-const killed: Members = replay(
+const killed: Members = replayCase(
   parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
   "master-killed",
 );
@@ -144,7 +144,7 @@ describe("a former master that was restarted", () => {
   it("does not count as rejoined while it still claims its successor's slots", () => {
     const joined = (members: Members): string | undefined =>
       redisClusterEvaluators["redis-cluster/holds.joined"]?.(buildRedisClusterSnapshot(members), { member: victim })?.code;
-    const healthy: Members = replay(
+    const healthy: Members = replayCase(
       parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
       "healthy",
     );

@@ -6,13 +6,13 @@ import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/re
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
 import { canAutoFailOver, buildRedisClusterSnapshot, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
 import { parseRedisInfo, type RedisInfo } from "../../../../main/probe/parse/redis-info";
-import { readResponse, replay } from "../../../../tools/record/case";
+import { readResponse, replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
 
 /** Returns the recorded snapshot with the link downtime and key count of the killed master's only replica changed. */
 function copy(members: Members, linkDownSeconds: number | null, keyCount: number): ClusterSnapshot {

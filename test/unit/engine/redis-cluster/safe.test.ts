@@ -7,13 +7,13 @@ import { rebalanceBySlotsAction } from "../../../../main/engine/redis-cluster/re
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
 import type { Condition } from "../../../../main/engine/engine";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
 /** Evaluates the conditions on the snapshot and returns the failures. */
 const instead = (snapshot: ClusterSnapshot, claims: readonly Condition[]): readonly string[] =>
   claims.flatMap(({ code, facts }) => redisClusterEvaluators[code]?.(snapshot, facts)?.code ?? []);

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { assessAltered, codesOf, offered } from "../../../support/altered";
-import type { Alter } from "../../../../tools/record/case";
+import { assessAltered, listFindingCodes, listOfferedActions } from "../../../support/altered";
+import type { ResponseModifier } from "../../../../tools/record/case";
 
 /**
  * s3 replicates from s2, which replicates from the master. Sentinels discover replicas only from the master's INFO, so
  * they do not know s3.
  */
 const chained =
-  (priority: string, isKnown = false): Alter =>
+  (priority: string, isKnown = false): ResponseModifier =>
   (raw, probe, member) => {
     if (probe === "info" && member === "s3:6379")
       return raw.replace("master_host:198.18.2.21", "master_host:198.18.2.22");
@@ -24,16 +24,16 @@ describe("a replica of a replica", () => {
   it("is not repointed while no sentinel knows it", () => {
     const said = assessAltered("redis-sentinel", "healthy", chained("100"));
     expect(said.level).toBe("ok");
-    expect(offered(said)).not.toContain(repoint);
+    expect(listOfferedActions(said)).not.toContain(repoint);
   });
 
   it("is reported as following the wrong server if the sentinels know it", () => {
     const said = assessAltered("redis-sentinel", "healthy", chained("100", true));
-    expect(codesOf(said)).toEqual(["redis-sentinel/ReplicaAstray"]);
-    expect(offered(said)).toContain(repoint);
+    expect(listFindingCodes(said)).toEqual(["redis-sentinel/ReplicaAstray"]);
+    expect(listOfferedActions(said)).toContain(repoint);
   });
 
   it("does not count as a replica that a sentinel could promote", () => {
-    expect(codesOf(assessAltered("redis-sentinel", "healthy", chained("0")))).toContain("redis-sentinel/NoGoodReplica");
+    expect(listFindingCodes(assessAltered("redis-sentinel", "healthy", chained("0")))).toContain("redis-sentinel/NoGoodReplica");
   });
 });

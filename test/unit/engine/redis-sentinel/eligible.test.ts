@@ -7,13 +7,13 @@ import { isPromotableReplica, buildSentinelSnapshot } from "../../../../main/eng
 import type { SentinelMasterEntry, SentinelReplicaEntry } from "../../../../main/engine/redis-sentinel/watched";
 import type { RedisInfo } from "../../../../main/probe/parse/redis-info";
 import type { Reading } from "../../../../main/probe/probe";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Member = MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>;
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 /** The master was just killed. The replication links are down, and the sentinels have not yet marked it as down. */
-const killed: readonly Member[] = replay(
+const killed: readonly Member[] = replayCase(
   parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
   "master-killed",
 );

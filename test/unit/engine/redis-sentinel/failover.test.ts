@@ -11,7 +11,7 @@ import {
   type SentinelSnapshot,
 } from "../../../../main/engine/redis-sentinel/snapshot";
 import type { SentinelMasterEntry } from "../../../../main/engine/redis-sentinel/watched";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[];
 
@@ -20,7 +20,7 @@ const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: c
  * Loads a recording of real sentinels. The tests modify it to simulate states that the lab cannot produce on demand.
  */
 const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 
 /** Changes what the sentinels report about the master. */
 function told(members: Members, change: (master: SentinelMasterEntry, node: string) => Partial<SentinelMasterEntry>): Members {

@@ -5,11 +5,11 @@ import { forgetStaleEntriesAction } from "../../../../main/engine/redis-sentinel
 import { conditions } from "../../../../main/engine/redis-sentinel/recovery/judges";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import { findSoleMaster, buildSentinelSnapshot, type SentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 const recorded = (name: string): readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
-  replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 const codes = (snapshot: SentinelSnapshot): readonly string[] =>
   forgetStaleEntriesAction.objections(snapshot).map(({ code }) => code);
 

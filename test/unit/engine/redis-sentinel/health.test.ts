@@ -4,13 +4,13 @@ import { sentinelHealthRules } from "../../../../main/engine/redis-sentinel/heal
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import { buildSentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[];
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 const recorded = (name: string): Members =>
-  replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 
 /** Returns the recording with every sentinel reporting this master address. */
 function toldAt(members: Members, address: string, flags: readonly string[] = ["master"]): Members {

@@ -10,11 +10,11 @@ import {
   buildSentinelSnapshot,
   type SentinelSnapshot,
 } from "../../../../main/engine/redis-sentinel/snapshot";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 const recorded = (name: string): readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
-  replay(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 
 const stoppedIn = (snapshot: SentinelSnapshot): string =>
   snapshot.data.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";

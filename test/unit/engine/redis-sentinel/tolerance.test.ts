@@ -4,12 +4,12 @@ import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import { buildSentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
 import { assessSentinelTolerance } from "../../../../main/engine/redis-sentinel/tolerance";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[];
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
-const healthy: Members = replay(
+const healthy: Members = replayCase(
   parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
   "healthy",
 );

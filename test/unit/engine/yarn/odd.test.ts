@@ -16,13 +16,13 @@ import { yarnSettings } from "../../../../main/engine/yarn/settings";
 import { buildYarnSnapshot, type YarnSnapshot } from "../../../../main/engine/yarn/snapshot";
 import { countSpareNodes, assessYarnTolerance } from "../../../../main/engine/yarn/tolerance";
 import { ValueUnavailableError, type Reading, type Readings } from "../../../../main/probe/probe";
-import { readResponse, replay } from "../../../../tools/record/case";
+import { readResponse, replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
 
 const parts = { id: "yarn", settings: yarnSettings, probes: createYarnProbes };
 const recorded = (name = "healthy"): Members =>
-  replay(parts as unknown as Engine<typeof yarnSettings, YarnProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof yarnSettings, YarnProbes, unknown>, name);
 
 interface Told {
   readonly resourceManager: ResourceManagerView;

@@ -5,12 +5,12 @@ import { createZookeeperProbes, type ServerMetrics, type ZookeeperProbes } from 
 import { zookeeperSettings } from "../../../../main/engine/zookeeper/settings";
 import { buildEnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Readings = MemberReadings<typeof zookeeperSettings, ZookeeperProbes>;
 
 const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
-const recorded = replay(
+const recorded = replayCase(
   parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
   "slow-answers",
 ).slice(0, 1);

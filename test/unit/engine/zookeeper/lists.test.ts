@@ -9,7 +9,7 @@ import { restartServer } from "../../../../main/engine/zookeeper/recovery/restar
 import { resyncServer } from "../../../../main/engine/zookeeper/recovery/resync";
 import { zookeeperSettings, type ZookeeperMemberConfig } from "../../../../main/engine/zookeeper/settings";
 import { buildEnsembleSnapshot, type EnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
-import { replay } from "../../../../tools/record/case";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof zookeeperSettings, ZookeeperProbes>[];
 
@@ -21,7 +21,7 @@ const codes = (sentences: readonly { readonly code: string }[]): readonly string
  * list's version changed.
  */
 function behind(listVersion: number | null): EnsembleSnapshot {
-  const members: Members = replay(
+  const members: Members = replayCase(
     parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
     "leader-killed",
   );

@@ -7,12 +7,12 @@ import type { ServerList } from "../../../../main/engine/zookeeper/server-lines"
 import { zookeeperSettings } from "../../../../main/engine/zookeeper/settings";
 import { buildEnsembleSnapshot, type EnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
-import { assessAltered, codesOf, offered as offeredBy } from "../../../support/altered";
-import { replay } from "../../../../tools/record/case";
+import { assessAltered, listFindingCodes, listOfferedActions as offeredBy } from "../../../support/altered";
+import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof zookeeperSettings, ZookeeperProbes>[];
 const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
-const healthy: Members = replay(
+const healthy: Members = replayCase(
   parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
   "healthy",
 );
@@ -74,14 +74,14 @@ it("checks servers that do not report their peers, as in version 3.4, by their f
     if (probe === "conf") return raw.replace(/^membership:[\s\S]*/m, "");
     return ["monitor", "leader", "votingView", "lastSnapshot"].includes(probe) ? "HTTP/1.1 404 Not Found\r\n\r\n" : raw;
   });
-  expect(codesOf(said)).toEqual([]);
+  expect(listFindingCodes(said)).toEqual([]);
   expect(said.level).toBe("ok");
   expect(offeredBy(said)).toContain("zookeeper/rolling-restart all");
 });
 
 it("reports a snapshot as old only if many transactions followed it", () => {
   const said = (zxid: string): readonly string[] =>
-    codesOf(
+    listFindingCodes(
       assessAltered("zookeeper", "healthy", (raw, probe) => {
         if (probe === "lastSnapshot") return raw.replace(/"timestamp" : \d+/, '"timestamp" : 1794749227');
         return probe === "srvr" ? raw.replace("Zxid: 0x0", `Zxid: ${zxid}`) : raw;
@@ -95,6 +95,6 @@ it("does not start a server whose myid belongs to another server", () => {
   const said = assessAltered("zookeeper", "healthy", (raw, probe, member) =>
     probe === "disk" && member === "z2" ? raw.replace("myid 2", "myid 1") : raw,
   );
-  expect(codesOf(said)).toContain("zookeeper/ServerIdTwice");
+  expect(listFindingCodes(said)).toContain("zookeeper/ServerIdTwice");
   expect(offeredBy(said).filter((one) => /restart|resync/.test(one))).toEqual([]);
 });

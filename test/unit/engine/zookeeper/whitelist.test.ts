@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { zookeeper } from "../../../../main/engine/zookeeper";
-import type { Alter } from "../../../../tools/record/case";
+import type { ResponseModifier } from "../../../../tools/record/case";
 import { assessCase } from "../../../../tools/record/judged";
 
 const notFound = "HTTP/1.1 404 Not Found\r\n\r\n";
 
 /** Simulates the default whitelist and an AdminServer that lacks these commands. */
-function withDefaultWhitelist(...missing: string[]): Alter {
+function withDefaultWhitelist(...missing: string[]): ResponseModifier {
   return (raw, probe) => {
     if (["mntr", "conf", "ruok"].includes(probe))
       return `${probe} is not executed because it is not in the whitelist.\n`;
